@@ -9,11 +9,11 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
-from controlplane.cluster import ControlPlane
+from controlplane.cluster import CRDS, ControlPlane
 from controlplane.objects import Object
 from controlplane.processes import Command, Program
 from controlplane.waiting import wait_until
-from launching.cluster_objects import KINDS, PODS
+from launching.cluster_objects import PODS
 from launching.services import BAYPLAN, DIRECT
 from tests import manifests
 from tests.manifests import DEPLOY, NAMESPACE, pod_spec
@@ -32,25 +32,29 @@ class Layout:
         return re.sub(r"^/etc/(bayplan-tls|kubernetes/bayplan)/", f"{self.certificates}/", path)
 
     def apply(self) -> None:
-        """Apply it as an operator does, and read each kind once.
-
-        A kind that is deleted before anybody has read it may stay for minutes: the API server says, again and again,
-        that its storage is still being initialised.
-        """
+        """Apply it as an operator does, and wait until its kinds are served."""
         self._kubectl("apply", "-k", str(DEPLOY / self.name))
-        ours = ("crd", "-l", "app.kubernetes.io/name=bayplan")
-        self._kubectl("wait", "--for=condition=Established", "--timeout=30s", *ours)
-        self._kubectl("-n", NAMESPACE, "get", ",".join(KINDS))
+        self.plane.wait_established()
 
     def remove(self) -> None:
-        """Remove it as an operator does, and wait until the namespace is gone.
+        """Remove it as an operator does, and wait until the namespace and the CRDs are gone.
 
         The pods go first: a namespace waits for half of their grace period, whatever became of them.
         """
         for kinds in ("cronjobs,jobs,deployments,daemonsets", "pods"):
             force = ("--force", "--grace-period=0") if kinds == "pods" else ()
             self._kubectl("-n", NAMESPACE, "delete", kinds, "--all", "--ignore-not-found", *force)
-        self._kubectl("delete", "-k", str(DEPLOY / self.name), "--ignore-not-found", "--timeout=120s")
+        self._kubectl("delete", "-k", str(DEPLOY / self.name), "--ignore-not-found", "--wait=false")
+        wait_until(lambda: not self._terminating(), "the removal", timeout=120, interval=0.5, seen=self._terminating)
+
+    def _terminating(self) -> dict[str, object]:
+        """Return the conditions of the namespace and of each CRD, as long as its deletion lasts."""
+        api = self.plane.admin
+        return {
+            raw["metadata"]["name"]: raw["status"].get("conditions")
+            for raw in (api.find(f"/api/v1/namespaces/{NAMESPACE}"), *api.items(CRDS))
+            if raw and "deletionTimestamp" in raw["metadata"]
+        }
 
     def _kubectl(self, *arguments: str) -> None:
         try:

@@ -38,7 +38,7 @@ class Site:
 
     def installed(self):
         """Take up a new installation, and start its scheduler."""
-        self.plane.wait_established("enrolments.bayplan.dev", "evictionrecords.bayplan.dev")
+        self.plane.wait_established()
         self.token = self.plane.service_account_token(NAMESPACE, "bayplan-descheduler")
         self.start_scheduler()
 

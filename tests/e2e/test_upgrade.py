@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from controlplane import configs
-from controlplane.cluster import ControlPlane, ControlPlaneOptions
+from controlplane.cluster import CRDS, ControlPlane, ControlPlaneOptions
 from policies.model.loading import load, load_preset
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.manifests import NAMESPACE
@@ -193,6 +193,6 @@ def test_unusual_port_of_the_api_server_is_open_to_its_addresses_only(release):
     cilium = {"group": "cilium.io", "scope": "Cluster", "names": {"plural": "ciliumnodes", "kind": "CiliumNode"}}
     cilium["versions"] = [{"name": "v2", "served": True, "storage": True, "schema": schema}]
     definition = {"metadata": {"name": "ciliumnodes.cilium.io"}, "spec": cilium}
-    release.plane.admin.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
-    release.plane.kubectl("wait", "--for=condition=Established", "crd/ciliumnodes.cilium.io")
+    release.plane.admin.create(CRDS, definition)
+    release.plane.wait_established("ciliumnodes.cilium.io")
     assert egress() == (usual, [{"ports": [port]}])

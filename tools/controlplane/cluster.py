@@ -25,6 +25,7 @@ from controlplane.programs.kubernetes import etcd, kube_controller_manager, kube
 from controlplane.waiting import wait_until
 
 SchedulerConfiguration = Path | Mapping[str, Any]
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 _NO_CRON_JOBS = ("--controllers=*,-cronjob-controller",)
 # The API server reads static tokens only when it starts, so the tenants' administrators are made in advance.
 _MAX_TENANTS = 1000
@@ -132,13 +133,17 @@ class ControlPlane:
         return done.stdout
 
     def wait_established(self, *names: str) -> None:
-        """Wait until these CustomResourceDefinitions are served; `kubectl wait` fails on one without conditions."""
-        for name in names:
+        """Wait until these CustomResourceDefinitions, or else all, are served.
+
+        `kubectl wait` fails on one without conditions, and does not list the kind. One that is deleted before it was
+        ever listed can stay for 5 minutes: its finalizer gets a 429, and may not try again until the next resync.
+        """
+        for name in names or [definition["metadata"]["name"] for definition in self.admin.items(CRDS)]:
             wait_until(partial(self._serves, name), f"{name} to be served")
 
     def _serves(self, name: str) -> bool:
         """Return whether a new kind can be listed; the API server answers 429 while its storage initialises."""
-        definition = self.admin.get(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
+        definition = self.admin.get(f"{CRDS}/{name}")
         if not objects.established(definition):
             return False
         spec = definition["spec"]

@@ -3,7 +3,7 @@
 from pathlib import Path
 from typing import Final
 
-from controlplane.cluster import ControlPlane
+from controlplane.cluster import CRDS, ControlPlane
 
 OWN: Final = "bayplan-system"
 _GROUP: Final = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}"
@@ -18,14 +18,13 @@ PODS: Final = f"/api/v1/namespaces/{OWN}/pods"
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 
 KINDS: Final = ("evictionrecords", "deschedulerreports", "placementplans", "planslots")
-_DEFINITIONS: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 _NAMESPACES: Final = "/api/v1/namespaces"
 
 
 def install(plane: ControlPlane) -> None:
     """Apply the shipped CRDs, wait until they are served, and make the namespace; what is there already stays."""
     names = [f"{kind}.bayplan.dev" for kind in KINDS]
-    if not all(plane.admin.find(f"{_DEFINITIONS}/{name}") for name in names):
+    if not all(plane.admin.find(f"{CRDS}/{name}") for name in names):
         plane.kubectl("apply", "-f", str(DEPLOY / "common/crds"))
     plane.wait_established(*names)
     if plane.admin.find(f"{_NAMESPACES}/{OWN}") is None:

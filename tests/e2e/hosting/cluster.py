@@ -103,6 +103,7 @@ class HostedCluster:
             # kubectl would wait for one object at a time.
             kubectl("delete", kinds, "--all-namespaces", f"--field-selector={_NOT_MONITORING}", "--wait=false")
         wait_until(lambda: not self.api.items("/api/v1/pods", fieldSelector=_NOT_MONITORING), "the pods to be gone")
+        self.plane.wait_established()
         # Wait for the CRDs: a namespace that is deleted at the same time can take a minute to go.
         kubectl("delete", _INSTALLED_KINDS, "--all-namespaces", "--selector=app.kubernetes.io/name=bayplan")
         self.api.delete(f"/api/v1/namespaces/{NAMESPACE}")
