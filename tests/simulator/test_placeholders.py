@@ -91,6 +91,18 @@ def test_no_room_is_made_where_placeholders_hold_it(shop):
     assert (shop.evicted(), registry.get_sample_value("bayplan_extender_room_places", labels)) == ([], 1)
 
 
+@pytest.mark.parametrize(("eviction", "evicted"), [(ROOM, ["web"]), ({}, ["spare", "web"])])
+def test_plan_for_room_moves_a_placeholder_unless_its_room_counts_as_free(shop, eviction, evicted):
+    shop.deploy("web", "n1", "n3", uses=0.2, requests=2)
+    shop.deploy("api", "n2", "n3", uses=0.2, requests=1.2)
+    shop.deploy("cart", "n2", "n3", uses=0.2, requests=1.2)
+    shop.deploy("spare", "n1", "n2", uses=0, requests=2, spec=SPARE)
+    shop.install(eviction=eviction, plan={"mode": "enforce", "keepRoom": [{"requests": {"cpu": 7}}]})
+    shop.run(120)
+
+    assert (sorted(shop.evicted()), phases(shop)) == (evicted, ["Completed"])
+
+
 def test_pending_placeholder_does_not_delay_a_plan_for_room(shop):
     shop.deploy("web", "n1", "n2", "n3", uses=1, requests=3)
     shop.deploy("spare", None, uses=0, requests=9, spec=SPARE)
