@@ -109,6 +109,7 @@ class GuidedInstallation:
 
     def remove(self):
         """Step 11."""
+        self.cluster.plane.wait_established()
         self.run(guide.command("11.", "delete cronjob"))
         if self.base:
             self.run(guide.command("11.", "enrolment stop"))
