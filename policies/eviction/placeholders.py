@@ -2,8 +2,8 @@
 
 The capacity that they reserve counts as free.
 
-Bayplan never evicts a placeholder. kube-scheduler preempts it, ignoring vetoes and, as a last resort, PDBs. Real batch
-jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
+A move into that capacity lets kube-scheduler preempt the placeholder, ignoring vetoes and, as a last resort, PDBs. Real
+batch jobs can have negative priority too, so a placeholder must also be unprotected and have no work to lose.
 """
 
 from collections.abc import Callable, Container, Iterable
