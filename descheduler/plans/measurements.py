@@ -34,6 +34,11 @@ class LoadMeasurements(ExpectedUse):
         cores = self.use.get(CPU, {}).get(pod.uid)
         return is_among(pod, self.idle) if cores is None else cores <= IDLE_CORES
 
+    def load_of(self, node: str, resource: str) -> float | None:
+        """Return a node's score, None if it is stale or of unknown age."""
+        standing = self.standings.get(node)
+        return standing.scores.get(resource) if standing is not None and standing.refusable else None
+
     def use_of(self, pod: Pod, resource: str) -> float:
         """Return a pod's measured usage, or else its expected usage."""
         seen = self.use.get(resource, {}).get(pod.uid)

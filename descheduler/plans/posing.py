@@ -1,6 +1,8 @@
 """The input and result of a solve, and the problem that is posed for each purpose of a plan."""
 
-from collections.abc import Callable, Mapping
+import math
+from array import array
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final, TypeAlias
 
@@ -56,6 +58,12 @@ class SolveInput:
         """Translate `for_room`."""
         if self.for_room:
             object.__setattr__(self, "purpose", KEPT_ROOM)
+
+    def node_loads(self) -> Sequence[float]:
+        """Return each node's score for each additive resource, ordered by their names; NaN if it is not measured."""
+        resources = sorted(name for name, signal in self.context.policy.signals.resources.items() if signal.additive)
+        loads = (self.measured.load_of(node, name) for node in sorted(self.context.cluster.nodes) for name in resources)
+        return array("f", (math.nan if load is None else load for load in loads))  # compact, as many are remembered
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -118,7 +126,8 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     if isinstance(built, ComputedPlan):
         return built
     state = f"{question.purpose.name} {_state(built, question)}"
-    return (built, state) if question.solved.due(state) else ComputedPlan(built=built, why_none=SAME_STATE)
+    due = question.solved.due(state, loads=question.node_loads())
+    return (built, state) if due else ComputedPlan(built=built, why_none=SAME_STATE)
 
 
 def _placement_problem(question: SolveInput) -> Posed:

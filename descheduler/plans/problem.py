@@ -87,7 +87,7 @@ def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
     for resource, signal in layout.context.policy.signals.resources.items():
         anchors = Anchors(signal.zero, signal.full)
         capacity = {node.name: _capacity(node, resource, anchors) for node in layout.rows.nodes}
-        loads = {name: load for name in capacity if (load := _load(name, resource, measured)) is not None}
+        loads = {name: load for name in capacity if (load := measured.load_of(name, resource)) is not None}
         if signal.additive and any(capacity[name] > 0 for name in loads):
             yield _row(resource, capacity, loads, layout, measured)
 
@@ -96,12 +96,6 @@ def _capacity(node: Node, resource: str, anchors: Anchors) -> int:
     """Return the amount of a resource that counts as full load on a node, or 0 if the node has none."""
     full = full_capacity(node, resource, anchors) * per_unit(resource)
     return math.floor(full) if full > 0 else 0
-
-
-def _load(node: str, resource: str, measured: LoadMeasurements) -> float | None:
-    """Return a node's score, None if it is stale or of unknown age."""
-    standing = measured.standings.get(node)
-    return standing.scores.get(resource) if standing is not None and standing.refusable else None
 
 
 def _row(

@@ -205,7 +205,8 @@ class PlannerState:
         self.deps.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
         self.deps.metrics.solve_seconds.observe(computed.seconds)
         if not again:
-            self.solved = self.solved.after(computed.state, proven=computed.proven)
+            loads = computed.question.node_loads() if computed.plan is None and computed.question else ()
+            self.solved = self.solved.after(computed.state, proven=computed.proven, loads=loads)
 
     def finished(self, carried: ExecutionResult, loaded: LoadedPolicy) -> None:
         """Record and report a finished plan, and delete expired ones."""

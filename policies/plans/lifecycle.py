@@ -25,6 +25,7 @@ _COMPLETED: Final = "the next leader found all planned pods bound"
 
 MOST_SOLVES_PER_STATE: Final = 3
 _REMEMBERED: Final = 64  # arbitrary: few states recur, and a forgotten one only costs a solve
+_COOLED_BY: Final = 0.05  # of a node's capacity; arbitrary, but more than a steady node's readings vary
 
 
 def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]:
@@ -120,7 +121,7 @@ class SolveConditions:
 def state_hash(cluster: Cluster, circumstances: SolveConditions) -> str:
     """Return an order-independent hash of the solver's input: pods, nodes, allowed disruptions and hot nodes.
 
-    Signals and resource versions are left out, since they change constantly without changing the plan.
+    Signals and resource versions are left out, since they change constantly. `SolvedStates` compares the load.
     """
     digest = hashlib.blake2b(digest_size=16)
     memo: dict[int, str] = {}
@@ -197,17 +198,24 @@ class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
-    times.
+    times. But a state that gave no plan is due whenever a node has cooled since, because load limits what a node may
+    take. `loads` has the nodes' scores at that solve, in an order that the state determines; NaN is unmeasured.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
+    loads: Mapping[str, Sequence[float]] = field(default_factory=dict)
 
-    def due(self, state: str) -> bool:
-        """Return whether a cluster state is worth solving, given the earlier attempts."""
-        return self.tries.get(state, 0) < MOST_SOLVES_PER_STATE
+    def due(self, state: str, *, loads: Sequence[float] = ()) -> bool:
+        """Return whether a cluster state is worth solving under these loads, given the earlier attempts."""
+        if self.tries.get(state, 0) < MOST_SOLVES_PER_STATE:
+            return True
+        return any(then - now >= _COOLED_BY for then, now in zip(self.loads.get(state, ()), loads, strict=False))
 
-    def after(self, state: str, *, proven: bool) -> "SolvedStates":
-        """Return the counts after a state was solved. Do not call it for a cancelled solve."""
+    def after(self, state: str, *, proven: bool, loads: Sequence[float] = ()) -> "SolvedStates":
+        """Return the counts after a solve that was not cancelled. Pass `loads` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
-        return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1})
+        return SolvedStates(
+            {**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1},
+            {other: each for other, each in self.loads.items() if other in kept} | ({state: loads} if loads else {}),
+        )

@@ -148,6 +148,22 @@ def test_a_proven_state_is_not_solved_again() -> None:
     assert solved.due("b")
 
 
+@pytest.mark.parametrize(
+    ("loads", "due"), [((0.9, 0.44), True), ((0.87, 0.47), False), ((1.0, 0.8), False), ((0.9, float("nan")), False)]
+)
+def test_a_state_without_a_plan_is_solved_once_more_when_a_node_has_cooled(loads, due):
+    solved = SolvedStates().after("a", proven=True, loads=(0.9, 0.5)).after("b", proven=True)
+
+    assert solved.due("a", loads=loads) == due
+    assert not solved.after("a", proven=False, loads=loads).due("a", loads=loads)
+
+
+def test_a_state_that_gave_a_plan_is_not_solved_again_for_load():
+    solved = SolvedStates().after("a", proven=True, loads=(0.9,)).after("a", proven=True)
+
+    assert not solved.due("a", loads=(0.1,))
+
+
 def test_an_unproven_state_is_solved_three_times() -> None:
     solved, due = SolvedStates(), []
     for _ in range(4):
