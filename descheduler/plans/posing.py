@@ -1,10 +1,10 @@
 """The input and result of a solve, and the problem that is posed for each purpose of a plan."""
 
-import math
-from array import array
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Final, TypeAlias
+
+import numpy as np
 
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
@@ -25,6 +25,7 @@ from policies.plans.room import kept_room, moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan
+from policies.values.signals import Floats
 
 NOTHING_PENDING: Final = "nothing-pending"
 SAME_STATE: Final = "same-state"
@@ -59,11 +60,11 @@ class SolveInput:
         if self.for_room:
             object.__setattr__(self, "purpose", KEPT_ROOM)
 
-    def node_loads(self) -> Sequence[float]:
+    def node_loads(self) -> Floats:
         """Return each node's score for each additive resource, ordered by their names; NaN if it is not measured."""
         resources = sorted(name for name, signal in self.context.policy.signals.resources.items() if signal.additive)
         loads = (self.measured.load_of(node, name) for node in sorted(self.context.cluster.nodes) for name in resources)
-        return array("f", (math.nan if load is None else load for load in loads))  # compact, as many are remembered
+        return np.array([np.nan if load is None else load for load in loads])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

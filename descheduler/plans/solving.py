@@ -205,7 +205,7 @@ class PlannerState:
         self.deps.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
         self.deps.metrics.solve_seconds.observe(computed.seconds)
         if not again:
-            loads = computed.question.node_loads() if computed.plan is None and computed.question else ()
+            loads = computed.question.node_loads() if computed.plan is None and computed.question else None
             self.solved = self.solved.after(computed.state, proven=computed.proven, loads=loads)
 
     def finished(self, carried: ExecutionResult, loaded: LoadedPolicy) -> None:

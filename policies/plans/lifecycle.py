@@ -9,6 +9,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, is_dataclass
 from typing import Final
 
+import numpy as np
+
 from policies.eviction.rails.history import cool_down_seconds
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.policy import Policy
@@ -16,6 +18,7 @@ from policies.plans.progress import progress
 from policies.values.cluster import Cluster, Node, Pdb
 from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
 from policies.values.pods import Pod
+from policies.values.signals import Floats
 from policies.values.volumes import Claim
 
 FINISHED_PLANS_KEPT: Final = 20
@@ -198,24 +201,30 @@ class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
-    times. But a state that gave no plan is due whenever a node has cooled since, because load limits what a node may
-    take. `loads` has the nodes' scores at that solve, in an order that the state determines; NaN is unmeasured.
+    times. But a state that gave no plan is due when a node has cooled, because load limits what a node may take.
+    `lowest_loads` has each score's minimum over those solves, so that swaying load causes only a few more. The state
+    determines the order of the scores, and NaN is unmeasured.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
-    loads: Mapping[str, Sequence[float]] = field(default_factory=dict)
+    lowest_loads: Mapping[str, Floats] = field(default_factory=dict, compare=False)
 
-    def due(self, state: str, *, loads: Sequence[float] = ()) -> bool:
+    def due(self, state: str, *, loads: Floats | None = None) -> bool:
         """Return whether a cluster state is worth solving under these loads, given the earlier attempts."""
         if self.tries.get(state, 0) < MOST_SOLVES_PER_STATE:
             return True
-        return any(then - now >= _COOLED_BY for then, now in zip(self.loads.get(state, ()), loads, strict=False))
+        lowest = self.lowest_loads.get(state)
+        if lowest is None or loads is None:
+            return False
+        # A node that has lost its signal may be the busy one that ruled the plan out.
+        lost = np.isnan(loads) & ~np.isnan(lowest)
+        return not lost.any() and bool((lowest - loads >= _COOLED_BY).any())
 
-    def after(self, state: str, *, proven: bool, loads: Sequence[float] = ()) -> "SolvedStates":
+    def after(self, state: str, *, proven: bool, loads: Floats | None = None) -> "SolvedStates":
         """Return the counts after a solve that was not cancelled. Pass `loads` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
-        return SolvedStates(
-            {**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1},
-            {other: each for other, each in self.loads.items() if other in kept} | ({state: loads} if loads else {}),
-        )
+        lowest = {other: each for other, each in self.lowest_loads.items() if other in kept}
+        if loads is not None:
+            lowest[state] = np.fmin(loads, self.lowest_loads.get(state, loads))
+        return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1}, lowest)

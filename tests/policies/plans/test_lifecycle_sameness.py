@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
 
+import numpy as np
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
@@ -149,19 +150,33 @@ def test_a_proven_state_is_not_solved_again() -> None:
 
 
 @pytest.mark.parametrize(
-    ("loads", "due"), [((0.9, 0.44), True), ((0.87, 0.47), False), ((1.0, 0.8), False), ((0.9, float("nan")), False)]
+    ("loads", "due"),
+    [
+        pytest.param([0.9, 0.44, np.nan], True, id="cooled"),
+        pytest.param([0.87, 0.47, np.nan], False, id="noise"),
+        pytest.param([1.0, 0.8, 0.1], False, id="warmed, or newly measured"),
+        pytest.param([np.nan, 0.1, np.nan], False, id="cooled beside a lost signal"),
+    ],
 )
-def test_a_state_without_a_plan_is_solved_once_more_when_a_node_has_cooled(loads, due):
-    solved = SolvedStates().after("a", proven=True, loads=(0.9, 0.5)).after("b", proven=True)
+def test_a_state_without_a_plan_is_due_when_a_node_has_cooled(loads, due):
+    solved = SolvedStates().after("a", proven=True, loads=np.array([0.9, 0.5, np.nan])).after("b", proven=True)
 
-    assert solved.due("a", loads=loads) == due
-    assert not solved.after("a", proven=False, loads=loads).due("a", loads=loads)
+    assert solved.due("a", loads=np.array(loads)) == due
+
+
+def test_nodes_that_cool_in_turn_cause_one_solve_each():
+    solved, due = SolvedStates(), []
+    for loads in np.array([[0.9, 0.5], [0.5, 0.9]] * 2):
+        due.append(solved.due("a", loads=loads))
+        solved = solved.after("a", proven=True, loads=loads)
+
+    assert due == [True, True, False, False]
 
 
 def test_a_state_that_gave_a_plan_is_not_solved_again_for_load():
-    solved = SolvedStates().after("a", proven=True, loads=(0.9,)).after("a", proven=True)
+    solved = SolvedStates().after("a", proven=True, loads=np.array([0.9])).after("a", proven=True)
 
-    assert not solved.due("a", loads=(0.1,))
+    assert not solved.due("a", loads=np.array([0.1]))
 
 
 def test_an_unproven_state_is_solved_three_times() -> None:
