@@ -483,7 +483,10 @@ def stop_on_signals(stop: threading.Event | None = None) -> threading.Event:
 
     def on_signal(number: int, _frame: FrameType | None) -> None:
         signal.signal(number, signal.SIG_DFL if number == signal.SIGTERM else signal.default_int_handler)
-        event.set()
+        # The interrupted thread may hold the event's lock, inside `wait`, and would then wait for itself.
+        setter = threading.Thread(target=event.set, name="stop", daemon=True)
+        setter.start()
+        setter.join(timeout=1)
 
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, on_signal)

@@ -343,6 +343,16 @@ def test_signal_sets_the_event_and_gives_the_next_one_back(number: signal.Signal
     assert signal.getsignal(number) in {signal.SIG_DFL, signal.default_int_handler}
 
 
+@pytest.mark.usefixtures("handlers")
+def test_signal_that_interrupts_the_holder_of_the_events_lock_does_not_hang():
+    event = stop_on_signals()
+
+    with event._cond:  # as `wait` holds it for a moment
+        signal.raise_signal(signal.SIGTERM)
+
+    assert event.wait(10)
+
+
 @pytest.mark.parametrize("number", NUMBERS)
 def test_first_signal_asks_to_stop(number: signal.Signals) -> None:
     with start(lingers=False) as process:
