@@ -104,6 +104,10 @@ class PlanLoop:
             return
         if result.outcome not in _FAILED:
             self._failures = 0
+            solved = result.computed is not None and result.computed.solution is not None
+            if solved and self.policy().policy.plan.blocking:
+                # The next solve may be due already, and would hold the same pods before they are scheduled.
+                self._rests_until = self.clock.monotonic() + _WAIT
             return
         pace = self.policy().policy.plan.interval
         if self._overtaken(result):

@@ -12,6 +12,7 @@ import pytest
 
 from descheduler.plans.requests import PlanRequest
 from descheduler.process import DeschedulerConfig, Process
+from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans import lifecycle
@@ -258,6 +259,19 @@ def test_without_a_request_nothing_happens() -> None:
     process = started(site)
 
     assert attempts(site, process).step(Event(), timeout=0) is None
+
+
+@pytest.mark.parametrize(("blocking", "served"), [(True, [True, False, False, True]), (False, [True] * 4)])
+def test_held_pods_get_a_second_between_two_blocking_solves(blocking, served):
+    site = paper(policy=plan_policy(blocking=blocking))
+    site.solver.goes, site.solver.proof = {}, Proof.NOTHING_FOUND
+    process = started(site)
+    doing, stop, results = attempts(site, process), SteppingEvent(site.clock), []
+    for _ in served:
+        process.queue.ask(PlanRequest(trigger="periodic"))
+        results.append(doing.step(stop, timeout=0.5))
+
+    assert [result is not None for result in results] == served
 
 
 def test_failed_plans_let_the_next_one_wait_longer_each_time() -> None:
