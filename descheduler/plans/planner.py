@@ -129,7 +129,7 @@ class PlanRun:
             return self._lost(template, error)
         self.memory.recovery.schedule_scan()  # an exception below would leave the plan open
         try:
-            return self._blocked(empty)
+            return replace(self._blocked(empty), held_pods=True)
         finally:
             deps.slot.free()
 

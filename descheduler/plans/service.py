@@ -90,6 +90,8 @@ class PlanLoop:
                 self.queue.ask(request)  # the pods are still pending, and no new event may come
         if not request.purpose.background:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
+        if result.held_pods:  # the next solve may be due already, and would hold them again before they are scheduled
+            self._rests_until = max(self._rests_until, self.clock.monotonic() + _WAIT)
         return result
 
     def _rest(self, result: PlanningResult) -> None:
@@ -104,10 +106,6 @@ class PlanLoop:
             return
         if result.outcome not in _FAILED:
             self._failures = 0
-            solved = result.computed is not None and result.computed.solution is not None
-            if solved and self.policy().policy.plan.blocking:
-                # The next solve may be due already, and would hold the same pods before they are scheduled.
-                self._rests_until = self.clock.monotonic() + _WAIT
             return
         pace = self.policy().policy.plan.interval
         if self._overtaken(result):

@@ -167,7 +167,7 @@ class PlanningResult:
     """The result of a planning attempt: an outcome label, a message, and the plan and solve if there were any.
 
     `verdict` is why pods stay pending, if known. `for_nothing` means that cluster changes invalidated the plan before
-    its first eviction.
+    its first eviction, and `held_pods` that `plan.blocking` kept pods waiting during the attempt.
     """
 
     outcome: str
@@ -175,6 +175,7 @@ class PlanningResult:
     plan: Plan | None = None
     computed: ComputedPlan | None = None
     for_nothing: bool = False
+    held_pods: bool = False
     verdict: PendingExplanation | None = None
 
 

@@ -274,6 +274,38 @@ def test_held_pods_get_a_second_between_two_blocking_solves(blocking, served):
     assert [result is not None for result in results] == served
 
 
+def test_held_pods_get_their_second_when_the_last_victim_needed_no_solve():
+    site = Site(policy=plan_policy(blocking=True, relief=True))
+    site.node("n1", "n2")
+    site.workload("a", "n1", cpu=600)
+    site.workload("b", "n2", cpu=600)
+    site.solver.proof = Proof.NOTHING_FOUND
+    process = started(site)
+    doing, stop = attempts(site, process), SteppingEvent(site.clock)
+    request = PlanRequest(
+        trigger="relief", relief=frozenset({"uid-a-0"}), otherwise=(frozenset({"uid-gone"}),), at=site.clock.monotonic()
+    )
+
+    for _ in range(3):
+        process.queue.ask(request)
+        doing.step(stop, timeout=0.5)
+
+    assert len(site.server.calls.of("create", "placementplans")) == 1
+
+
+def test_held_pods_get_their_second_after_a_failure_however_short_the_interval():
+    site = paper(policy=plan_policy(blocking=True, interval="100ms"))
+    site.solver.goes = {"pod4-0": "n2"}  # where it does not fit
+    process = started(site)
+    doing, stop = attempts(site, process), SteppingEvent(site.clock)
+
+    for _ in range(3):
+        process.queue.ask(PlanRequest(trigger="periodic"))
+        doing.step(stop, timeout=0.5)
+
+    assert len(site.server.calls.of("create", "placementplans")) == 1
+
+
 def test_failed_plans_let_the_next_one_wait_longer_each_time() -> None:
     site = paper()
     process = started(site)
