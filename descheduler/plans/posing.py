@@ -127,7 +127,7 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     if isinstance(built, ComputedPlan):
         return built
     state = f"{question.purpose.name} {_state(built, question)}"
-    due = question.solved.due(state, loads=question.node_loads())
+    due = question.solved.due(state, loads=question.node_loads(), now=question.context.now)
     return (built, state) if due else ComputedPlan(built=built, why_none=SAME_STATE)
 
 

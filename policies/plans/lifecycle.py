@@ -29,6 +29,7 @@ _COMPLETED: Final = "the next leader found all planned pods bound"
 MOST_SOLVES_PER_STATE: Final = 3
 _REMEMBERED: Final = 64  # arbitrary: few states recur, and a forgotten one only costs a solve
 _COOLED_BY: Final = 0.05  # of a node's capacity; arbitrary, but more than a steady node's readings vary
+_RETRY_AFTER: Final = 600.0  # seconds; arbitrary, but a cluster that is simply full pays one solve each time
 
 
 def orphaned_plan_outcome(plan: Plan, cluster: Cluster) -> tuple[PlanPhase, str]:
@@ -197,34 +198,45 @@ def _joined(texts: Iterable[str]) -> str:
 
 
 @dataclass(frozen=True, slots=True)
+class _NoPlan:
+    """When a state last gave no plan, and each score's minimum over such solves, so that swaying load causes few."""
+
+    at: float
+    lowest_loads: Floats
+
+
+@dataclass(frozen=True, slots=True)
 class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
-    times. But a state that gave no plan is due when a node has cooled, because load limits what a node may take.
-    `lowest_loads` has each score's minimum over those solves, so that swaying load causes only a few more. The state
-    determines the order of the scores, and NaN is unmeasured.
+    times. But load limits what a node may take, so a state that gave no plan is due when a node has cooled, and now
+    and then for smaller changes. The state determines the order of the scores in `loads`, and NaN is unmeasured.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
-    lowest_loads: Mapping[str, Floats] = field(default_factory=dict, compare=False)
+    _no_plans: Mapping[str, _NoPlan] = field(default_factory=dict, compare=False)
 
-    def due(self, state: str, *, loads: Floats | None = None) -> bool:
+    def due(self, state: str, *, loads: Floats | None = None, now: float = 0.0) -> bool:
         """Return whether a cluster state is worth solving under these loads, given the earlier attempts."""
         if self.tries.get(state, 0) < MOST_SOLVES_PER_STATE:
             return True
-        lowest = self.lowest_loads.get(state)
-        if lowest is None or loads is None:
+        no_plan = self._no_plans.get(state)
+        if no_plan is None or loads is None:
             return False
+        measured = ~np.isnan(no_plan.lowest_loads)
         # A node that has lost its signal may be the busy one that ruled the plan out.
-        lost = np.isnan(loads) & ~np.isnan(lowest)
-        return not lost.any() and bool((lowest - loads >= _COOLED_BY).any())
+        if not measured.any() or np.isnan(loads[measured]).any():
+            return False
+        return now - no_plan.at >= _RETRY_AFTER or bool((no_plan.lowest_loads - loads >= _COOLED_BY).any())
 
-    def after(self, state: str, *, proven: bool, loads: Floats | None = None) -> "SolvedStates":
-        """Return the counts after a solve that was not cancelled. Pass `loads` if it gave no plan."""
+    def after(self, state: str, *, proven: bool, loads: Floats | None = None, now: float = 0.0) -> "SolvedStates":
+        """Return the counts after a solve that was not cancelled. Pass `loads` and `now` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
-        lowest = {other: each for other, each in self.lowest_loads.items() if other in kept}
+        no_plans = {other: each for other, each in self._no_plans.items() if other in kept}
         if loads is not None:
-            lowest[state] = np.fmin(loads, self.lowest_loads.get(state, loads))
-        return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1}, lowest)
+            earlier = self._no_plans.get(state)
+            no_plans[state] = _NoPlan(now, loads if earlier is None else np.fmin(loads, earlier.lowest_loads))
+        tries = MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1
+        return SolvedStates({**kept, state: tries}, no_plans)

@@ -173,6 +173,24 @@ def test_nodes_that_cool_in_turn_cause_one_solve_each():
     assert due == [True, True, False, False]
 
 
+@pytest.mark.parametrize(
+    ("before", "after", "minutes"),
+    [
+        pytest.param([0.9, 0.5], [0.89, 0.5], [10, 20], id="measured"),
+        pytest.param([0.9, 0.5], [np.nan, 0.5], [], id="signal lost"),
+        pytest.param([np.nan, np.nan], [np.nan, np.nan], [], id="load played no part"),
+    ],
+)
+def test_a_state_that_load_may_have_blocked_is_due_every_ten_minutes(before, after, minutes):
+    solved, solved_at = SolvedStates().after("a", proven=True, loads=np.array(before), now=0), []
+    for minute in range(30):
+        if solved.due("a", loads=np.array(after), now=minute * 60):
+            solved = solved.after("a", proven=True, loads=np.array(after), now=minute * 60)
+            solved_at.append(minute)
+
+    assert solved_at == minutes
+
+
 def test_a_state_that_gave_a_plan_is_not_solved_again_for_load():
     solved = SolvedStates().after("a", proven=True, loads=np.array([0.9])).after("a", proven=True)
 
