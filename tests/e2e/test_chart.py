@@ -15,7 +15,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.doctor.command import CHECKS, doctor
 from controlplane import configs
-from controlplane.cluster import ControlPlane, ControlPlaneOptions
+from controlplane.cluster import CRDS, ControlPlane, ControlPlaneOptions
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import RECORDS
@@ -369,9 +369,8 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
         return helm(*arguments, values=values, kubeconfig=cluster.admin_kubeconfig)
 
     def crds_are_current():
-        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
         return all(
-            cluster.admin.get(f"{path}/{name}")["spec"]["versions"] == raw["spec"]["versions"]
+            cluster.admin.get(f"{CRDS}/{name}")["spec"]["versions"] == raw["spec"]["versions"]
             for (kind, _, name), raw in render().items()
             if kind == "CustomResourceDefinition"
         )

@@ -17,7 +17,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.doctor.command import CHECKS
 from controlplane import configs, objects
-from controlplane.cluster import ControlPlane
+from controlplane.cluster import CRDS, ControlPlane
 from controlplane.exporter import Exporter
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
@@ -242,7 +242,7 @@ class TestBase:
             assert base.findings() == []
 
     def test_crd_of_another_release(self, base):
-        path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/deschedulerreports.bayplan.dev"
+        path = f"{CRDS}/deschedulerreports.bayplan.dev"
         versions = base.api.get(path)["spec"]["versions"]
         del versions[0]["schema"]["openAPIV3Schema"]["properties"]["status"]["properties"]["noPlan"]
         base.api.patch(path, {"spec": {"versions": versions}})

@@ -3,12 +3,12 @@
 import pytest
 
 from controlplane import objects
+from controlplane.cluster import CRDS
 from controlplane.waiting import wait_until
 from tests.e2e.components import component
 from tests.e2e.descheduling import descheduling, rails
 from tests.e2e.placing import granted
 
-CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 CRD = "clonesets.apps.kruise.io"
 KIND = {"apiVersion": "apps.kruise.io/v1alpha1", "kind": "CloneSet"}
 
