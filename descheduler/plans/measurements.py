@@ -39,6 +39,13 @@ class LoadMeasurements(ExpectedUse):
         standing = self.standings.get(node)
         return standing.scores.get(resource) if standing is not None and standing.refusable else None
 
+    def knows_use_of(self, pod: Pod, resource: str) -> bool:
+        """Return whether `use_of` goes by a measurement of the pod or its workload, and not by the request alone."""
+        if pod.uid in self.use.get(resource, {}):
+            return True
+        workload = workload_of(pod)
+        return (workload, resource) in self.ratios or self.has_history(workload, resource)
+
     def use_of(self, pod: Pod, resource: str) -> float:
         """Return a pod's measured usage, or else its expected usage."""
         seen = self.use.get(resource, {}).get(pod.uid)

@@ -14,7 +14,7 @@ from descheduler.solver.solution import Proof, Solution
 from policies.eviction.choosing import GONE
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
-from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
+from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, state_hash
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import ROOM_LIMITS
@@ -25,7 +25,6 @@ from policies.plans.room import kept_room, moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan
-from policies.values.signals import Floats
 
 NOTHING_PENDING: Final = "nothing-pending"
 SAME_STATE: Final = "same-state"
@@ -60,11 +59,17 @@ class SolveInput:
         if self.for_room:
             object.__setattr__(self, "purpose", KEPT_ROOM)
 
-    def node_loads(self) -> Floats:
-        """Return each node's score for each additive resource, ordered by their names; NaN if it is not measured."""
+    def summarize_load(self) -> SolveLoad:
+        """Return what is known of the additive resources, with nodes ordered by name and pods by UID."""
+        cluster, measured = self.context.cluster, self.measured
         resources = sorted(name for name, signal in self.context.policy.signals.resources.items() if signal.additive)
-        loads = (self.measured.load_of(node, name) for node in sorted(self.context.cluster.nodes) for name in resources)
-        return np.array([np.nan if load is None else load for load in loads])
+        scores = (measured.load_of(node, name) for node in sorted(cluster.nodes) for name in resources)
+        pods = (pod for _, pod in sorted(cluster.pods.items()) if not pod.ended)
+        return SolveLoad(
+            at=cluster.now,
+            node_scores=np.array([np.nan if score is None else score for score in scores]),
+            measured_pods=np.array([measured.knows_use_of(pod, name) for pod in pods for name in resources], bool),
+        )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -127,7 +132,7 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     if isinstance(built, ComputedPlan):
         return built
     state = f"{question.purpose.name} {_state(built, question)}"
-    due = question.solved.due(state, loads=question.node_loads(), now=question.context.now)
+    due = question.solved.due(state, load=question.summarize_load())
     return (built, state) if due else ComputedPlan(built=built, why_none=SAME_STATE)
 
 

@@ -205,13 +205,9 @@ class PlannerState:
         self.deps.metrics.solves.labels(solution.solver, solution.proof).inc()
         self.deps.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
         self.deps.metrics.solve_seconds.observe(computed.seconds)
-        if again:
-            return
-        if computed.plan is None and computed.question is not None:
-            loads, now = computed.question.node_loads(), computed.question.context.now
-            self.solved = self.solved.after(computed.state, proven=computed.proven, loads=loads, now=now)
-        else:
-            self.solved = self.solved.after(computed.state, proven=computed.proven)
+        if not again:
+            load = computed.question.summarize_load() if computed.plan is None and computed.question else None
+            self.solved = self.solved.after(computed.state, proven=computed.proven, load=load)
 
     def finished(self, carried: ExecutionResult, loaded: LoadedPolicy) -> None:
         """Record and report a finished plan, and delete expired ones."""

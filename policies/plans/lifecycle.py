@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, fields, is_dataclass
 from typing import Final
 
 import numpy as np
+from numpy.typing import NDArray
 
 from policies.eviction.rails.history import cool_down_seconds
 from policies.eviction.rails.order import WorkloadOnNode
@@ -197,12 +198,16 @@ def _joined(texts: Iterable[str]) -> str:
     return ",".join(texts)
 
 
-@dataclass(frozen=True, slots=True)
-class _NoPlan:
-    """When a state last gave no plan, and each score's minimum over such solves, so that swaying load causes few."""
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class SolveLoad:
+    """What a solve knew of the load: the nodes' scores, NaN if unmeasured, and whether each pod's use was measured.
+
+    The cluster state determines the order of both arrays.
+    """
 
     at: float
-    lowest_loads: Floats
+    node_scores: Floats
+    measured_pods: NDArray[np.bool_]
 
 
 @dataclass(frozen=True, slots=True)
@@ -211,32 +216,36 @@ class SolvedStates:
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
     times. But load limits what a node may take, so a state that gave no plan is due when a node has cooled, and now
-    and then for smaller changes. The state determines the order of the scores in `loads`, and NaN is unmeasured.
+    and then for smaller changes. Each node's lowest score counts, so that swaying load causes only a few more solves.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
-    _no_plans: Mapping[str, _NoPlan] = field(default_factory=dict, compare=False)
+    _lowest_loads: Mapping[str, SolveLoad] = field(default_factory=dict, compare=False)
 
-    def due(self, state: str, *, loads: Floats | None = None, now: float = 0.0) -> bool:
-        """Return whether a cluster state is worth solving under these loads, given the earlier attempts."""
+    def due(self, state: str, *, load: SolveLoad | None = None) -> bool:
+        """Return whether a cluster state is worth solving under this load, given the earlier attempts."""
         if self.tries.get(state, 0) < MOST_SOLVES_PER_STATE:
             return True
-        no_plan = self._no_plans.get(state)
-        if no_plan is None or loads is None:
+        lowest = self._lowest_loads.get(state)
+        if lowest is None or load is None:
             return False
-        measured = ~np.isnan(no_plan.lowest_loads)
-        # A node that has lost its signal may be the busy one that ruled the plan out.
-        if not measured.any() or np.isnan(loads[measured]).any():
+        measured_nodes = ~np.isnan(lowest.node_scores)
+        # A node or pod that has lost its signal may be the busy one that ruled the plan out.
+        lost = np.isnan(load.node_scores[measured_nodes]).any() or not load.measured_pods[lowest.measured_pods].all()
+        if lost or not measured_nodes.any():
             return False
-        return now - no_plan.at >= _RETRY_AFTER or bool((no_plan.lowest_loads - loads >= _COOLED_BY).any())
+        return load.at - lowest.at >= _RETRY_AFTER or bool((lowest.node_scores - load.node_scores >= _COOLED_BY).any())
 
-    def after(self, state: str, *, proven: bool, loads: Floats | None = None, now: float = 0.0) -> "SolvedStates":
-        """Return the counts after a solve that was not cancelled. Pass `loads` and `now` if it gave no plan."""
+    def after(self, state: str, *, proven: bool, load: SolveLoad | None = None) -> "SolvedStates":
+        """Return the counts after a solve that was not cancelled. Pass `load` if it gave no plan."""
         rest = {other: count for other, count in self.tries.items() if other != state}
         kept = dict(list(rest.items())[max(0, len(rest) - _REMEMBERED + 1) :])
-        no_plans = {other: each for other, each in self._no_plans.items() if other in kept}
-        if loads is not None:
-            earlier = self._no_plans.get(state)
-            no_plans[state] = _NoPlan(now, loads if earlier is None else np.fmin(loads, earlier.lowest_loads))
-        tries = MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1
-        return SolvedStates({**kept, state: tries}, no_plans)
+        lowest = {other: each for other, each in self._lowest_loads.items() if other in kept}
+        if load is not None:
+            earlier = self._lowest_loads.get(state, load)
+            lowest[state] = SolveLoad(
+                at=load.at,
+                node_scores=np.fmin(load.node_scores, earlier.node_scores),
+                measured_pods=load.measured_pods | earlier.measured_pods,
+            )
+        return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1}, lowest)

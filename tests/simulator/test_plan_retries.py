@@ -1,5 +1,6 @@
 """A plan that only load stood in the way of is found once the load has fallen, although no object has changed."""
 
+import re
 from dataclasses import replace
 
 import pytest
@@ -12,10 +13,10 @@ def hot_node(shop):
     shop.install(plan={"mode": "enforce", "relief": True})
 
 
-def pending_pod(shop):
+def pending_pod(shop, requests=7):
     shop.install(plan={"mode": "enforce", "trigger": "stable-queue"})
     shop.run(20)
-    shop.deploy("large", None, uses=1, requests=7)
+    shop.deploy("large", None, uses=1, requests=requests)
 
 
 def missing_room(shop):
@@ -46,3 +47,35 @@ def test_plan_follows_when_its_destination_cools(need, cores_before, cores_after
         shop.run(seconds)
 
         assert sorted(shop.evicted()) == ["small", "web"]
+
+
+@pytest.mark.parametrize(("cores_after", "seconds"), [(0.1, 180), (1, 540)], ids=["another node cools", "time passes"])
+def test_no_plan_follows_from_losing_the_use_of_pods(monkeypatch, cores_after, seconds):
+    with Shop(nodes=5) as shop:
+        # By its request, the pod of web on n1 would fit on n2. By its use it does not.
+        shop.deploy("web", "n1", "n4", "n5", uses=5.5, requests=4)
+        shop.deploy("filler", "n4", "n5", uses=0.1, requests=3.9)
+        shop.deploy("busy", "n2", uses=2.8, requests=3.5)
+        shop.deploy("small", "n2", "n3", "n3", uses=0.1, requests=1.5)
+        shop.deploy("wall", "n3", uses=1, requests=3)
+        pending_pod(shop, requests=5)
+        shop.run(100)
+
+        lose_use_of_pods(shop, monkeypatch)
+        shop.run(120)
+        shop.use["wall"] = replace(shop.use["wall"], cores=cores_after)
+        shop.run(seconds)
+
+        assert shop.evicted() == []
+
+
+def lose_use_of_pods(shop, monkeypatch):
+    """Keep only the nodes' series, as when cAdvisor is no longer scraped."""
+    measure = type(shop.cluster.scraper).measure
+
+    def measure_nodes(scraper, now):
+        scrape = measure(scraper, now)
+        kept = {name: samples for name, samples in scrape.values.items() if not re.search("pod|workload|history", name)}
+        return replace(scrape, values=kept)
+
+    monkeypatch.setattr(type(shop.cluster.scraper), "measure", measure_nodes)

@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.plans.lifecycle import SolveConditions, SolvedStates, state_hash
+from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, state_hash
 from policies.values.cluster import Cluster, Pdb
 from policies.values.pods import Constraints, Phase, PodTerm
 from policies.values.resources import LabelSelector
@@ -149,6 +149,17 @@ def test_a_proven_state_is_not_solved_again() -> None:
     assert solved.due("b")
 
 
+def load_of(scores, *, at=0, pods=()):
+    return SolveLoad(at=at, node_scores=np.array(scores), measured_pods=np.array(pods, bool))
+
+
+@pytest.mark.parametrize(("pods", "due"), [([True, False], True), ([True, True], True), ([False, True], False)])
+def test_a_state_is_due_only_while_no_pod_has_lost_its_signal(pods, due):
+    solved = SolvedStates().after("a", proven=True, load=load_of([0.9], pods=[True, False]))
+
+    assert solved.due("a", load=load_of([0.1], pods=pods)) == due
+
+
 @pytest.mark.parametrize(
     ("loads", "due"),
     [
@@ -159,16 +170,16 @@ def test_a_proven_state_is_not_solved_again() -> None:
     ],
 )
 def test_a_state_without_a_plan_is_due_when_a_node_has_cooled(loads, due):
-    solved = SolvedStates().after("a", proven=True, loads=np.array([0.9, 0.5, np.nan])).after("b", proven=True)
+    solved = SolvedStates().after("a", proven=True, load=load_of([0.9, 0.5, np.nan])).after("b", proven=True)
 
-    assert solved.due("a", loads=np.array(loads)) == due
+    assert solved.due("a", load=load_of(loads)) == due
 
 
 def test_nodes_that_cool_in_turn_cause_one_solve_each():
     solved, due = SolvedStates(), []
     for loads in np.array([[0.9, 0.5], [0.5, 0.9]] * 2):
-        due.append(solved.due("a", loads=loads))
-        solved = solved.after("a", proven=True, loads=loads)
+        due.append(solved.due("a", load=load_of(loads)))
+        solved = solved.after("a", proven=True, load=load_of(loads))
 
     assert due == [True, True, False, False]
 
@@ -182,19 +193,19 @@ def test_nodes_that_cool_in_turn_cause_one_solve_each():
     ],
 )
 def test_a_state_that_load_may_have_blocked_is_due_every_ten_minutes(before, after, minutes):
-    solved, solved_at = SolvedStates().after("a", proven=True, loads=np.array(before), now=0), []
+    solved, solved_at = SolvedStates().after("a", proven=True, load=load_of(before, at=0)), []
     for minute in range(30):
-        if solved.due("a", loads=np.array(after), now=minute * 60):
-            solved = solved.after("a", proven=True, loads=np.array(after), now=minute * 60)
+        if solved.due("a", load=load_of(after, at=minute * 60)):
+            solved = solved.after("a", proven=True, load=load_of(after, at=minute * 60))
             solved_at.append(minute)
 
     assert solved_at == minutes
 
 
 def test_a_state_that_gave_a_plan_is_not_solved_again_for_load():
-    solved = SolvedStates().after("a", proven=True, loads=np.array([0.9])).after("a", proven=True)
+    solved = SolvedStates().after("a", proven=True, load=load_of([0.9])).after("a", proven=True)
 
-    assert not solved.due("a", loads=np.array([0.1]))
+    assert not solved.due("a", load=load_of([0.1]))
 
 
 def test_an_unproven_state_is_solved_three_times() -> None:
