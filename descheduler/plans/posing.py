@@ -60,10 +60,14 @@ class SolveInput:
             object.__setattr__(self, "purpose", KEPT_ROOM)
 
     def summarize_load(self) -> SolveLoad:
-        """Return what is known of the additive resources, with nodes ordered by name and pods by UID."""
+        """Return what is known of the additive resources, with nodes ordered by name and pods by UID.
+
+        A node that is cordoned or not Ready takes no pod, so neither its load nor the loss of its signal matters.
+        """
         cluster, measured = self.context.cluster, self.measured
         resources = sorted(name for name, signal in self.context.policy.signals.resources.items() if signal.additive)
-        scores = (measured.load_of(node, name) for node in sorted(cluster.nodes) for name in resources)
+        nodes = sorted(node.name for node in cluster.nodes.values() if node.ready and not node.cordoned)
+        scores = (measured.load_of(node, name) for node in nodes for name in resources)
         pods = (pod for _, pod in sorted(cluster.pods.items()) if not pod.ended)
         return SolveLoad(
             at=cluster.now,
@@ -76,7 +80,8 @@ class SolveInput:
 class ComputedPlan:
     """The result of a solve: a plan with entries, or the reason why there is none.
 
-    `solution` and `question` are None if there was nothing to solve.
+    `solution` and `question` are None if there was nothing to solve. `skipped_load` is the load under which a state
+    that was solved before was not solved again.
     """
 
     plan: Plan | None = None
@@ -87,6 +92,7 @@ class ComputedPlan:
     state: str = ""
     seconds: float = 0.0
     question: SolveInput | None = None
+    skipped_load: SolveLoad | None = None
 
     @property
     def proven(self) -> bool:
@@ -132,8 +138,10 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     if isinstance(built, ComputedPlan):
         return built
     state = f"{question.purpose.name} {_state(built, question)}"
-    due = question.solved.due(state, load=question.summarize_load())
-    return (built, state) if due else ComputedPlan(built=built, why_none=SAME_STATE)
+    load = question.summarize_load()
+    if question.solved.due(state, load=load, cooler_for=question.context.policy.debounce):
+        return built, state
+    return ComputedPlan(built=built, why_none=SAME_STATE, state=state, skipped_load=load)
 
 
 def _placement_problem(question: SolveInput) -> Posed:

@@ -199,6 +199,8 @@ class PlannerState:
 
     def learn(self, computed: ComputedPlan, *, again: bool = False) -> None:
         """Update the solve metrics, and remember the cluster state unless it needs to be solved again."""
+        if computed.skipped_load is not None:
+            self.solved = self.solved.after_skip(computed.state, load=computed.skipped_load)
         solution = computed.solution
         if solution is None:
             return
@@ -293,6 +295,7 @@ class RequestSolver:
             posed = problem_to_solve(question)
             if not isinstance(posed, ComputedPlan):
                 return None
+            self.memory.learn(posed)  # the caller sees only the last
             idle = PlanningResult(outcome=posed.why_none, computed=posed)
         return idle
 

@@ -6,7 +6,7 @@ leader is gone, which cool-downs apply, and which plans to delete.
 
 import hashlib
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, fields, is_dataclass
+from dataclasses import dataclass, field, fields, is_dataclass, replace
 from typing import Final
 
 import numpy as np
@@ -215,26 +215,29 @@ class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
-    times. But load limits what a node may take, so a state that gave no plan is due when a node has cooled, and now
-    and then for smaller changes. Each node's lowest score counts, so that swaying load causes only a few more solves.
+    times. But load limits what a node may take, so a state that gave no plan is due when a node has stayed cooler, and
+    now and then for smaller changes. Each node's lowest score counts, so that swaying load causes few more solves.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
     _lowest_loads: Mapping[str, SolveLoad] = field(default_factory=dict, compare=False)
+    _cooler_since: Mapping[str, Floats] = field(default_factory=dict, compare=False)
 
-    def due(self, state: str, *, load: SolveLoad | None = None) -> bool:
-        """Return whether a cluster state is worth solving under this load, given the earlier attempts."""
-        if self.tries.get(state, 0) < MOST_SOLVES_PER_STATE:
-            return True
+    def due(self, state: str, *, load: SolveLoad | None = None, cooler_for: float = 0.0) -> bool:
+        """Return whether a cluster state is worth solving under this load, given the earlier attempts.
+
+        A node must have been cooler for `cooler_for` seconds, or every short dip would draw pods to it.
+        """
+        untried = self.tries.get(state, 0) < MOST_SOLVES_PER_STATE
         lowest = self._lowest_loads.get(state)
         if lowest is None or load is None:
-            return False
+            return untried
         measured_nodes = ~np.isnan(lowest.node_scores)
         # A node or pod that has lost its signal may be the busy one that ruled the plan out.
-        lost = np.isnan(load.node_scores[measured_nodes]).any() or not load.measured_pods[lowest.measured_pods].all()
-        if lost or not measured_nodes.any():
+        if np.isnan(load.node_scores[measured_nodes]).any() or not load.measured_pods[lowest.measured_pods].all():
             return False
-        return load.at - lowest.at >= _RETRY_AFTER or bool((lowest.node_scores - load.node_scores >= _COOLED_BY).any())
+        cooled = (load.at - self._time_cooling(state, load) >= cooler_for).any()
+        return untried or bool(cooled or (measured_nodes.any() and load.at - lowest.at >= _RETRY_AFTER))
 
     def after(self, state: str, *, proven: bool, load: SolveLoad | None = None) -> "SolvedStates":
         """Return the counts after a solve that was not cancelled. Pass `load` if it gave no plan."""
@@ -248,4 +251,17 @@ class SolvedStates:
                 node_scores=np.fmin(load.node_scores, earlier.node_scores),
                 measured_pods=load.measured_pods | earlier.measured_pods,
             )
-        return SolvedStates({**kept, state: MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1}, lowest)
+        tries = MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1
+        since = {other: each for other, each in self._cooler_since.items() if other in kept}
+        return SolvedStates({**kept, state: tries}, lowest, since)
+
+    def after_skip(self, state: str, *, load: SolveLoad) -> "SolvedStates":
+        """Return the counts after a state was not due under this load."""
+        if state not in self._lowest_loads:
+            return self
+        return replace(self, _cooler_since={**self._cooler_since, state: self._time_cooling(state, load)})
+
+    def _time_cooling(self, state: str, load: SolveLoad) -> Floats:
+        """Return since when each score has been clearly below its lowest at a solve, or NaN if it is not now."""
+        cooler = self._lowest_loads[state].node_scores - load.node_scores >= _COOLED_BY
+        return np.where(cooler, np.fmin(self._cooler_since.get(state, np.nan), load.at), np.nan)

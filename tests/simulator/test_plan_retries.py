@@ -5,7 +5,24 @@ from dataclasses import replace
 
 import pytest
 
+from simulator.kube.objects import merged
 from tests.simulator.shop import Shop
+
+
+def block_by_load(shop, need, *, cores):
+    """The pod of web on n1 fits only on n2, only after small has gone to n3, and only if busy uses fewer cores."""
+    shop.deploy("web", "n1", "n4", "n4", uses=3, requests=4)
+    shop.deploy("busy", "n2", uses=cores, requests=3.5)
+    shop.deploy("small", "n2", "n3", "n3", uses=0.1, requests=1.5)
+    shop.deploy("wall", "n3", uses=0.1, requests=3)
+    need(shop)
+    shop.run(120)
+    assert shop.evicted() == []
+
+
+def run_busy(shop, *, cores, seconds):
+    shop.use["busy"] = replace(shop.use["busy"], cores=cores)
+    shop.run(seconds)
 
 
 def hot_node(shop):
@@ -26,30 +43,44 @@ def missing_room(shop):
 @pytest.mark.parametrize(
     ("need", "cores_before", "cores_after", "seconds"),
     [
-        (hot_node, 5.5, 1, 180),
-        (pending_pod, 5.5, 1, 180),
-        (missing_room, 5.5, 1, 180),
+        (hot_node, 5.5, 1, 360),
+        (pending_pod, 5.5, 1, 360),
+        (missing_room, 5.5, 1, 360),
         pytest.param(pending_pod, 4.35, 4.1, 660, id="barely"),
     ],
 )
 def test_plan_follows_when_its_destination_cools(need, cores_before, cores_after, seconds):
     with Shop(nodes=4) as shop:
-        # The pod of web on n1 fits only on n2, and only after small has gone to n3.
-        shop.deploy("web", "n1", "n4", "n4", uses=3, requests=4)
-        shop.deploy("busy", "n2", uses=cores_before, requests=3.5)
-        shop.deploy("small", "n2", "n3", "n3", uses=0.1, requests=1.5)
-        shop.deploy("wall", "n3", uses=0.1, requests=3)
-        need(shop)
-        shop.run(120)
-        assert shop.evicted() == []
+        block_by_load(shop, need, cores=cores_before)
 
-        shop.use["busy"] = replace(shop.use["busy"], cores=cores_after)
-        shop.run(seconds)
+        run_busy(shop, cores=cores_after, seconds=seconds)
 
         assert sorted(shop.evicted()) == ["small", "web"]
 
 
-@pytest.mark.parametrize(("cores_after", "seconds"), [(0.1, 180), (1, 540)], ids=["another node cools", "time passes"])
+def test_no_plan_follows_from_short_dips_in_load():
+    with Shop(nodes=4) as shop:
+        block_by_load(shop, pending_pod, cores=5.5)
+
+        for _ in range(2):
+            run_busy(shop, cores=1, seconds=45)
+            run_busy(shop, cores=5.5, seconds=135)
+
+        assert shop.evicted() == []
+
+
+def test_plan_does_not_wait_for_the_signal_of_a_cordoned_node():
+    with Shop(nodes=5) as shop:
+        shop.server.put(merged(shop.server.find("nodes", "n5"), {"spec": {"unschedulable": True}}))
+        block_by_load(shop, pending_pod, cores=5.5)
+        shop.cluster.scraper.silence("n5", 3600)
+
+        run_busy(shop, cores=1, seconds=360)
+
+        assert sorted(shop.evicted()) == ["small", "web"]
+
+
+@pytest.mark.parametrize(("cores_after", "seconds"), [(0.1, 300), (1, 540)], ids=["another node cools", "time passes"])
 def test_no_plan_follows_from_losing_the_use_of_pods(monkeypatch, cores_after, seconds):
     with Shop(nodes=5) as shop:
         # By its request, the pod of web on n1 would fit on n2. By its use it does not.

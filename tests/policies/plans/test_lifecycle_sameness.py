@@ -175,6 +175,30 @@ def test_a_state_without_a_plan_is_due_when_a_node_has_cooled(loads, due):
     assert solved.due("a", load=load_of(loads)) == due
 
 
+@pytest.mark.parametrize(
+    ("minutes", "due"),
+    [
+        pytest.param([[0.1, 0.5]] * 3, True, id="lasting"),
+        pytest.param([[0.1, 0.5]] * 2, False, id="too short"),
+        pytest.param([[0.1, 0.5], [0.9, 0.5], [0.1, 0.5]], False, id="interrupted"),
+        pytest.param([[0.1, 0.5], [0.1, 0.1], [0.9, 0.1]], False, id="on different nodes"),
+    ],
+)
+def test_cooling_must_last(minutes, due):
+    solved = SolvedStates().after("a", proven=True, load=load_of([0.9, 0.5]))
+    *earlier, last = (load_of(scores, at=60 * minute) for minute, scores in enumerate(minutes))
+    for load in earlier:
+        solved = solved.after_skip("a", load=load)
+
+    assert solved.due("a", load=last, cooler_for=120) == due
+
+
+def test_the_retries_of_an_unproven_state_wait_for_a_lost_signal_too():
+    solved = SolvedStates().after("a", proven=False, load=load_of([0.9]))
+
+    assert [solved.due("a", load=load_of([score])) for score in (0.9, np.nan)] == [True, False]
+
+
 def test_nodes_that_cool_in_turn_cause_one_solve_each():
     solved, due = SolvedStates(), []
     for loads in np.array([[0.9, 0.5], [0.5, 0.9]] * 2):
