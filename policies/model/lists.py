@@ -16,6 +16,7 @@ REPLACE: Final = "replace"
 COLLECTIONS: Final[Mapping[Location, str | None]] = {
     ("scope", "namespaces", "exclude"): None,
     ("eviction", "discardEmptyDirs", "matching"): None,
+    ("eviction", "protectedNamespaces"): None,
     ("eviction", "limits"): "scope",
     ("plan", "eviction", "limits"): "scope",
 }
@@ -56,7 +57,7 @@ def describe_loss(at: Location, *, preset: list[Any], written: list[Any]) -> str
         what = f"the limit per {', '.join(lost)}"
     else:
         what = ", ".join(lost) if isinstance(lost[0], str) else f"{len(lost)} of its entries"
-    return (
-        f"replaces the preset's list, and so drops {what}: write {{add: [...]}} to add to it, "
-        "or {replace: [...]} if this is meant"
-    )
+    advice = "write {add: [...]} to add to it, or {replace: [...]} if this is meant"
+    if key and any(one in before for one in after):  # to add a limit that the preset has would be an error
+        advice = "list the limits that you want to keep as well, or write {replace: [...]} if this is meant"
+    return f"replaces the preset's list, and so drops {what}: {advice}"

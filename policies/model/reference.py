@@ -72,8 +72,8 @@ Further documents of `kind: PolicyPatch` merge in the same way; the chart passes
 whole top-level section. Another `signals.source` replaces the preset's resources and objectives.
 
 A list replaces the preset's, or the default. To keep that and add to it, write `exclude: {{add: [payments]}}`.
-`policy check` warns of a list that drops a preset's scratch space, excluded namespaces or limits;
-`{{replace: [...]}}` says that you mean it.
+`policy check` warns of a list that drops a preset's scratch space, excluded or protected namespaces, or limits;
+`{{replace: [...]}}` says that you mean it. `add` cannot change a limit that the list has: write the whole list.
 
 An upgrade does not let a preset, or a saved copy of one, evict a pod that it protected. The changelog names the
 exceptions under "Upgrading": they are corrections, such as reading `safe-to-evict: "true"` as a permission.

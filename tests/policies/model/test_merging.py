@@ -181,6 +181,8 @@ def test_adding_is_not_suggested_inside_an_entry():
         (SCRATCH % "[]", None),
         (SHORT + "scope: {namespaces: {exclude: [ops]}}", "kube-system, monitoring"),
         (SHORT + "scope: {namespaces: {exclude: [kube-system, ops, monitoring]}}", None),
+        (SHORT + "eviction: {protectedNamespaces: [vault]}", "kube-system, monitoring"),
+        (SHORT + "eviction: {protectedNamespaces: {add: [vault]}}", None),
         (SHORT + "scope: {schedulerNames: [default-scheduler]}", None),
         (
             SHORT + "eviction: {limits: [{scope: cluster, max: 1, window: 1h}]}",
@@ -192,6 +194,15 @@ def test_a_list_that_drops_entries_of_the_preset_warns_unless_that_is_meant(text
     found = [(one.line, one.message.partition(":")[0]) for one in loaded(text).warnings]
 
     assert found == ([(2, f"replaces the preset's list, and so drops {lost}")] if lost else [])
+
+
+def test_adding_is_not_advised_for_a_limit_that_the_preset_has():
+    warnings = loaded(SHORT + "eviction: {limits: [{scope: cluster, max: 100, window: 10m}]}").warnings
+
+    (warning,) = (one for one in warnings if one.path == "eviction.limits")
+    assert warning.message.endswith(
+        "node: list the limits that you want to keep as well, or write {replace: [...]} if this is meant"
+    )
 
 
 def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning():
