@@ -131,12 +131,13 @@ def _is_measured(snapshot: Snapshot) -> bool:
 
 
 def _as_the_services_measure(snapshot: Snapshot, api: KubeClient, policy: Policy, *, namespace: str) -> Snapshot:
+    unread = f"this machine read none from the source {policy.signals.source}"
     try:
         measured = read_measurements(api, namespace, snapshot.cluster, policy)
     except NoExtenderError as error:
-        echo(f"warning: load is not measured: {policy.signals.source} gave none here, and {error}", err=True)
+        echo(f"warning: load is not measured: {unread}, and {error}", err=True)
         return snapshot
-    echo(f"using the load that Bayplan's services measured, as {policy.signals.source} gave none here", err=True)
+    echo(f"using the load that Bayplan's services measured, as {unread}", err=True)
     use = {
         name: {**used, **measured.expected_use(snapshot.cluster, policy, name)} for name, used in snapshot.use.items()
     }

@@ -75,8 +75,11 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
         elif isinstance(refusal, Forbidden) and (target or not found.current):
             raise refusal
         elif target is None or refusal is not None:
-            whom = "a later one, and runs with --once" if namespace in found.former else "a later one"
-            kept = f". The Lease in {namespace} would pause {whom}; remove it with `bayplan resume -n {namespace}`"
+            also = " or run with --once" if namespace in found.former else ""
+            kept = (
+                f". The pause is stored in {namespace}, and holds for a descheduler that is later installed there"
+                f"{also}; `bayplan resume -n {namespace}` removes it"
+            )
             raise _NoInstallation(f"nothing was paused: {_describe_miss(found, namespace)}{'' if refusal else kept}")
         current = created or _read_pause(api, target)
         already = "" if created else "already "
@@ -191,7 +194,7 @@ def _search(api: KubeApi, namespace: str, *, done: str, refusal: ApiError | None
 
 def _describe_miss(found: Installations, namespace: str) -> str:
     if not found.current:
-        left = f", only what an earlier one left in {', '.join(sorted(found.former))}" if found.former else ""
+        left = f" (one was uninstalled from {', '.join(sorted(found.former))})" if found.former else ""
         others = "no other namespace has one" if found.complete else "you may not search the other namespaces"
         return f"found no descheduler in {namespace}{left}, and {others}; set Bayplan's namespace with --namespace"
     return f"found no descheduler in {namespace}, but in {', '.join(sorted(found.current))}; choose with --namespace"

@@ -116,7 +116,7 @@ def test_with_only_leftovers_it_fails_but_keeps_a_lease_for_single_runs(cluster,
     resumed = cluster.bayplan("resume")
 
     assert (paused.exit_code, paused.stdout, state) == (Exit.USAGE, "", "paused")
-    assert f"only what an earlier one left in {OWN}" in paused.stderr
+    assert f"(one was uninstalled from {OWN})" in paused.stderr
     assert ("no other namespace has one" if may_list else "you may not search the other") in paused.stderr
     assert (resumed.exit_code, resumed.stdout, paused_in(cluster)) == (0, f"Removed the pause in {OWN}\n", [])
 
