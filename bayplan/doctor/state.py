@@ -9,6 +9,7 @@ from descheduler import reporting
 from policies.values.status import State
 from sources.kube import leases
 from sources.kube.custom_resources import reports_path
+from sources.kube.informers import NOT_LISTED
 
 _FIXES: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
@@ -37,8 +38,17 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
     if state == State.BLIND and _is_warming_up(cause, reader):
         yield note(f"the descheduler is still collecting samples: {cause}", _WAIT)
+    elif state == State.BLIND and _is_listing(cause):
+        yield note("the descheduler has just started and is still listing the cluster", "no action needed")
     elif state in _FIXES and not reported:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
+
+
+def _is_listing(cause: str) -> bool:
+    """Return whether the descheduler only waits for first lists, none of which has failed."""
+    if len(cause) >= reporting.LONGEST_TEXT:  # the last kind is cut off
+        cause = cause.rpartition("; ")[0]
+    return all(part.endswith(NOT_LISTED) for part in cause.split("; "))
 
 
 def _is_warming_up(cause: str, reader: InstallationReader) -> bool:

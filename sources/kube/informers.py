@@ -48,6 +48,7 @@ _USUAL_THROTTLES: Final = 3
 T = TypeVar("T")
 _Raw = Mapping[str, Any]
 
+NOT_LISTED: Final = "not listed yet"  # the first list is under way, and has not failed
 _STALE_AFTER: Final = 150.0  # two and a half bookmark intervals; an older cache may be wrong
 
 
@@ -473,7 +474,7 @@ class ClusterWatch:
 
     def _trouble(self, reflector: Reflector[Any]) -> str | None:
         if not reflector.synced:
-            return reflector.problem or "not listed yet"
+            return reflector.problem or NOT_LISTED
         silent = reflector.stale_for()
         if silent <= self._settings.stale_after:
             return None

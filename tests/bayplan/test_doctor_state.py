@@ -1,5 +1,6 @@
 """`bayplan doctor` on a pause and on the state in the descheduler's report."""
 
+from descheduler.reporting import LONGEST_TEXT
 from policies.values.controls import Pause
 from sources.kube.leases import encode_pause
 from tests.bayplan.test_doctor import NAMESPACE, FakeInstallation
@@ -31,6 +32,18 @@ def test_a_rule_that_rests_is_a_warning_with_advice():
     text = cluster.report("descheduler")
     assert "the descheduler's state is resting: rule memory rests" in text
     assert "raise buoyancy.descheduleAfter" in text
+
+
+def test_first_lists_that_are_under_way_are_a_note_unless_one_has_failed():
+    cluster = FakeInstallation()
+    status = cluster.named("DeschedulerReport", "descheduler")["status"]
+    listing = "pods could not be read: not listed yet"
+
+    for cause in (listing, "; ".join([listing] * 20)[:LONGEST_TEXT]):
+        status |= {"state": "blind", "cause": cause}
+        assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
+    status |= {"cause": f"{listing}; csidrivers could not be read: 403 Forbidden"}
+    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
 
 
 def test_too_little_history_is_a_note_in_a_loop_and_a_warning_for_single_runs():
