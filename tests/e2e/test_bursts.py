@@ -1,11 +1,11 @@
 """A burst of pods between two scrapes: what no sample shows yet must not let them pile up on one node."""
 
-import threading
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from typing import Any, Self
+from typing import Any
 
 import pytest
 
@@ -101,46 +101,34 @@ def test_a_burst_spreads_by_load_although_no_sample_shows_it(
     extender = placing.start(policy, measured=len(demand.bases))
     first = extender.readyz()["policyHash"]
 
-    with _Burst(placing) as burst:
+    with ThreadPoolExecutor(1) as pool:
+        burst = pool.submit(_burst, placing, demand)
         # A scrape that has seen some of the pods for a moment, and at once a poll: a changed policy brings one.
         paced.pace(1)
         extender.use(policy | {"steering": {"avoidSource": "11m"}})
-    wait_until(lambda: len(demand.bound()) == PODS, "every pod to be bound")
+    took = burst.result()
 
     loads = demand.loads(time.time())
     mean = sum(loads.values()) / len(loads)
     record_property("busiest_to_mean", f"{max(loads.values()) / mean:.3f}")
     record_property("mean_and_least_load", f"{mean:.2f}, {min(loads.values()):.2f}")
-    record_property("burst_seconds", round(burst.took, 1))
+    record_property("burst_seconds", round(took, 1))
     assert extender.readyz()["policyHash"] != first
     assert max(loads.values()) <= 1.25 * mean
 
 
-class _Burst:
-    """The pods, created evenly over the time with two connections while the block runs and until all are there."""
+def _burst(placing: Placing, demand: Demand) -> float:
+    """Create the pods evenly over the time, and return the seconds that it took.
 
-    def __init__(self, placing: Placing) -> None:
-        self._placing = placing
-        self._began = time.monotonic()
-        self._halves = [threading.Thread(target=self._create, args=(start,)) for start in (0, 1)]
-        self.took = 0.0
-
-    def __enter__(self) -> Self:
-        for half in self._halves:
-            half.start()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        for half in self._halves:
-            half.join()
-        self.took = time.monotonic() - self._began
-
-    def _create(self, start: int) -> None:
-        with self._placing.scene.api.clone() as api:
-            for number in range(start, PODS, 2):
-                time.sleep(max(0.0, self._began + number * SECONDS / PODS - time.monotonic()))
-                body = self._placing.body(f"web-{number}", "400m")
-                api.create(f"/api/v1/namespaces/{self._placing.scene.namespace}/pods", body)
+    Each waits for the last to be bound. After a stall, the scheduler would place its backlog by outdated scores.
+    """
+    began = time.monotonic()
+    with placing.scene.api.clone() as api:
+        for number in range(PODS):
+            time.sleep(max(0.0, began + number * SECONDS / PODS - time.monotonic()))
+            api.create(f"/api/v1/namespaces/{placing.scene.namespace}/pods", placing.body(f"web-{number}", "400m"))
+            wait_until(lambda earlier=number: len(demand.bound()) > earlier, "the pod to be bound", interval=0.01)
+    return time.monotonic() - began
 
 
 def _signals(prometheus: PrometheusProcess) -> dict[str, Any]:
