@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bayplan.explain.printing import columns
-from descheduler.plans.consolidation.dry_run import consolidation_as_dict
+from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.model.policy import Policy

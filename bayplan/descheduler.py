@@ -34,9 +34,9 @@ from bayplan.common import (
     stop_on_signals,
 )
 from bayplan.terminal import echo, echo_document
-from descheduler import printing
-from descheduler.decisions import CycleResult
-from descheduler.process import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
+from descheduler.process import printing
+from descheduler.process.service import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy
+from descheduler.reporting.decisions import CycleResult
 from policies.model.document import PolicyErrors
 from policies.model.policy import Policy, needs_loop
 from sources.kube.api import ApiError, KubeApi, Unauthorized

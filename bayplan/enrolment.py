@@ -11,7 +11,7 @@ import click
 from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
 from bayplan.terminal import echo
-from descheduler.enrolment import recreate_stranded
+from descheduler.cycle.enrolment import recreate_stranded
 from descheduler.evictor import AnswerKind
 from policies.enrolment import STOPPED
 from sources.kube import enrolment as kube

@@ -12,9 +12,10 @@ from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.installations import read_activity
 from bayplan.live import cluster_connection
 from bayplan.terminal import echo
-from descheduler import closing, detaching
-from descheduler.ledger import LedgerKeeper
-from descheduler.undoing import Undoer
+from descheduler.consolidation import closing
+from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves import detaching
+from descheduler.moves.undoing import Undoer
 from policies.values.cluster import Node
 from policies.values.handover import closed_by, is_closed
 from policies.values.pods import Pod

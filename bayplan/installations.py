@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
 
 from bayplan.common import DEFAULT_NAMESPACE
-from descheduler import reporting
+from descheduler.reporting import reporter
 from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
 from sources.runtime import Clock, SystemClock
@@ -35,7 +35,7 @@ class _Trace:
 
 _ACCOUNT: Final = _Trace("/api/v1", "serviceaccounts", _DESCHEDULER)
 _LEADER: Final = _Trace("/apis/coordination.k8s.io/v1", "leases", _DESCHEDULER)
-_REPORT: Final = _Trace(f"/apis/{custom_resources.API_VERSION}", "deschedulerreports", reporting.NAME)
+_REPORT: Final = _Trace(f"/apis/{custom_resources.API_VERSION}", "deschedulerreports", reporter.NAME)
 _WORKLOADS: Final = (
     _Trace("/apis/apps/v1", "deployments", _DESCHEDULER),
     _Trace("/apis/batch/v1", "cronjobs", _DESCHEDULER),

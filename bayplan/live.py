@@ -23,7 +23,7 @@ from bayplan.common import (
 from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, connect_prometheus, read_measurements
 from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, progress
-from descheduler.live_snapshot import take_live_snapshot
+from descheduler.cycle.live_snapshot import take_live_snapshot
 from policies.feasibility.node_filters import ignored_resources
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy

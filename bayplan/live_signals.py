@@ -14,7 +14,7 @@ import numpy as np
 
 from bayplan.common import in_pod
 from bayplan.explain.load import reported_users
-from descheduler import reporting
+from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
 from policies.scoring.assumed_load import full_capacity
@@ -149,7 +149,7 @@ def _standing(row: Mapping[str, Any]) -> NodeStanding:
 def _reported_use(api: KubeApi, namespace: str, cluster: Cluster, policy: Policy) -> Iterator[tuple[str, str, float]]:
     """Yield resource, pod and use for the top users of hot nodes in the descheduler's last cycle, unless it is old."""
     try:
-        report = api.request("GET", reports_path(namespace, reporting.NAME)).body.get("status") or {}
+        report = api.request("GET", reports_path(namespace, reporter.NAME)).body.get("status") or {}
     except ApiError:
         return
     for node, resource in {(one["node"], one["resource"]) for one in (report.get("lastRun") or {}).get("topUsers", ())}:

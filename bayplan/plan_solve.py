@@ -24,7 +24,7 @@ from bayplan.common import (
 from bayplan.live import ClusterAccess, live_policy, live_snapshot, policy_or_default
 from bayplan.policy_choice import ChosenPolicy, Origin, given_policy
 from bayplan.terminal import echo, echo_document, progress
-from descheduler.plans.consolidation.dry_run import consolidate_snapshot
+from descheduler.consolidation.dry_run import consolidate_snapshot
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.printing import as_json, print_room, print_tables
 from descheduler.solver import protocol

@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-from descheduler.decisions import CycleResult
-from descheduler.process import DeschedulerConfig, Process
+from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.reporting.decisions import CycleResult
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.consolidation.solving import consolidate
 from descheduler.solver.opening import GuardedSolver, open_solver

@@ -16,7 +16,7 @@ from bayplan.common import DEFAULT_NAMESPACE
 from bayplan.policy import with_prometheus
 from bayplan.policy_choice import ChosenPolicy, Origin
 from bayplan.terminal import Task, progress
-from descheduler.plans.consolidation.dry_run import consolidation_as_dict
+from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset

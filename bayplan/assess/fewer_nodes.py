@@ -7,7 +7,7 @@ from typing import Final
 import numpy as np
 
 from bayplan.common import DEFAULT_NAMESPACE
-from descheduler.plans.consolidation.dry_run import consolidate_snapshot
+from descheduler.consolidation.dry_run import consolidate_snapshot
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.consolidation import Consolidation

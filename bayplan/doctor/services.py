@@ -9,7 +9,7 @@ from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, InstallationReader, InstalledContainer, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.doctor.signals import about_signals, written_at
-from descheduler import reporting
+from descheduler.reporting import reporter
 from policies.model.fields import duration_text, seconds
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import unix_seconds
@@ -222,7 +222,7 @@ def check_last_run(installation: InstallationReader) -> Iterator[Finding]:
     logs = f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=50"
     look = f"{installation.kubectl} describe {container}\n{logs}"
     run = (
-        (installation.find(reports_path(installation.namespace, reporting.NAME)) or {}).get("status", {}).get("lastRun")
+        (installation.find(reports_path(installation.namespace, reporter.NAME)) or {}).get("status", {}).get("lastRun")
     )
     if not run:
         if _age(installation, container.workload) > overdue:

@@ -5,7 +5,7 @@ from typing import Final
 
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
-from descheduler import reporting
+from descheduler.reporting import reporter
 from policies.values.status import State
 from sources.kube import leases
 from sources.kube.custom_resources import reports_path
@@ -33,7 +33,7 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
 
     This is only a warning, because the descheduler's report may be out of date.
     """
-    status = (reader.find(reports_path(reader.namespace, reporting.NAME)) or {}).get("status", {})
+    status = (reader.find(reports_path(reader.namespace, reporter.NAME)) or {}).get("status", {})
     state, cause = status.get("state", ""), status.get("cause", "")
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
     if state == State.BLIND and _is_warming_up(cause, reader):
@@ -46,7 +46,7 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
 
 def _is_listing(cause: str) -> bool:
     """Return whether the descheduler only waits for first lists, none of which has failed."""
-    if len(cause) >= reporting.LONGEST_TEXT:  # the last kind is cut off
+    if len(cause) >= reporter.LONGEST_TEXT:  # the last kind is cut off
         cause = cause.rpartition("; ")[0]
     return all(part.endswith(NOT_LISTED) for part in cause.split("; "))
 

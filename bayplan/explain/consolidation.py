@@ -3,8 +3,8 @@
 import threading
 
 from bayplan.explain.inputs import Inputs, Json, SavedInputs
-from descheduler.plans.consolidation.dry_run import consolidate_snapshot, pin_as_dict
-from descheduler.plans.consolidation.survey import ConsolidationInput, Survey
+from descheduler.consolidation.dry_run import consolidate_snapshot, pin_as_dict
+from descheduler.consolidation.survey import ConsolidationInput, Survey
 from policies.eviction.context import EvictionContext
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.values.consolidation import Stay, StayReason

@@ -17,11 +17,11 @@ from bayplan.common import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.live_signals import NoExtenderError, ask_extender, connect_prometheus
 from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
-from descheduler import reporting
-from descheduler.events import COMPONENT
-from descheduler.ledger import LedgerKeeper, LedgerUnreadable
-from descheduler.obstacles import ObstacleFinder
+from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
+from descheduler.reporting import reporter
+from descheduler.reporting.events import COMPONENT
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.memory import memory_rules
@@ -112,7 +112,7 @@ class LiveInputs:
     @cached_property
     def report(self) -> Json:
         """The status of the DeschedulerReport."""
-        return self._get("descheduler's report", reports_path(self.namespace, reporting.NAME)).get("status") or {}
+        return self._get("descheduler's report", reports_path(self.namespace, reporter.NAME)).get("status") or {}
 
     @cached_property
     def controls(self) -> Controls:

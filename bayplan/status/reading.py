@@ -18,10 +18,10 @@ from bayplan.installations import has_leader
 from bayplan.powers import powers_of
 from bayplan.status.granted import enrolled_namespaces, granted_rights
 from bayplan.status.moves import describe_moves, describe_plan
-from descheduler import reporting
-from descheduler.ledger import LedgerKeeper, LedgerUnreadable
+from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
-from descheduler.top_users import in_shares, top_users
+from descheduler.reporting import reporter
+from descheduler.reporting.top_users import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
@@ -103,7 +103,7 @@ class StatusReader:
         return None
 
     def _report(self) -> Json:
-        return (self._installation.find(reports_path(self._namespace, reporting.NAME)) or {}).get("status") or {}
+        return (self._installation.find(reports_path(self._namespace, reporter.NAME)) or {}).get("status") or {}
 
     def _policy(self) -> Policy:
         return self._inputs.loaded.policy

@@ -7,8 +7,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
+from descheduler.moves.snapshots import WatchedClusters
 from descheduler.plans.context import ClusterReader, ReadCluster
-from descheduler.snapshots import WatchedClusters
 from policies.model.policy import Policy
 from policies.plans.pod_tracker import PlanPodTracker, same_for_progress
 from policies.values import cluster

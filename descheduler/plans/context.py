@@ -9,14 +9,14 @@ from typing import Final, Protocol, TypeAlias
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from descheduler.controls import ControlsReader, StopTracker
-from descheduler.events import EventWriter
-from descheduler.evicting import EvictionGate
-from descheduler.ledger import LedgerKeeper
-from descheduler.moving import Mover
+from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves.controls import ControlsReader, StopTracker
+from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.surging import Mover
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
-from descheduler.reporting import Reporter
+from descheduler.reporting.events import EventWriter
+from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Victim

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Final, TypeAlias
 
-from descheduler.ledger import LedgerUnreadable
+from descheduler.ledger.keeper import LedgerUnreadable
 from descheduler.plans.disruptions import DisruptionRunner, PlanProgressMonitor
 from descheduler.plans.guard import AbortWatcher, PlanGuard, RepairStop, retry_transient
 from descheduler.plans.installation import install

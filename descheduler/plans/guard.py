@@ -11,11 +11,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Final
 
-from descheduler import evicting
-from descheduler.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, RecordingEvictor, still_runs
-from descheduler.ledger import Ledger
-from descheduler.observing import on_one_clock
+from descheduler.ledger.keeper import Ledger, on_one_clock
+from descheduler.moves import evicting
+from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop

@@ -4,17 +4,12 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from descheduler.observing import CycleState
-from policies.eviction.placeholders import IDLE_CORES, idle_workloads, is_among
-from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
+from policies.eviction.placeholders import IDLE_CORES, is_among
 from policies.scope import workload_of
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.estimating import estimate_use_of
 from policies.scoring.expected_use import ExpectedUse
-from policies.scoring.resource_scores import Anchors
 from policies.values.pods import Pod
 from policies.values.resources import CPU
-from policies.values.signals import Grid, NodeStanding
+from policies.values.signals import NodeStanding
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -53,33 +48,3 @@ class LoadMeasurements(ExpectedUse):
 
 
 NOTHING_MEASURED: Final = LoadMeasurements()
-
-
-def collect_measurements(
-    state: CycleState, *, pods: Mapping[str, Grid], workloads: Mapping[str, Grid]
-) -> LoadMeasurements:
-    """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
-    if state.analysis is None:
-        return NOTHING_MEASURED
-    bound, history = state.analysis.bound_pods, state.history_with(workloads)
-    expected = estimate_use_of(bound.by_node, history, signals=state.policy.signals, ratios_for=[*bound])
-    return LoadMeasurements(
-        standings=state.standings,
-        use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
-        ratios=expected.ratios,
-        replicas=expected.replicas,
-        residents=expected.residents,
-        idle=idle_workloads(workloads.get(CPU)),
-    )
-
-
-def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
-    """Return the usage of each measured pod by UID, converted from a score to the resource's own unit."""
-    signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
-    anchors = Anchors(signal.zero, signal.full)
-    for name, score in pod_scores(analysis, grid, resource=resource).items():
-        pod = analysis.bound_pods.by_name[name]
-        use = score * full_capacity(analysis.cluster.nodes.get(pod.node or ""), resource, anchors)
-        if use >= 0:  # NaN where the node declares none
-            found[pod.uid] = use
-    return found

@@ -5,9 +5,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
-from descheduler.events import Notice, about_pod
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.store import closed
+from descheduler.reporting.events import Notice, about_pod
 from policies.plans.progress import Progress
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
 from policies.values.pods import Pod

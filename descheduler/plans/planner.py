@@ -9,8 +9,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from descheduler import evictor
-from descheduler.handover import HandoverKeeper
-from descheduler.ledger import SETTLES_AFTER, Ledger, LedgerUnreadable
+from descheduler.consolidation.handover import HandoverKeeper
+from descheduler.ledger.keeper import SETTLES_AFTER, Ledger, LedgerUnreadable
 from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
@@ -47,7 +47,7 @@ from policies.values.status import State
 from sources.kube import api
 
 if TYPE_CHECKING:
-    from descheduler.plans.consolidation.emptying import Consolidator
+    from descheduler.consolidation.emptying import Consolidator
 
 _LOG: Final = logging.getLogger("descheduler.planning.attempt")
 
@@ -379,7 +379,7 @@ class Planner:
 
     def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
         """Take the next step of consolidation, which is a plan only while a closed node has pods that may move."""
-        from descheduler.plans.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
+        from descheduler.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
 
         if self.handover is None:
             return PlanningResult(outcome=UNWANTED, detail="this planner cannot close nodes")

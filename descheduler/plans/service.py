@@ -9,18 +9,18 @@ from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
-from descheduler.controls import StopTracker
-from descheduler.events import EventWriter, MutedEventWriter
-from descheduler.evicting import EvictionGate
-from descheduler.handover import HandoverKeeper
-from descheduler.ledger import EmptyLedgerKeeper, LedgerKeeper
+from descheduler.consolidation.handover import HandoverKeeper
+from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper
+from descheduler.moves.controls import StopTracker
+from descheduler.moves.evicting import EvictionGate
 from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
 from descheduler.plans.planner import Planner
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers
 from descheduler.plans.solving import BUSY, OBSERVED, RESTING, STANDBY, UNREADABLE, PlanningResult, PlanSolver
 from descheduler.plans.store import PlanStore, SlotKeeper
-from descheduler.reporting import Reporter
+from descheduler.reporting.events import EventWriter, MutedEventWriter
+from descheduler.reporting.reporter import Reporter
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.solution import Solver
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED

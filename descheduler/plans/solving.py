@@ -8,8 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from descheduler.ledger import Ledger
-from descheduler.observing import on_one_clock
+from descheduler.ledger.keeper import Ledger, on_one_clock
 from descheduler.plans import outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.from_solution import to_plan

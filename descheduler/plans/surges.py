@@ -5,8 +5,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Final
 
-from descheduler.ledger import Ledger
-from descheduler.observing import on_one_clock
+from descheduler.ledger.keeper import Ledger, on_one_clock
 from descheduler.plans.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
 from policies.eviction.context import EvictionContext

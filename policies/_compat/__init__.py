@@ -42,8 +42,7 @@ class _Finder:
         if spec is None or spec.origin is None:  # without an origin: a folder that only stale bytecode keeps alive
             if name in moved():
                 return ModuleSpec(name, _RemovedModuleLoader(name, str(_TABLE)), is_package=True)
-        # Not packages: `from package import module` asks for the attribute first, which would read the table.
-        elif isinstance(spec.loader, SourceFileLoader) and spec.submodule_search_locations is None:
+        elif isinstance(spec.loader, SourceFileLoader):
             spec.loader = _ModuleLoader(name, spec.origin)
         return spec
 
@@ -54,7 +53,7 @@ class _ModuleLoader(SourceFileLoader):
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
         add_old_names(module)
-        vars(module).setdefault("__getattr__", partial(_resolve, self.name))
+        vars(module).setdefault("__getattr__", partial(_resolve, self.name, path=vars(module).get("__path__")))
 
 
 class _RemovedModuleLoader(SourceFileLoader):
@@ -68,8 +67,10 @@ class _RemovedModuleLoader(SourceFileLoader):
             del module.__path__  # not a package; a package would be asked for each name twice, and warn twice
 
 
-def _resolve(module: str, name: str) -> object:
-    new = None if name.startswith("_") else moved().get(f"{module}:{name}")
+def _resolve(module: str, name: str, *, path: Sequence[str] | None = None) -> object:
+    # `from package import module` asks for the attribute first, which must not read the table.
+    is_module = path is not None and PathFinder.find_spec(f"{module}.{name}", path) is not None
+    new = None if name.startswith("_") or is_module else moved().get(f"{module}:{name}")
     if new is None:
         raise AttributeError(f"module {module!r} has no attribute {name!r}")
     new_module, new_name = new.split(":")

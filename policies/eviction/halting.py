@@ -7,10 +7,14 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
+from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import NO_EXTENDER, READABLE, UNUSABLE_NODES, is_paused
 from policies.eviction.rails.failed_starts import PODS_NOT_STARTING
+from policies.eviction.rails.order import CLUSTER_RAILS
 from policies.model.policy import Policy
 from policies.values.controls import Controls
+from policies.values.evictions import Candidate, Refusal
+from policies.values.pods import Pod
 from policies.values.status import State
 
 # Under these rails no surge can end well. The others let it finish, or wait until its own deadline.
@@ -45,3 +49,11 @@ def _halts(policy: Policy, controls: Controls) -> Iterator[Halt]:
     if policy.eviction.mode == "observe":
         yield Halt(State.OBSERVING, "eviction.mode is observe")
     yield from (Halt(State.STOPPED, str(stop)) for stop in controls.lasting_stops if stop.rail in _OUTAGES)
+
+
+def cluster_halts(context: EvictionContext) -> Iterator[Refusal]:
+    """Check the cluster-wide rails with a dummy pod that has only a scheduler name."""
+    for scheduler in context.policy.scope.scheduler_names:
+        pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
+        candidate = Candidate(pod=pod, node="", rule="", reason="", needs_extender=context.policy.needs_extender)
+        yield from filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS))

@@ -1,7 +1,7 @@
 """The state machine of a surge: given the surge's eviction record and the cluster, it computes the updated record.
 
-This module has no side effects. `descheduler/moving.py` stores the updated record and acts on its phase: in Landed it
-evicts the old pod, and in GivingBack it returns that pod to its ReplicaSet.
+`descheduler/moves/surging.py` stores the updated record and acts on its phase: in Landed it evicts the old pod, and in
+GivingBack it returns that pod to its ReplicaSet.
 """
 
 from collections.abc import Container, Iterator

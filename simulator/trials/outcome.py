@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from descheduler.decisions import CycleResult, DecisionKind
+from descheduler.reporting.decisions import CycleResult, DecisionKind
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.evictions import EvictionRecord, RecordState

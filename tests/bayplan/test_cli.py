@@ -106,7 +106,7 @@ def test_failures_on_purpose_have_their_exit_codes(error: click.ClickException, 
 def test_the_descheduler_starts_without_planner_solver_and_snapshot_schema() -> None:
     modules = imported_by("descheduler", "run", "--help")
 
-    assert "descheduler.cycle" in modules
+    assert "descheduler.cycle.steps" in modules
     assert not modules & {"descheduler.plans.planner", "descheduler.solver", "sources.snapshots"}
 
 

@@ -8,8 +8,8 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from descheduler.plans.consolidation.emptying import SINGLE_RUN
-from descheduler.process import DeschedulerConfig, Process, report_rejected_policy
+from descheduler.consolidation.emptying import SINGLE_RUN
+from descheduler.process.service import DeschedulerConfig, Process, report_rejected_policy
 from descheduler.solver.opening import open_solver
 from policies.values.handover import CLOSED_TAINT, ClosedNode, ConsolidationReport, format_time
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE

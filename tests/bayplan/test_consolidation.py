@@ -17,7 +17,7 @@ from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import NOW
-from tests.descheduler.plans.consolidation.clusters import QUARTER_FULL, cluster_of
+from tests.descheduler.consolidation.clusters import QUARTER_FULL, cluster_of
 
 PINNED = cluster_of(pods={"web-0": {"local_storage": ("data",)}, "db-0": {"ready_since": NOW - 20}})
 THREE = cluster_of({"n1": "web", "n2": "web", "n3": "web"})

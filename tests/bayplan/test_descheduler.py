@@ -10,7 +10,7 @@ from click.testing import CliRunner, Result
 from bayplan import descheduler
 from bayplan.cli import main
 from bayplan.common import ClusterUnreachable, Exit, NoLease, ProcessSettings
-from descheduler.process import Process
+from descheduler.process.service import Process
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure

@@ -1,6 +1,6 @@
 """`bayplan doctor` on a pause and on the state in the descheduler's report."""
 
-from descheduler.reporting import LONGEST_TEXT
+from descheduler.reporting.reporter import LONGEST_TEXT
 from policies.values.controls import Pause
 from sources.kube.leases import encode_pause
 from tests.bayplan.test_doctor import NAMESPACE, FakeInstallation

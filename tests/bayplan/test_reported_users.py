@@ -5,10 +5,10 @@ from contextlib import closing, nullcontext
 import pytest
 
 from bayplan.explain.inputs import LiveInputs
-from descheduler import reporting
-from descheduler.cycle_signals import CycleSignals
-from descheduler.ledger import Ledger
-from descheduler.top_users import MOST_NODES
+from descheduler.cycle.signals import CycleSignals
+from descheduler.ledger.keeper import Ledger
+from descheduler.reporting import reporter
+from descheduler.reporting.top_users import MOST_NODES
 from policies.model.loading import load
 from sources.kube.api import NotFound
 from sources.kube.decode_fields import rfc3339
@@ -16,7 +16,7 @@ from tests.bayplan.test_explain import Api, explain
 from tests.bayplan.test_status import REPORT, listed, status
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.deploy.test_crds import complaints, schema
-from tests.descheduler.test_reporting import result
+from tests.descheduler.reporting.test_reporting import result
 from tests.raw import raw_node, raw_workload
 from tests.sources.kubelet.fake import SHORT_POLICY, Cgroup, FakeKubelet, FakeKubelets
 
@@ -31,7 +31,7 @@ def last_run(**nodes):
         signals = CycleSignals(lambda _, some: asked.append(some) or reader, rules=(), timed=lambda _: nullcontext())
         state = signals.evaluate(cluster, Ledger(records=(), now=NOW), load(SHORT_POLICY, file="policy.yaml"))
     assert kubelets.asked == dict.fromkeys(nodes, 1)
-    return reporting.last_run(result(top_users=state.top_users))
+    return reporter.last_run(result(top_users=state.top_users))
 
 
 @pytest.fixture

@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.bayplan.test_explain import Api
-from tests.descheduler.test_stuck_pods import add, alone, crash, fail
+from tests.descheduler.cycle.test_stuck_pods import add, alone, crash, fail
 
 POLICY = """
 preset: standalone

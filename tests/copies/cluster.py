@@ -7,9 +7,9 @@ from functools import cache
 
 import numpy as np
 
-from descheduler.cycle_signals import CycleSignals
-from descheduler.ledger import Ledger
-from descheduler.observing import propose
+from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.state import propose
+from descheduler.ledger.keeper import Ledger
 from policies.eviction.choosing import choose
 from policies.eviction.rails.order import RAILS
 from policies.eviction.rules.registry import rules_for

@@ -7,8 +7,8 @@ import pytest
 import yaml
 
 from bayplan.cli import COMMANDS
-from descheduler import decisions
-from descheduler.metrics import Metrics
+from descheduler.reporting import decisions
+from descheduler.reporting.metrics import Metrics
 from extender.service import ExtenderService
 from policies.model.loading import load, load_preset
 from simulator.kube.server import ApiServer

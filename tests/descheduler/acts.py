@@ -4,11 +4,11 @@ import random
 from dataclasses import dataclass, field
 from typing import Any
 
-from descheduler import evicting
-from descheduler.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.leader_election import Elector, LeaseSettings
-from descheduler.ledger import Ledger, LedgerKeeper
+from descheduler.ledger.keeper import Ledger, LedgerKeeper
+from descheduler.moves import evicting
+from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions
+from descheduler.process.leader_election import Elector, LeaseSettings
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.pods import Pod
 from simulator.kube.server import ApiServer

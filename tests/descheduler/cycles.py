@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from descheduler.decisions import DecisionKind
+from descheduler.reporting.decisions import DecisionKind
 from tests.descheduler.site import Process, Site, policy
 
 TEN_MINUTES = 600.0

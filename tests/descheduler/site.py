@@ -5,16 +5,17 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from descheduler.cycle import ClusterSource, Cycle, CycleDependencies
-from descheduler.decisions import CycleResult
-from descheduler.events import EventWriter
-from descheduler.evicting import EvictionGate
-from descheduler.leader_election import Elector, LeaseSettings
-from descheduler.ledger import LedgerKeeper
-from descheduler.metrics import Metrics
+from descheduler.cycle.dependencies import ClusterSource, CycleDependencies
+from descheduler.cycle.steps import Cycle
+from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.snapshots import ListedClusters
 from descheduler.plans.requests import PlanRequestQueue
-from descheduler.reporting import Reporter
-from descheduler.snapshots import ListedClusters
+from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.reporting.decisions import CycleResult
+from descheduler.reporting.events import EventWriter
+from descheduler.reporting.metrics import Metrics
+from descheduler.reporting.reporter import Reporter
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy

@@ -6,7 +6,7 @@ import pytest
 
 from descheduler import evictor
 from descheduler.evictor import AnswerKind, ApiEvictor, RecordingEvictor, last_check_for, still_runs
-from descheduler.leader_election import Elector, LeaseSettings
+from descheduler.process.leader_election import Elector, LeaseSettings
 from policies.values.evictions import RecordState
 from policies.values.pods import Phase, Pod
 from simulator.kube.faults import Delayed, Fail, LostAnswer, LostRequest, Unconnected

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from descheduler.decisions import DecisionKind
+from descheduler.reporting.decisions import DecisionKind
 from policies.model.policy import Policy
 from policies.values.pods import Phase
 from tests.builders import NOW

@@ -6,8 +6,8 @@ from typing import Final
 
 import pytest
 
-from descheduler.decisions import DecisionKind
-from descheduler.snapshots import WatchedClusters
+from descheduler.moves.snapshots import WatchedClusters
+from descheduler.reporting.decisions import DecisionKind
 from simulator.kube.faults import After, Before, Fail
 from simulator.kube.objects import Failure, FailureCause
 from sources.kube.custom_resources import records_path

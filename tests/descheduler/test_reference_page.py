@@ -5,11 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from descheduler import decisions, evicting, handover
-from descheduler.metrics import Metrics
+from descheduler.consolidation import handover
+from descheduler.moves import evicting
 from descheduler.plans import outcome as plan_telling
 from descheduler.plans import solving
 from descheduler.plans.context import PlanMetrics
+from descheduler.reporting import decisions
+from descheduler.reporting.metrics import Metrics
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.values.evictions import Landing, RecordState
 from policies.values.plans import PlanPhase

@@ -9,9 +9,9 @@ import yaml
 from prometheus_client import CollectorRegistry
 from prometheus_client.metrics_core import Metric
 
-from descheduler.metrics import Metrics
 from descheduler.plans import guard
 from descheduler.plans.context import PlanMetrics
+from descheduler.reporting.metrics import Metrics
 from extender.gauges import Gauges
 from extender.metrics import RequestMetrics
 from policies.eviction.gains import RESOLVED

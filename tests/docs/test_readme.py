@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from controlplane.autoscaler import software
-from descheduler import decisions
+from descheduler.reporting import decisions
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text()

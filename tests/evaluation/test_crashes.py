@@ -2,7 +2,7 @@
 
 from collections import Counter
 
-from descheduler import detaching
+from descheduler.moves import detaching
 from evaluation.crashes.runs import run
 from policies.eviction import moves
 

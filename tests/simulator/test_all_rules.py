@@ -195,7 +195,7 @@ def test_all_rules_settle(extender, seed):
 @pytest.mark.parametrize("seed", range(depth(1, 40)))
 def test_all_rules_settle_beside_consolidation(seed, monkeypatch):
     """With an even seed an autoscaler removes the emptied nodes. Otherwise they are opened again."""
-    monkeypatch.setattr("descheduler.plans.consolidation.answers._SOLVE_EVERY", 60.0)
+    monkeypatch.setattr("descheduler.consolidation.answers._SOLVE_EVERY", 60.0)
     waits = {"minPodAge": "30s", "coolDown": IMPATIENT["coolDown"]}
     consolidation = {"mode": "enforce", "quietFor": "30s", "removeWithin": "4m", "margin": "0%", "limits": []}
     more = {

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.evictor import AnswerKind, delete_unbound
-from descheduler.process import NotLeading, Process, report_rejected_policy
+from descheduler.process.service import NotLeading, Process, report_rejected_policy
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named

@@ -7,8 +7,8 @@ import yaml
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from descheduler.plans.consolidation import answers
-from descheduler.plans.consolidation.emptying import NO_RIGHT
+from descheduler.consolidation import answers
+from descheduler.consolidation.emptying import NO_RIGHT
 from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup

@@ -13,8 +13,8 @@ from simulator.scheduling.extenders import ExtenderError, WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
 from simulator.services import OWN, own_pod
 from sources.kube.api import ApiResponse, Unreachable
+from tests.descheduler.process.test_process import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
-from tests.descheduler.test_process import PolicyInMemory
 
 TICK: Final = 0.1
 # While nothing is written only time-outs can fall due, and the extender's are whole seconds.

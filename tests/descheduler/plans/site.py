@@ -10,11 +10,8 @@ from dataclasses import dataclass, field
 from threading import Event
 from typing import Any
 
-from descheduler.events import EventWriter
-from descheduler.evicting import EvictionGate
-from descheduler.leader_election import Elector, LeaseSettings
-from descheduler.ledger import LedgerKeeper
-from descheduler.metrics import Metrics
+from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves.evicting import EvictionGate
 from descheduler.plans.cluster_view import ListingClusterReader, ScalableOwnersReader
 from descheduler.plans.context import PlanDependencies, PlanMetrics
 from descheduler.plans.planner import Planner
@@ -22,7 +19,10 @@ from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue
 from descheduler.plans.solving import PlanningResult, PlanSolver
 from descheduler.plans.store import PlanStore, SlotKeeper
-from descheduler.reporting import Reporter
+from descheduler.process.leader_election import Elector, LeaseSettings
+from descheduler.reporting.events import EventWriter
+from descheduler.reporting.metrics import Metrics
+from descheduler.reporting.reporter import Reporter
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Proof, Solution, Stop
 from policies.model.loading import LoadedPolicy

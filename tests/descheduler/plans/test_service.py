@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from descheduler.plans.requests import PlanRequest
-from descheduler.process import DeschedulerConfig, Process
+from descheduler.process.service import DeschedulerConfig, Process
 from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
@@ -23,8 +23,8 @@ from simulator.kube.objects import Failure
 from sources.signals.reader import Inventory
 from tests.descheduler.plans.site import OWN, Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, attempts, in_phase, started
+from tests.descheduler.process.test_process import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
-from tests.descheduler.test_process import PolicyInMemory
 from tests.manifests import rights
 
 GRACE = 1

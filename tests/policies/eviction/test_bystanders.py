@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.observing import without_destination
+from descheduler.cycle.state import without_destination
 from policies.eviction.bystanders import OUTSTANDING
 from policies.eviction.choosing import choose
 from policies.model.eviction import Limit

@@ -5,8 +5,8 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from descheduler import observing
-from descheduler.ledger import Ledger
+from descheduler.cycle.state import evaluate, propose
+from descheduler.ledger.keeper import Ledger
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase, judge_eviction
@@ -59,13 +59,13 @@ def measure(nodes, pods):
 
 def decide(nodes, pods, *, records=()):
     cluster, history, past = measure(nodes, pods)
-    state = observing.evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
+    state = evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
     if (wanted := analysis.pods_to_size(state.analysis)) is not None:
         state = replace(
             state, analysis=analysis.with_memory(state.analysis, wanted, past, Traces(times=TIMES, use=past))
         )
     state = state.with_pod_use({"memory": past}).with_standings({})
-    proposals = observing.propose(state, rules_for(POLICY))
+    proposals = propose(state, rules_for(POLICY))
     return choose(proposals, state.context(own_namespace="own"), state.standings, state.troubled)
 
 

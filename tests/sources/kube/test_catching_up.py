@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler import snapshots
+from descheduler.moves import snapshots
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure

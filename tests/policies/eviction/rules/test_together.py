@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.evicting import draft_record
+from descheduler.moves.evicting import draft_record
 from policies.eviction.context import EvictionContext
 from policies.eviction.destinations import destinations
 from policies.model.loading import load

@@ -1,0 +1,91 @@
+"""Finds the nodes that could go in a snapshot, for the commands that only look, and writes the answer as JSON."""
+
+from dataclasses import replace
+from typing import Any, Final
+
+from descheduler.consolidation.finding import ConsolidationInput, find_consolidation
+from descheduler.plans.measurements import LoadMeasurements
+from descheduler.solver.solution import Stop
+from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
+from policies.placement.saved_ranking import saved_replica_use
+from policies.scope import PodScope
+from policies.values.cluster import Cluster
+from policies.values.consolidation import Consolidation, Pin
+from policies.values.evictions import RecordState
+from policies.values.formatting import format_count
+from policies.values.handover import is_closed
+from sources.snapshots.snapshot import Snapshot
+
+AS_IF_ENROLLED: Final = "No pod is placed through Bayplan yet; this answer assumes that their namespaces are enrolled"
+
+
+def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
+    snapshot: Snapshot,
+    policy: Policy,
+    *,
+    own_namespace: str,
+    stop: Stop,
+    seed: int = 1,
+    enrolled: bool = False,
+    most_nodes: int | None = None,
+) -> Consolidation:
+    """Return the nodes that could go, whatever `plan.consolidation.mode` says. Closed nodes are emptied first.
+
+    With `enrolled`, or if no pod has a scheduler in scope yet, the pods of other schedulers count as in scope.
+    """
+    cluster = snapshot.cluster
+    assumed = not enrolled and _is_before_enrolment(cluster, policy, own_namespace)
+    context = EvictionContext(
+        cluster=cluster,
+        policy=policy,
+        observing=enrolled or assumed,
+        hypothetical=enrolled or assumed,
+        records=tuple(record for record in snapshot.records if record.state is not RecordState.OBSERVED),
+        own_namespace=own_namespace,
+        measured=snapshot.standings,
+    )
+    replicas = saved_replica_use(cluster.pods, use=snapshot.use, deviations=snapshot.deviations)
+    question = ConsolidationInput(
+        context=context,
+        time_limit=policy.plan.time_limit,
+        measured=LoadMeasurements(standings=snapshot.standings, use=snapshot.use, replicas=replicas),
+        must_empty=frozenset(name for name, node in cluster.nodes.items() if is_closed(node)),
+        most_nodes=most_nodes,
+        seed=seed,
+    )
+    answer = find_consolidation(question, stop)
+    if most_nodes is not None:
+        limited = f"Only answers with at most {format_count(most_nodes, 'node')} were considered"
+        answer = replace(answer, notes=(*answer.notes, limited))
+    return replace(answer, notes=(*answer.notes, AS_IF_ENROLLED)) if assumed else answer
+
+
+def _is_before_enrolment(cluster: Cluster, policy: Policy, own_namespace: str) -> bool:
+    """Return whether no pod is in scope, but some would be with another scheduler."""
+    scope, pods = PodScope.of(policy.scope, own_namespace, cluster), cluster.pods.values()
+    return all(scope.exemption(pod) for pod in pods) and any(map(scope.only_scheduler_differs, pods))
+
+
+def consolidation_as_dict(answer: Consolidation) -> dict[str, Any]:
+    """Return an answer as JSON, with the number of its moves but not the moves themselves."""
+    return {
+        "nodes": [*answer.names],
+        "moves": len(answer.moves),
+        "movesByNode": {node.name: node.moves for node in answer.nodes},
+        "saving": round(answer.saving, 6),
+        "bound": {"nodes": answer.nodes_bound, "saving": round(answer.bound, 6)},
+        "proven": answer.proven,
+        "margin": answer.margin,
+        "free": {name: round(share, 4) for name, share in answer.free.items()},
+        "basis": "load" if answer.by_load else "requests",
+        "limitsNeedSeconds": answer.duration,
+        "stays": {name: {"reason": stay.reason, "message": stay.message} for name, stay in answer.stays.items()},
+        "pins": [{"node": name} | pin_as_dict(pin) for name, stay in answer.stays.items() for pin in stay.pins],
+        "notes": [*answer.notes],
+    }
+
+
+def pin_as_dict(pin: Pin) -> dict[str, Any]:
+    """Return a pin as JSON."""
+    return {"pod": pin.pod, "rail": pin.rail, "message": pin.message, "lasting": pin.lasting}

@@ -1,0 +1,97 @@
+"""Builds the solver's consolidation problem from a survey of the cluster."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from fractions import Fraction
+from typing import Final
+
+import numpy as np
+
+from descheduler.consolidation.placement import PlacementGuards
+from descheduler.consolidation.survey import Survey
+from descheduler.plans import constraints
+from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, replacement_amounts
+from descheduler.plans.problem import item_of
+from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
+from descheduler.solver.problem import Problem, Site
+from policies.values.resources import CPU, MEMORY, NOTHING
+
+_PRICE_STEPS: Final = 10_000  # the weight of the dearest node
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PosedConsolidation:
+    """A consolidation problem with the pods and nodes behind its numbers. A weight of 1 is worth `unit_price`."""
+
+    survey: Survey
+    layout: ProblemLayout
+    problem: ConsolidationProblem
+    unit_price: float
+
+
+def pose(survey: Survey) -> PosedConsolidation:
+    """Return the problem of emptying the nodes for which the survey has found no reason to stay."""
+    question, settings = survey.question, survey.context.policy.plan.consolidation
+    layout = ProblemLayout.of(survey.context, survey.partition())
+    problem = _placement_problem(survey, layout)
+    prices = {
+        row: settings.price_of(node.labels)
+        for row, node in enumerate(layout.rows.nodes)
+        if node.name not in survey.stays
+    }
+    unit_price = max(settings.prices.values()) / _PRICE_STEPS if settings.prices else 1.0
+    consolidation = ConsolidationProblem(
+        problem=problem,
+        weights={row: max(1, round(price / unit_price)) for row, price in prices.items()},
+        closed=frozenset(row for row in prices if layout.rows.nodes[row].name in question.must_empty),
+        margins=tuple(_margins(survey, problem)),
+        max_nodes=question.most_nodes,
+    )
+    return PosedConsolidation(survey=survey, layout=layout, problem=consolidation, unit_price=unit_price)
+
+
+def _placement_problem(survey: Survey, layout: ProblemLayout) -> Problem:
+    demand, guards = ResourceDemand.of(layout), PlacementGuards(layout, closed=survey.question.must_empty)
+    eligible = constraints.eligibility(layout, demand, within=guards.within)
+    amounts = demand.amounts.plus(survey.load.amounts(layout, survey.coming))
+    if layout.arriving:
+        amounts = amounts.plus(replacement_amounts(layout))
+    tiers = dict.fromkeys((pod.priority for pod in layout.pods), 0)
+    return Problem(
+        resources=amounts.resources,
+        sites=tuple(_sites(survey, amounts)),
+        items=tuple(
+            item_of(pod, layout, requests=amounts.requests[at], eligible=eligible.of[at], priorities=tiers)
+            for at, pod in enumerate(layout.pods)
+        ),
+        eligibility=eligible.sets,
+        tiers=1,
+        exclusives=constraints.host_port_constraints(layout),
+        separations=(*constraints.anti_affinity_constraints(layout), *guards.separations),
+        attractions=constraints.affinity_constraints(layout),
+        spreads=(*constraints.spreads(layout), *guards.spreads),
+    )
+
+
+def _sites(survey: Survey, amounts: Amounts) -> Iterator[Site]:
+    refusing = survey.refusing | survey.load.overloaded(survey.coming)
+    names = [name.removesuffix(" of replacements") for name in amounts.resources]
+    for row, node in enumerate(survey.occupancy.rows.nodes):
+        reserved = survey.reserved.get(node.name, NOTHING)
+        yield Site(
+            name=node.name,
+            room=tuple(room - reserved[name] for name, room in zip(names, amounts.room[row], strict=True)),
+            allocatable=amounts.allocatable[row],
+            accepts=bool(survey.serving[row]) and node.name not in refusing,
+        )
+
+
+def _margins(survey: Survey, problem: Problem) -> Iterator[Margin]:
+    """Yield the margins of each pool, because room on nodes that a workload cannot use is no help to it."""
+    share = Fraction(survey.context.policy.plan.consolidation.margin).limit_denominator(10_000)
+    rows = survey.occupancy.rows.row
+    for pool in survey.pools if share else ():
+        sites = tuple(np.flatnonzero(pool.nodes).tolist())
+        for name in (CPU, MEMORY):
+            credit = sum(requests[name] for node, requests in survey.for_rollouts.items() if pool.nodes[rows[node]])
+            yield Margin(resource=problem.resources.index(name), share=share, sites=sites, credit=credit)

@@ -1,0 +1,106 @@
+"""Checks the remaining moves of a consolidation on fresh state, by the conditions under which they were found."""
+
+from collections.abc import Collection, Sequence
+from typing import Final
+
+from descheduler.consolidation.problem import pose
+from descheduler.consolidation.survey import ConsolidationInput, Survey
+from descheduler.plans.measurements import LoadMeasurements
+from descheduler.solver.checker.assignment import ViolationKind
+from descheduler.solver.checker.consolidation import check_consolidation
+from descheduler.solver.consolidation import problem as solved
+from policies.eviction.context import EvictionContext
+from policies.feasibility.occupancy import Occupancy
+from policies.plans.consolidation import spare
+from policies.plans.consolidation.pins import is_leaving
+from policies.values.consolidation import Move, StayReason
+from policies.values.evictions import Refusal, Scope
+from policies.values.resources import CPU
+from sources.runtime import COLLECTOR
+
+_REASONS: Final = {
+    ViolationKind.MARGIN: StayReason.MARGIN,
+    ViolationKind.CAPACITY: StayReason.NO_ROOM,
+    ViolationKind.ELIGIBILITY: StayReason.NO_ROOM,
+    ViolationKind.NODE: StayReason.PINNED,
+}
+
+
+def check_moves(
+    context: EvictionContext, moves: Sequence[Move], nodes: Collection[str], *, measured: LoadMeasurements
+) -> Refusal | None:
+    """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's rail is a `StayReason`.
+
+    `context` has the policy's ordinary limits. Nodes that are gone, and moves of pods that have left or are leaving,
+    are skipped.
+    """
+    cluster = context.cluster
+    closed = frozenset(cluster.nodes.keys() & set(nodes))
+    moves = [move for move in moves if _is_due(move, context)]
+    for move in moves:
+        if move.target not in cluster.nodes:
+            return Refusal(StayReason.NO_ROOM, f"{move.target}, the destination of {move.pod}, is gone", Scope.NODE)
+    question = ConsolidationInput(context=context, time_limit=0, measured=measured, must_empty=closed, enforcing=True)
+    with COLLECTOR.paused():
+        survey = Survey(question, moving={move.uid for move in moves})
+        return _check_nodes(survey, closed) or _check_steps(survey, moves, closed) or _check_spare_room(survey, moves)
+
+
+def _check_nodes(survey: Survey, closed: Collection[str]) -> Refusal | None:
+    name = min(survey.stays.keys() & closed, default=None)
+    if name is None:
+        return None
+    return Refusal(survey.stays[name].reason, f"{name} must stay: {survey.stays[name].message}", Scope.NODE)
+
+
+def _is_due(move: Move, context: EvictionContext) -> bool:
+    pod = context.cluster.pods.get(move.uid)
+    return pod is not None and pod.node == move.source and not pod.ended and not is_leaving(pod, context)
+
+
+def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str]) -> Refusal | None:
+    posed = pose(survey)
+    number, row = posed.layout.number, posed.layout.rows.row
+    for move in moves:
+        if move.uid not in number:
+            why = survey.stays[move.source].message
+            return Refusal(StayReason.PINNED, f"{move.pod} can no longer leave {move.source}: {why}")
+    steps = [solved.Move(number[move.uid], row[move.target], row[move.source]) for move in moves]
+    for violation in check_consolidation(posed.problem, [row[name] for name in sorted(closed)], steps):
+        message = str(violation)
+        for move in moves:
+            message = message.replace(move.uid, move.pod)
+        return Refusal(_REASONS.get(violation.rule, StayReason.CONSTRAINT), message, Scope.NODE)
+    return None
+
+
+def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
+    """Refuse moves that take the last room of a rollout's extra pod, or of a pod without a node."""
+    pods = survey.context.cluster.pods
+    after = Occupancy(survey.context.view, ignored=survey.occupancy.ignored).vacated_by(pods[one.uid] for one in moves)
+    for pod in survey.coming:
+        after.place(pod, pod.node or "")
+    for move in moves:
+        after.place(pods[move.uid], move.target)
+    return _check_rollouts(survey, after) or _check_pods_without_node(survey, after)
+
+
+def _check_rollouts(survey: Survey, after: Occupancy) -> Refusal | None:
+    free_today, free_after = survey.free(survey.occupancy), survey.free(after)
+    for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
+        for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open).items():
+            if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
+                message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
+                return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)
+    return None
+
+
+def _check_pods_without_node(survey: Survey, after: Occupancy) -> Refusal | None:
+    waiting, fullest = spare.pods_without_node(survey.context, survey.out_of_service), -after.free(CPU)
+    fit_today, fit_after = (
+        {str(pod) for pod, _, fits in spare.place_pods(waiting, one, among=survey.open, rank=fullest) if fits}
+        for one in (survey.occupancy, after)
+    )
+    if len(fit_after) >= len(fit_today):
+        return None
+    return Refusal(StayReason.NEEDED, f"the moves would leave no room for {min(fit_today - fit_after)}", Scope.CLUSTER)

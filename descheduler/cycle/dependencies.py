@@ -1,0 +1,86 @@
+"""The collaborators of a cycle, which the process wires up."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, field
+from typing import Protocol
+
+from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves.controls import ControlsReader, StopTracker
+from descheduler.moves.evicting import EvictionGate
+from descheduler.plans.measurements import LoadMeasurements
+from descheduler.plans.requests import PlanRequest
+from descheduler.reporting.events import EventWriter
+from descheduler.reporting.metrics import Metrics
+from descheduler.reporting.reporter import Reporter
+from policies.eviction.rules.registry import RULES, Rule
+from policies.model.loading import LoadedPolicy
+from policies.values.cluster import Cluster
+from policies.values.evictions import Victim
+from sources.kube.api import KubeApi
+from sources.runtime import Clock
+from sources.signals.reader import Inventory, SignalReader
+
+
+class ClusterSource(Protocol):
+    """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
+
+    def snapshot(self) -> Cluster:
+        """Return a cluster snapshot. Its `unreadable` lists the object kinds that could not be read."""
+        ...
+
+    def fresh(self, victim: Victim) -> Cluster:
+        """Return the cluster after rereading every object that could forbid this victim's eviction."""
+        ...
+
+
+class MeasurementSink(Protocol):
+    """A callback that passes the latest node measurements to the planner."""
+
+    def __call__(self, measured: LoadMeasurements, /, *, at: float) -> None:
+        """Accept measurements taken at `at` (monotonic seconds)."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class CycleDependencies:
+    """The collaborators of a cycle.
+
+    `signals` returns a policy's signal reader, restricted to the nodes and pods in an `Inventory`. The reader is reused
+    while the policy is unchanged. `policy` returns the current policy, which may have changed since the cycle began.
+    `gate` stops single evictions and plans from running at the same time.
+
+    `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
+    planner. `tell_handover` passes on the snapshot, and the pods that a closed node might relieve. `rejection` returns
+    why the newest policy was rejected, if it was. `rules` run besides those that the policy lists. For the first
+    `warm_up` seconds, a lack of samples or of an extender is no cause for a warning.
+    """
+
+    api: KubeApi
+    clusters: ClusterSource
+    signals: Callable[[LoadedPolicy, Inventory], SignalReader]
+    keeper: LedgerKeeper
+    reporter: Reporter
+    events: EventWriter
+    metrics: Metrics
+    clock: Clock
+    leads: Callable[[], bool]
+    stopping: Callable[[], bool]
+    policy: Callable[[], LoadedPolicy]
+    pause: Callable[[float], bool]
+    own_namespace: str
+    seed: int = 0
+    rules: tuple[Rule, ...] = RULES
+    gate: EvictionGate = field(default_factory=EvictionGate)
+    ask: Callable[[PlanRequest], None] = lambda _: None
+    tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
+    rejection: Callable[[], str | None] = lambda: None
+    tell_handover: Callable[[Cluster, Iterable[str]], None] = lambda *_: None
+    stops: StopTracker = field(default_factory=StopTracker)
+    warm_up: float = 0.0
+
+    @property
+    def controls(self) -> ControlsReader:
+        """A reader for the state outside the policy that can halt evictions, such as a pause."""
+        return ControlsReader(
+            api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection, stops=self.stops
+        )

@@ -1,0 +1,79 @@
+"""Takes a snapshot of a live cluster with its ledger and signals, for `snapshot save` and `plan solve --live`."""
+
+from collections.abc import Callable, Mapping
+from typing import TypeAlias
+
+from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
+from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on_one_clock
+from descheduler.plans.measurements import LoadMeasurements
+from policies.model.policy import Policy
+from policies.placement.saved_ranking import save_deviations
+from policies.values.cluster import Cluster
+from policies.values.pods import live_pods
+from policies.values.signals import NodeStanding
+from sources.kube import listing
+from sources.kube.api import KubeApi, NotFound
+from sources.kube.enrolment import EnrolmentReader
+from sources.kube.workloads import ScaleReader
+from sources.runtime import Clock
+from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
+from sources.snapshots.snapshot import Snapshot, Use
+
+SignalReaderFactory: TypeAlias = Callable[[Policy, InventoryProvider], OpenReader]
+
+
+def take_live_snapshot(
+    api: KubeApi, policy: Policy, *, namespace: str, open_signals: SignalReaderFactory, clock: Clock
+) -> tuple[Snapshot, Mapping[str, str]]:
+    """Return a snapshot of the live cluster with its ledger and signals, and a message for each unreadable input.
+
+    Raises:
+        ApiError: nothing at all can be read.
+    """
+    cluster, ledger = on_one_clock(listing.list_cluster(api), _ledger(api, namespace, clock))
+    cluster = ScaleReader(api, clock).add_to(cluster, policy)
+    cluster = EnrolmentReader(api, namespace, clock).add_to(cluster, policy)
+    inventory = inventory_of(cluster)
+    reader = open_signals(policy, lambda: inventory)
+    try:
+        history = reader.history(cluster.now, span=policy.history_span)
+        state = evaluate(cluster, ledger, history, policy)
+        seen, standings = _measure(state, reader)
+    finally:
+        reader.close()
+    snapshot = Snapshot(
+        cluster=cluster,
+        records=ledger.records,
+        standings=standings,
+        use=_use(seen, cluster, policy),
+        deviations=save_deviations(seen, live_pods(cluster.pods.values())),
+    )
+    return snapshot, state.troubles
+
+
+def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnreadable:
+    """Return the ledger, which is empty if the EvictionRecord CRD is not installed."""
+    try:
+        return LedgerKeeper(api, namespace=namespace, writer="", clock=clock).read()
+    except LedgerUnreadable as error:
+        return Ledger(records=(), now=0.0) if isinstance(error.__cause__, NotFound) else error
+
+
+def _measure(state: CycleState, reader: SignalReader) -> tuple[LoadMeasurements, Mapping[str, NodeStanding]]:
+    at = state.cluster.now
+    additive = {name: one for name, one in state.policy.signals.resources.items() if one.additive}
+    workloads = {name: reader.workloads(name, at) for name, one in additive.items() if one.workload is not None}
+    pods = {name: reader.pods(name, at) for name, one in additive.items() if one.pod is not None}
+    past = {name: reader.use_history(name, at) for name in state.policy.signals.with_history}
+    state = state.with_use_history(past).with_standings(workloads)
+    return collect_measurements(state, pods=pods, workloads=workloads), dict(state.standings)
+
+
+def _use(seen: LoadMeasurements, cluster: Cluster, policy: Policy) -> Use:
+    """Return each live pod's measured or expected usage.
+
+    Usage is keyed by pod UID, so that a saved snapshot can be read without knowing the workloads' names.
+    """
+    additive = [name for name, one in policy.signals.resources.items() if one.additive]
+    live = [pod for pod in cluster.pods.values() if not pod.ended]
+    return {name: {pod.uid: seen.use_of(pod, name) for pod in live} for name in additive}

@@ -1,0 +1,191 @@
+"""Reads the signals that a cycle needs, each only when a decision depends on it.
+
+This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import AbstractContextManager
+from dataclasses import replace
+from typing import Any, Final
+
+from descheduler.cycle.state import CycleState, evaluate, history_scope, inventory_of, without_signals
+from descheduler.ledger.keeper import Ledger
+from descheduler.reporting.top_users import hottest_nodes, in_shares, top_users
+from policies.eviction.memory import GROWTH_SPAN, memory_rules, short_of_memory
+from policies.eviction.rules.analysis import pods_to_size, troubled_source_nodes, with_memory
+from policies.eviction.rules.objectives import LiveBoundPods
+from policies.eviction.rules.registry import RULES, Rule
+from policies.model.loading import LoadedPolicy
+from policies.values.cluster import Cluster
+from policies.values.pods import Pod
+from policies.values.resources import MEMORY
+from policies.values.signals import Grid, Traces
+from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
+
+_NO_PAST: Final = "skipped because the recent memory of pods could not be read"
+
+
+class CycleSignals:
+    """Builds a cycle's state from the signals.
+
+    `timed` returns a context manager that times the named step of the cycle.
+    """
+
+    def __init__(
+        self,
+        open_reader: Callable[[LoadedPolicy, Inventory], SignalReader],
+        *,
+        rules: Iterable[Rule],
+        timed: Callable[[str], AbstractContextManager[None]],
+    ) -> None:
+        self._open_reader = open_reader
+        self._timed = timed
+        self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
+        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
+
+    def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy) -> CycleState:
+        """Read and analyse the current signals."""
+        policy = loaded.policy
+        if not policy.needs_extender:
+            return without_signals(cluster, ledger, policy)
+        reader = self._reader(cluster, loaded, history_scope(cluster, ledger, policy) if self._scoped else None)
+        with self._timed("signals"):
+            history = reader.history(cluster.now, span=policy.history_span)
+        with self._timed("evaluate"):
+            state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
+        state = self._without_gone(state, loaded)
+        with self._timed("signals"):
+            state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)
+            state = state.with_failures(
+                reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
+            )
+            state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
+        with self._timed("evaluate"):
+            return replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
+
+    def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Score the nodes as destinations."""
+        if not state.policy.needs_extender:
+            return state
+        use = self.workload_use(state, loaded)
+        failures = self._reader(state.cluster, loaded).failures()
+        with self._timed("evaluate"):
+            return state.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
+
+    def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read each workload's usage of the additive resources, whose load moves with a pod."""
+        resources = state.policy.signals.resources
+        wanted = [name for name, one in resources.items() if one.additive and one.workload is not None]
+        reader = self._reader(state.cluster, loaded)
+        with self._timed("signals"):
+            return {name: reader.workloads(name, state.cluster.now) for name in wanted}
+
+    def additive_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read every pod's usage of the additive resources, which is the load that moves with the pod."""
+        reader, resources = self._reader(state.cluster, loaded), state.policy.signals.resources
+        wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
+        return {name: reader.pods(name, state.cluster.now) for name in wanted}
+
+    def _with_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Read the workloads' past usage if a move or a plan may follow.
+
+        Reading begins as soon as a node is hot, so that a large cluster has its history when the debounce ends.
+        """
+        if state.analysis is None or not (state.analysis.contention.hot or state.compared or state.policy.plan.active):
+            return state
+        names, now = state.policy.signals.with_history, state.cluster.now
+        return state.with_use_history(
+            {name: self._reader(state.cluster, loaded).use_history(name, now) for name in names}
+        )
+
+    def _without_gone(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Subtract the load of pods that have already left a node, wherever that load could cause an eviction.
+
+        The subtraction can change which resource is the most contended. It is therefore repeated until the departed
+        pods' usage has been read for every resource that the rules need.
+        """
+        judged, traces = state, dict[str, Traces | None]()
+        while missing := [name for name in judged.wanted if name not in traces]:
+            with self._timed("signals"):
+                reader = self._open_reader(
+                    loaded, replace(state.leavers, traces=state.trace_scope if self._scoped else None)
+                )
+                span = state.policy.debounce
+                traces |= {name: reader.traces(name, state.cluster.now, span=span) for name in missing}
+            with self._timed("evaluate"):
+                judged = state.without_gone(traces)
+        return judged
+
+    def _pod_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
+        """Read the usage of the pods that the rules compare, skipping the series of all others."""
+        if not state.wanted:
+            return {}
+        few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
+        reader = self._open_reader(loaded, few)
+        names = {*state.wanted}
+        if memory_rules(state.policy):  # `_with_memory` reads the memory; a move for it must fit the others too
+            additive = (name for name, one in state.policy.signals.resources.items() if one.additive and one.pod)
+            names = names.union(additive) - {MEMORY}
+        return {name: reader.pods(name, state.cluster.now) for name in sorted(names)}
+
+    def _with_memory(
+        self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy
+    ) -> tuple[CycleState, Mapping[str, Grid]]:
+        """Add the working sets that a move depends on to the state and to `use`.
+
+        A move for any resource needs them, since the destination must not run out of memory. Their past is read only
+        on nodes that are short of it.
+        """
+        seen, nodes, now = state.analysis, state.cluster.nodes, state.cluster.now
+        if seen is None or (wanted := pods_to_size(seen)) is None:
+            return state, use
+        past = None
+        if short := short_of_memory(seen.contention, seen.policy):
+            pods = {str(pod) for node in short for pod in seen.bound_pods.on(node)}
+            few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
+            past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
+        sizes = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names)).pods(MEMORY, now)
+        if short and past is None:  # a leak could not be told from a large pod
+            return replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
+        return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
+
+    def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
+        """Yield the top users of the hottest nodes, as far as their usage is known without another query.
+
+        The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
+        """
+        seen, policy = state.analysis, state.policy
+        if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
+            return
+        if policy.signals.source == "kubelet":
+            names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
+            reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))
+            use = {name: reader.pods(name, state.cluster.now) for name in set(hot.values())}
+        else:
+            asked = troubled_source_nodes(seen)
+            hot = {node: name for node, name in hot.items() if node in asked and name in use}
+        for node, name in hot.items():
+            pods = seen.bound_pods.on(node)
+            used = {pod.uid: one for pod in pods if (one := use[name].newest(str(pod))) is not None}
+            yield from ({"node": node} | one for one in top_users(pods, used, name, shares=in_shares(policy, name)))
+
+    def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Check whether the signals behind a possible eviction include series of other clusters."""
+        if not state.compared:
+            return state
+        few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
+        resources = state.wanted or state.policy.signals.resources
+        return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
+
+    def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
+        """Return the policy's signal reader for the whole cluster."""
+        with self._timed("snapshot"):
+            return self._open_reader(loaded, replace(self._index(cluster)[1], history=scope))
+
+    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
+        """Index the pods, once per snapshot."""
+        known = self._indexed
+        if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
+            bound_pods = LiveBoundPods.of(cluster)
+            known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods)
+        return known[1:]

@@ -1,0 +1,356 @@
+"""The state of one cycle (cluster, ledger and signals) and the pure functions that derive proposals from it.
+
+An input that could not be read is marked unreadable, and every rail that needs it refuses.
+"""
+
+import itertools
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any, Final, TypeAlias
+
+import numpy as np
+
+from descheduler.ledger import verifying
+from descheduler.ledger.keeper import Ledger
+from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from policies.eviction.context import EvictionContext
+from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE
+from policies.eviction.placeholders import idle_workloads
+from policies.eviction.rules import analysis, departures, objectives
+from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
+from policies.eviction.rules.objectives import LiveBoundPods
+from policies.eviction.rules.registry import Rule, RuleInput, rules_for
+from policies.model.policy import Policy, with_rate_windows
+from policies.scoring.assumed_load import LoadEstimator, PodTransition, full_capacity
+from policies.scoring.estimating import estimate_use_of, recent_bindings
+from policies.scoring.expected_use import ExpectedUse
+from policies.scoring.node_scores import score_nodes
+from policies.scoring.resource_scores import Anchors, coverage
+from policies.values.cluster import Cluster
+from policies.values.controls import Controls
+from policies.values.evictions import Action, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
+from policies.values.pods import live_pods
+from policies.values.resources import CPU
+from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
+from sources.signals.reader import HistoryScope, Inventory, TraceScope
+
+_UNTRACED: Final = "skipped because recent pod usage could not be read; the load may come from departed pods"
+
+SEVERAL_CLUSTERS: Final = "several-clusters"
+Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
+_RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class CycleState:
+    """The inputs of one cycle and what was computed from them.
+
+    `analysis` is None if the signal history is empty. `troubles` has a message for each input that could not be read.
+    `mixed` is an error message if the signals include series of other clusters, and otherwise None.
+    `top_users` is only reported; no decision depends on it.
+    """
+
+    cluster: Cluster
+    ledger: Ledger
+    policy: Policy
+    history: SignalHistory
+    analysis: SignalAnalysis | None = None
+    standings: Mapping[str, NodeStanding] = field(default_factory=dict)
+    coverage: float | None = None
+    troubles: Mapping[str, str] = field(default_factory=dict)
+    mixed: str | None = None
+    idle: frozenset[str] = frozenset()
+    expected: ExpectedUse = field(default_factory=ExpectedUse)
+    controls: Controls = field(default_factory=Controls)
+    top_users: tuple[Mapping[str, Any], ...] = ()
+
+    @property
+    def observing(self) -> bool:
+        """Whether this cycle only records what it would do."""
+        return self.policy.eviction.mode == "observe"
+
+    @property
+    def troubled(self) -> frozenset[str]:
+        """The nodes with a sustained overload on any resource, which must not receive moved pods."""
+        return frozenset() if self.analysis is None else self.analysis.contention.troubled
+
+    @property
+    def wanted(self) -> tuple[str, ...]:
+        """The resources whose per-pod usage the rules need."""
+        return () if self.analysis is None else tuple(sorted(analysis.resources_to_query(self.analysis)))
+
+    @property
+    def compared(self) -> frozenset[str]:
+        """The pods whose usage the rules need."""
+        return frozenset() if self.analysis is None else analysis.pods_to_compare(self.analysis)
+
+    def context(self, *, own_namespace: str) -> EvictionContext:
+        """Return the context that the rails check candidates against."""
+        return EvictionContext(
+            cluster=self.cluster,
+            policy=self.policy,
+            observing=self.observing,
+            records=self.ledger.records,
+            own_namespace=own_namespace,
+            measured=() if self.analysis is None else self.analysis.saturation.row,
+            controls=self.controls,
+            idle=self.idle,
+            expected=self.expected,
+        )
+
+    @property
+    def leavers(self) -> Inventory:
+        """The inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
+        since = self.cluster.now - self.policy.debounce - self.policy.signals.step
+        if self.analysis is None:
+            return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
+        return Inventory(
+            nodes=self.cluster.nodes, pods=departures.DepartedSince(self.analysis.bound_pods.by_name, since)
+        )
+
+    @property
+    def trace_scope(self) -> TraceScope:
+        """The nodes whose load must be corrected for departed pods, and the pods that are leaving those nodes.
+
+        Only the nodes that the rules evaluate or that `measure_landed` measures are included.
+        """
+        nodes = _nodes_of(_unmeasured(self))
+        if self.analysis is not None:
+            nodes |= analysis.nodes_of_concern(self.analysis)
+        return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
+
+    def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
+        """Return the state reanalysed without the load of pods that have already left on their own."""
+        if self.analysis is None:
+            return self
+        lost = {f"signal/{name}.pod": _UNTRACED for name, found in traces.items() if found is None}
+        judged = analysis.without_departed_load(self.analysis, self.history, traces)
+        return replace(self, analysis=judged, troubles={**self.troubles, **lost})
+
+    def with_failures(self, failures: Mapping[str, str], asked: Iterable[str]) -> "CycleState":
+        """Return the state with an entry in `troubles` for each query in `asked` that failed.
+
+        Existing entries are not overwritten.
+        """
+        found = {f"signal/{name}": failures[name] for name in asked if name in failures}
+        return replace(self, troubles={**found, **self.troubles}) if found else self
+
+    def with_pod_use(self, use: Mapping[str, Grid]) -> "CycleState":
+        """Return the state with the per-pod usage that the rules need added to it."""
+        return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
+
+    def with_standings(self, workloads: Mapping[str, Grid]) -> "CycleState":
+        """Return the state with the node scores that are used to choose destinations.
+
+        The scores include the estimated load of pods that were bound too recently to be measured. `workloads` maps a
+        resource to its usage by workload, if the policy has a query for that.
+        """
+        if self.analysis is None:
+            return self
+        turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
+        expected = _expected_use(self.analysis, self.history_with(workloads), turns)
+        standings = _standings(self.analysis, expected, turns)
+        return replace(self, standings=standings, expected=expected, idle=idle_workloads(workloads.get(CPU)))
+
+    def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
+        """Return the signals together with the present usage by workload of each resource."""
+        resources = {name: replace(one, workload=workloads.get(name)) for name, one in self.history.resources.items()}
+        return replace(self.history, resources=resources)
+
+    def with_use_history(self, past: Mapping[str, UseHistory]) -> "CycleState":
+        """Return the state with the workloads' past usage of each resource."""
+        resources = {name: replace(one, history=past.get(name)) for name, one in self.history.resources.items()}
+        return replace(self, history=replace(self.history, resources=resources)) if past else self
+
+    def with_records(self, changed: tuple[EvictionRecord, ...]) -> "CycleState":
+        """Return the state with these ledger records updated."""
+        newer = {record.name: record for record in changed}
+        records = tuple(newer.get(record.name, record) for record in self.ledger.records)
+        return replace(self, ledger=replace(self.ledger, records=records))
+
+
+def evaluate(
+    cluster: Cluster,
+    ledger: Ledger,
+    history: SignalHistory,
+    policy: Policy,
+    *,
+    bound_pods: LiveBoundPods | None = None,
+) -> CycleState:
+    """Analyse the signals and return the cycle's state.
+
+    The state has no pod usage or node scores yet. `CycleSignals` adds them if a decision needs them.
+    """
+    policy = with_rate_windows(policy, history.rate_windows)
+    state = CycleState(
+        cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
+    )
+    if not len(history.times):
+        return state
+    seen = analysis.analyse_signals(cluster, history, records=ledger.records, policy=policy, bound_pods=bound_pods)
+    ready = [name for name in seen.saturation.nodes if cluster.nodes[name].ready]
+    return replace(state, analysis=seen, coverage=coverage(seen.saturation, among=ready))
+
+
+def without_signals(cluster: Cluster, ledger: Ledger, policy: Policy) -> CycleState:
+    """Return the state of a cycle whose policy measures nothing."""
+    history = SignalHistory(times=np.array([cluster.now]), step=policy.signals.step)
+    return CycleState(
+        cluster=cluster, ledger=ledger, policy=policy, history=history, troubles=_troubles(cluster, history)
+    )
+
+
+def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[PodTransition]) -> ExpectedUse:
+    """Return the expected use of workloads.
+
+    Ratios are needed for newly bound pods, so other namespaces get none. But an optional move may take any pod, whose
+    own use is not read.
+    """
+    any_pod = any(rule.enabled and rule.needs_destination for rule in seen.policy.rules.values())
+    namespaces = {turn.pod.namespace for turn in turns}
+    neighbours = [pod for pod in seen.bound_pods if any_pod or pod.namespace in namespaces] if turns or any_pod else []
+    return estimate_use_of(seen.bound_pods.by_node, history, signals=seen.policy.signals, ratios_for=neighbours)
+
+
+def _standings(
+    seen: SignalAnalysis, expected: ExpectedUse, turns: Sequence[PodTransition]
+) -> Mapping[str, NodeStanding]:
+    estimator = LoadEstimator(
+        saturation=seen.saturation,
+        signals=seen.policy.signals,
+        nodes=seen.cluster.nodes,
+        ratios=expected.ratios,
+        replicas=expected.replicas,
+    )
+    return score_nodes(
+        seen.saturation,
+        include_slack=seen.policy.buoyancy.include_slack,
+        slacks=objectives.node_slacks(seen.objectives),
+        loads=analysis.with_memory_growth(seen, estimator.of_all(turns)),
+    )
+
+
+def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
+    troubles = {f"list/{kind}": cause for kind, cause in cluster.unreadable.items()}
+    troubles |= {f"signal/{query}": cause for query, cause in history.failures.items()}
+    if history.lost:
+        troubles["signals"] = history.lost
+    elif not len(history.times):
+        troubles["signals"] = "the signal source returned no data"
+    return troubles
+
+
+def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> Inventory:
+    """Return the objects whose series are read: the cluster's nodes and live pods."""
+    bound = (bound_pods or LiveBoundPods.of(cluster)).by_name
+    waiting = live_pods([pod for pod in cluster.pods.values() if pod.node is None])
+    return Inventory(nodes=cluster.nodes, pods={*bound, *map(str, waiting)})
+
+
+def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
+    """Return the part of the signal history that the built-in rules need."""
+    return HistoryScope(
+        slo_evaluations=objectives.evaluations_averaged(policy),
+        undecided=partial(analysis.undecided, cluster=cluster, records=ledger.records, policy=policy),
+    )
+
+
+def propose(
+    state: CycleState, rules: Iterable[Rule] | None = None, *, context: EvictionContext | None = None
+) -> tuple[Proposal, ...]:
+    """Return the proposals of the given rules, or of the policy's, in rule order.
+
+    All are refused if the signals mix several clusters. The rules share the indexes of `context`.
+    """
+    given = RuleInput(state.cluster, state.policy, state.analysis, context)
+    rules = rules_for(state.policy) if rules is None else rules
+    proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
+    if state.mixed is None:
+        return proposals
+    refusal = Refusal(SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
+    return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
+
+
+def measure_landed(state: CycleState) -> Landed:
+    """Measure headroom and slack after each completed move whose effect now shows in the signals.
+
+    Return each move's record together with its updated `Verification`.
+    """
+    waiting = _unmeasured(state)
+    if state.analysis is None or not waiting:
+        return ()
+    rooms = {node: state.analysis.contention.headroom_of(node) for node in _nodes_of(waiting)}
+    figures = verifying.HeadroomAndSlack(
+        headroom={node: room for node, room in rooms.items() if room is not None},
+        slack=objectives.slack_by_pod(state.analysis.objectives),
+    )
+    return verifying.measure(waiting, figures)
+
+
+def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:
+    return verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
+
+
+def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:
+    return {node for record in records for node in (record.node, record.verification.node) if node is not None}
+
+
+def settling_time(policy: Policy) -> float:
+    """Return how many seconds it takes after a move until no query includes samples from before the move."""
+    windows = [signal.rate_window for signal in policy.signals.resources.values()]
+    windows += [slo.window for slo in policy.slos]
+    return max(windows, default=0.0) + policy.signals.step
+
+
+def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str]) -> Iterator[str]:
+    """Yield the UIDs of the pods that would leave an overloaded node if another node had room and headroom."""
+    for outcome in outcomes:
+        if outcome.victim is None and outcome.proposal.node in troubled:
+            lacking = (each for each, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            yield from (each.pod.uid for each in lacking if each.action is Action.MOVE and not each.hypothetical)
+
+
+def without_destination(outcome: Outcome) -> tuple[str, ...]:
+    """Return the UIDs of the candidates for a relief plan: a proposal's best pods that had no destination.
+
+    A relief plan moves several pods to make room for just one candidate, so a candidate is returned only if moving it
+    is enough to relieve its node. The result is empty if the proposal already has a victim that can be evicted.
+    """
+    if outcome.victim is not None and not outcome.victim.candidate.hypothetical:
+        return ()
+    overload = outcome.proposal.overload
+    lacking = (each for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical)
+    moves = (each for each in lacking if each.action is Action.MOVE)
+    worthwhile = (each.pod.uid for each in moves if overload is None or overload.suffices(each))
+    return tuple(itertools.islice(worthwhile, _RELIEF_TRIES))
+
+
+def collect_measurements(
+    state: CycleState, *, pods: Mapping[str, Grid], workloads: Mapping[str, Grid]
+) -> LoadMeasurements:
+    """Collect the node scores of a cycle and the pod and workload usage of each additive resource."""
+    if state.analysis is None:
+        return NOTHING_MEASURED
+    bound, history = state.analysis.bound_pods, state.history_with(workloads)
+    expected = estimate_use_of(bound.by_node, history, signals=state.policy.signals, ratios_for=[*bound])
+    return LoadMeasurements(
+        standings=state.standings,
+        use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
+        ratios=expected.ratios,
+        replicas=expected.replicas,
+        residents=expected.residents,
+        idle=idle_workloads(workloads.get(CPU)),
+    )
+
+
+def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
+    """Return the usage of each measured pod by UID, converted from a score to the resource's own unit."""
+    signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
+    anchors = Anchors(signal.zero, signal.full)
+    for name, score in pod_scores(analysis, grid, resource=resource).items():
+        pod = analysis.bound_pods.by_name[name]
+        use = score * full_capacity(analysis.cluster.nodes.get(pod.node or ""), resource, anchors)
+        if use >= 0:  # NaN where the node declares none
+            found[pod.uid] = use
+    return found

@@ -1,0 +1,248 @@
+"""What a cycle says about the descheduler: its state, the cluster-wide rails that stop it, and its metrics."""
+
+import collections
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Final
+
+import numpy as np
+
+from descheduler.cycle.state import CycleState
+from descheduler.evictor import AnswerKind
+from descheduler.reporting.decisions import CycleResult, DecisionKind
+from descheduler.reporting.metrics import Metrics
+from policies.eviction.context import EvictionContext
+from policies.eviction.halting import cluster_halts
+from policies.eviction.limit_usage import limit_usage
+from policies.eviction.moves import surge_of
+from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE, UNUSABLE_NODES, is_paused
+from policies.eviction.rails.limits import LIMITS, sized_for_key
+from policies.eviction.rails.resting import resting_rules
+from policies.eviction.reservations import landed_on
+from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.rules.analysis import SignalAnalysis
+from policies.scope import PodScope
+from policies.scoring.contention import evaluations_over
+from policies.values.evictions import Outcome, RecordState, Refusal, Scope
+from policies.values.handover import is_being_removed, is_closed
+from policies.values.plans import CONSOLIDATION
+from policies.values.signals import Freshness, Grid, SignalHistory
+from policies.values.status import State, Status
+from sources.kube import reviews
+from sources.kube.api import KubeApi
+from sources.runtime import Clock
+
+_EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
+
+
+_STATE_OF_RAIL: Final = {PAUSED: State.PAUSED, POLICY_REJECTED: State.POLICY_REJECTED, READABLE: State.BLIND}
+_GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached per namespace
+
+
+def status_of(
+    state: CycleState, context: EvictionContext, outcomes: Iterable[Outcome], *, denied: str | None = None
+) -> Status:
+    """Return the status after a cycle. `denied` describes the missing eviction permission, if any."""
+    causes: dict[State, str] = {}
+    if denied is not None:
+        causes[State.NO_RIGHT_TO_EVICT] = denied
+    if (blind := next(_blind_spots(state), None)) is not None:
+        causes[State.BLIND] = blind
+    pace = ""
+    for refusal in (*cluster_halts(context), *_cluster_refusals(outcomes)):
+        if refusal.rail in _STATE_OF_RAIL:
+            causes.setdefault(_STATE_OF_RAIL[refusal.rail], refusal.message)
+        elif refusal.rail == LIMITS:  # an exhausted limit is the configured pace, not a fault
+            pace = f"; {refusal}"
+        elif not context.observing:
+            causes.setdefault(State.STOPPED, str(refusal))
+    if context.observing:
+        halt = next(cluster_halts(replace(context, observing=False)), None)
+        remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
+        return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
+    if rests := [refusal.message for refusal in resting_rules(context)]:
+        causes[State.RESTING] = "; ".join(rests)
+    return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
+
+
+def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
+    """Yield the cluster-wide stops that no operator has asked for.
+
+    Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has handed over.
+    """
+    expected = {PAUSED, POLICY_REJECTED}
+    if any(is_closed(node) and is_being_removed(node) for node in context.cluster.nodes.values()):
+        expected.add(UNUSABLE_NODES)
+    return (stop for stop in cluster_halts(context) if stop.rail not in expected)
+
+
+def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
+    return (refusal for outcome in outcomes for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
+
+
+def _blind_spots(state: CycleState) -> Iterator[str]:
+    """Yield a message for each input that the cycle lacked, most serious first."""
+    policy, analysis = state.policy, state.analysis
+    if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
+        yield state.troubles["signals"]
+    yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())
+    if state.mixed is not None:
+        yield state.mixed
+    # Requests substitute for missing workload usage; every other query is required.
+    failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
+    yield from (f"{step}: {state.troubles[step]}" for step in failed)
+    if analysis is not None:
+        yield from map(str, filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis))))
+        yield from _history_gaps(analysis)
+
+
+def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
+    """Yield a message if none of the currently overloaded nodes has samples for all of `buoyancy.descheduleAfter`.
+
+    Other nodes are not checked, because their history is not read.
+    """
+    contention, saturation, debounce = (
+        analysis.contention,
+        analysis.saturation,
+        analysis.policy.buoyancy.deschedule_after,
+    )
+    if not contention.hot or contention.oversubscribed:
+        return
+    rows = [saturation.row[node] for node in contention.hot]
+    window = saturation.whole[saturation.verified][:, rows, -evaluations_over(debounce, saturation.step) :]
+    if not window.all(axis=(0, 2)).any():
+        yield f"no-history: {contention.hot[0]} is hot, but was not measured throughout the last {debounce:g} s"
+
+
+class EvictionRight:
+    """Detects a missing eviction permission before an eviction fails."""
+
+    def __init__(self, api: KubeApi, clock: Clock) -> None:
+        self._api = api
+        self._clock = clock
+        self._granted: dict[str, float] = {}
+
+    def check(self, context: EvictionContext) -> str | None:
+        """Describe the missing permission. Return None if none is missing, if that is unknown, or in observe mode."""
+        if context.observing or reviews.may_evict(self._api, "") is not False:
+            return None
+        now = self._clock.monotonic()
+        self._granted = {name: at for name, at in self._granted.items() if now - at < _GRANT_HOLDS}
+        namespaces = _namespaces_in_scope(context)
+        for namespace in sorted(namespaces - self._granted.keys()):
+            allowed = reviews.may_evict(self._api, namespace)
+            if allowed is None:
+                return None
+            if not allowed:
+                return f"the descheduler lacks permission to create pods/eviction in the namespace {namespace}"
+            self._granted[namespace] = now
+        return None if namespaces else "the descheduler lacks permission to create pods/eviction cluster-wide"
+
+
+def _namespaces_in_scope(context: EvictionContext) -> set[str]:
+    """Return the namespaces in which pods may be evicted.
+
+    These are the namespaces that the policy includes or, if it lists none, those with pods in scope. Protected
+    namespaces are left out.
+    """
+    policy = context.policy
+    scope = PodScope.of(policy.scope, context.own_namespace, context.cluster)
+    named = policy.scope.namespaces.include
+    every = bool(policy.unsteered_rules)
+    pods = context.cluster.pods.values()
+    namespaces = named or (pod.namespace for pod in pods if scope.exemption(pod, any_scheduler=every) is None)
+    return set(namespaces) - set(policy.eviction.protected_namespaces)
+
+
+def record_cycle(metrics: Metrics, state: CycleState, result: CycleResult, *, context: EvictionContext) -> None:
+    """Bring every series up to date after a cycle."""
+    _count(metrics, result)
+    _count_benefits(metrics, result)
+    _record_inputs(metrics, state)
+    _budgets(metrics, context)
+    paused = is_paused(state.policy, state.controls)
+    metrics.enforcing.set(float(not state.observing and not paused))
+    metrics.show_state(None if result.status is None else result.status.state)
+    metrics.policy.clear()
+    metrics.policy.labels(result.policy_hash).set(1)
+
+
+def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
+    metrics.signal_failed.clear()
+    for query in cycle_state.history.failures:
+        metrics.signal_failed.labels(query).set(1)
+    left_out = (
+        set()
+        if cycle_state.analysis is None
+        else cycle_state.cluster.nodes.keys() - cycle_state.analysis.saturation.row.keys()
+    )
+    for name, grid in grids(cycle_state.history):
+        rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
+        states, ages = grid.states[rows, -1:], grid.ages[rows, -1:]
+        counted = {state: int(np.count_nonzero(states == state)) for state in Freshness}
+        known = ages[np.isfinite(ages)]
+        metrics.saw_signal(name, counted, float(known.max()) if known.size else None)
+    metrics.unreadable.clear()
+    for kind in cycle_state.cluster.unreadable:
+        metrics.unreadable.labels(kind).set(1)
+    states_seen = collections.Counter(record.state for record in cycle_state.ledger.records)
+    for state in RecordState:
+        metrics.records.labels(state).set(states_seen[state])
+
+
+def grids(history: SignalHistory) -> Iterator[tuple[str, Grid]]:
+    """Yield the query name and the samples (a `Grid`) of each node query and SLO query in a signal history."""
+    for name, readings in history.resources.items():
+        yield f"{name}.node", readings.node
+        if readings.pressure is not None:
+            yield f"{name}.pressure", readings.pressure
+    yield from ((f"slo/{name}", grid) for name, grid in history.slos.items())
+
+
+def _count(metrics: Metrics, result: CycleResult) -> None:
+    for line in result.decisions:
+        metrics.decisions.labels(line.rule, line.kind).inc()
+        if line.kind is DecisionKind.REFUSED:
+            metrics.refusals.labels(line.rail, line.rule).inc()
+        if line.answer and line.kind is not DecisionKind.SURGING:
+            metrics.evictions.labels(line.rule, line.answer.split(":")[0], result.mode).inc()
+        if line.kind in _EVICTIONS:
+            metrics.workload_evicted(line.workload)
+    for record in result.moves:
+        metrics.surges.labels(record.rule, surge_of(record).cause or "done").inc()
+        if record.counts:
+            metrics.evictions.labels(record.rule, AnswerKind.ACCEPTED, "enforce").inc()
+            metrics.workload_evicted(record.workload)
+    for record, seen in result.landed:
+        metrics.outcomes.labels(record.rule, seen.landing).inc()
+        if (on := landed_on(record, seen)) is not None:
+            metrics.landings.labels(record.rule, on).inc()
+    for step in result.troubles:
+        metrics.errors.labels(step).inc()
+    metrics.candidates.set(result.candidates)
+    metrics.evictable.set(result.evictable)
+
+
+def _count_benefits(metrics: Metrics, result: CycleResult) -> None:
+    for record, benefit in result.verdicts():
+        metrics.verdicts.labels(record.rule, benefit.verdict).inc()
+    for rule, resource, amount in result.overload_removed():
+        metrics.overload_removed.labels(rule, resource).inc(max(0.0, amount))
+        metrics.overload_added.labels(rule, resource).inc(max(0.0, -amount))
+
+
+def _budgets(metrics: Metrics, context: EvictionContext) -> None:
+    """Export one usage value per eviction limit, so that the number of series does not grow with the cluster.
+
+    For a per-node limit, for example, this is the usage of the node with the fewest evictions left.
+    """
+    metrics.budget_used.clear()
+    metrics.budget_max.clear()
+    counted = [record for record in context.records if context.uses_limits(record) and record.rule != CONSOLIDATION]
+    for limit in context.policy.eviction.limits:
+        usage = limit_usage(limit, counted, now=context.now)
+        window = f"{limit.window:g}s"
+        pairs = [(len(usage.get(key, ())), sized_for_key(limit, key, context.view).max) for key in usage or (None,)]
+        used, most = max(pairs, key=lambda pair: pair[0] - pair[1])
+        metrics.budget_used.labels(limit.scope, window).set(used)
+        metrics.budget_max.labels(limit.scope, window).set(most)

@@ -1,0 +1,383 @@
+"""One descheduling cycle: observe, verify earlier evictions, propose, check, revalidate and evict, report.
+
+This module sets the order of the steps. Decisions come from `policies`; writes go through the evictor, the ledger
+keeper, the reporter or the event writer.
+"""
+
+import math
+import random
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Final
+
+from descheduler import evictor
+from descheduler.cycle import benefits, swapping
+from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.cycle.enrolment import EnrolmentKeeper
+from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.state import (
+    CycleState,
+    Landed,
+    collect_measurements,
+    measure_landed,
+    propose,
+    stranded_pods,
+    without_destination,
+)
+from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycle, status_of
+from descheduler.cycle.surges import CycleMoves
+from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
+from descheduler.ledger import verifying
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
+from descheduler.moves import evicting
+from descheduler.moves.evicting import (
+    EvictionAttempt,
+    EvictionDependencies,
+    EvictionOptions,
+    ReservationWaiter,
+)
+from descheduler.plans.requests import relief_request
+from descheduler.plans.violation_requests import ViolationRequests
+from descheduler.reporting import decisions
+from descheduler.reporting.decisions import CycleResult
+from policies.eviction import choosing
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.replacement_health import LandingTimes
+from policies.eviction.reservations import reserve_destination
+from policies.eviction.rules.registry import rules_for
+from policies.eviction.swaps import Swap
+from policies.model.loading import LoadedPolicy
+from policies.plans.purposes.registry import enabled_purposes
+from policies.scoring.measured import Measured
+from policies.values.cluster import Cluster
+from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.pods import Pod
+from policies.values.status import State, Status
+from sources.kube import api
+from sources.kube.enrolment import EnrolmentReader
+from sources.kube.workloads import ScaleReader, controller_refs
+from sources.runtime import COLLECTOR
+
+NO_LONGER_PROPOSED: Final = "no-longer-proposed"
+
+_GATE_POLL_SECONDS: Final = 0.25  # seconds between checks for the end of a plan
+
+
+@dataclass(frozen=True, slots=True)
+class Recheck:
+    """Revalidates a victim against the current cluster and ledger, right before its eviction.
+
+    The signals behind the decision are reused until they are older than `signals.stale_after`. After that, the `again`
+    callback rereads them, and the victim's rule must still propose the eviction. A rule that needs no signals is always
+    rerun. `at` (monotonic seconds) is when the cycle started.
+    """
+
+    deps: CycleDependencies
+    state: CycleState
+    again: Callable[[Cluster, Ledger], CycleState]
+    at: float
+
+    def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+        """Return the victim if it may still be evicted, or else the refusal."""
+        try:
+            fresh = self.deps.clusters.fresh(victim)
+        except api.ApiError as error:
+            return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
+        scales = ScaleReader(self.deps.api, self.deps.clock)
+        fresh = scales.add_to(fresh, self.state.policy, only=controller_refs(victim.candidate.pod), fresh=True)
+        fresh = EnrolmentReader(self.deps.api, self.deps.own_namespace, self.deps.clock).add_to(
+            fresh, self.state.policy
+        )
+        cluster, ledger = on_one_clock(fresh, ledger)
+        # Take the larger age: the server's clock may have been set back.
+        age = max(cluster.now - self.state.cluster.now, self.deps.clock.monotonic() - self.at)
+        now = replace(self.state, cluster=cluster, ledger=ledger)
+        stale = age > self.state.policy.signals.stale_after
+        if stale:
+            now = self.again(cluster, ledger)
+        rules = [rule for rule in rules_for(now.policy, self.deps.rules) if rule.name == victim.candidate.rule]
+        measured = all(rule.needs_signals for rule in rules)
+        context = now.context(own_namespace=self.deps.own_namespace)
+        context = replace(context, controls=self.deps.controls.read(now.policy))
+        if (stale or not measured) and not _proposes(propose(now, rules, context=context), victim):
+            return Refusal(
+                NO_LONGER_PROPOSED,
+                f"the eviction was decided {age:.0f} s ago; current signals no longer justify it"
+                if measured
+                else f"the cluster has changed; {victim.candidate.rule} no longer applies",
+            )
+        context = replace(context, victims=done)
+        return choosing.recheck(victim, context, now.standings, now.troubled) or victim
+
+
+def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
+    """Return whether the rule that chose the victim still proposes it."""
+    chosen = victim.candidate
+    offered = (candidate for proposal in proposals if proposal.refusal is None for candidate in proposal.candidates)
+    return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)
+
+
+class Cycle:
+    """Runs descheduling cycles. Between cycles it keeps only caches and a record of what it has logged."""
+
+    def __init__(self, deps: CycleDependencies) -> None:
+        self.moves = CycleMoves(deps)
+        self.measured = Measured()
+        self._deps = deps
+        self._scales = ScaleReader(deps.api, deps.clock)
+        self.enrolment = EnrolmentKeeper(
+            api=deps.api,
+            namespace=deps.own_namespace,
+            clock=deps.clock,
+            leads=lambda: deps.leads() and not deps.stopping(),
+            wait=deps.pause,
+        )
+        self._right = EvictionRight(deps.api, deps.clock)
+        self._violations = ViolationRequests(deps.ask)
+        self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
+        self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
+        self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
+
+    def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
+        """Run one cycle under this policy and return what it did.
+
+        `patience` caps the seconds spent retrying temporarily refused evictions, so that the next cycle is not held up.
+        `surge_wait` is how many seconds a `--once` run waits for its surges to end.
+        """
+        began = self._deps.clock.monotonic()
+        # Everything read here lives until the cycle ends, so garbage collection would free nothing.
+        with COLLECTOR.paused():
+            state = self._observe(loaded)
+            with self._timed("verify"):
+                state, landed = self._verify(state)
+                state, judged = self._judge(state, loaded)
+            state, outcomes, swaps = self._decide(state, loaded)
+        self.moves.troubled = state.troubled
+        self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
+        self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled))
+        with self._timed("act"):
+            attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
+        self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
+        if surge_wait:
+            self.moves.finish(surge_wait)
+        ended = self.moves.take_ended()
+        with self._timed("plans"):
+            self._serve_plans(outcomes, swaps, state, loaded, at=began)
+        result = CycleResult(
+            at=state.cluster.now,
+            mode=loaded.policy.eviction.mode,
+            policy_hash=loaded.hash,
+            leading=self._deps.leads(),
+            duration=self._deps.clock.monotonic() - began,
+            decisions=decisions.decisions_of(outcomes, attempts),
+            landed=(*landed, *((record, record.verification) for record in ended if record.counts)),
+            moves=ended,
+            judged=judged,
+            troubles=state.troubles,
+            top_users=state.top_users,
+            status=self._status(state, outcomes, acted=bool(attempts)),
+        )
+        with self._timed("tell"):
+            self._report(result, state)
+        return result
+
+    # ------------------------------------------------------------------ observe
+
+    def _observe(self, loaded: LoadedPolicy) -> CycleState:
+        deps = self._deps
+        with self._timed("ledger"):
+            # Before anything that may fail: open moves need neither the snapshot nor signals.
+            ledger = self.moves.advance(self.settle())
+        with self._timed("snapshot"):
+            cluster, known = on_one_clock(deps.clusters.snapshot(), ledger)
+            self.moves.sweep(cluster)
+            cluster = self._scales.add_to(self.enrolment.add_to(cluster, loaded.policy), loaded.policy)
+            controls = deps.controls.read(loaded.policy)
+        return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
+
+    def _decide(
+        self, state: CycleState, loaded: LoadedPolicy
+    ) -> tuple[CycleState, tuple[Outcome, ...], tuple[Swap, ...]]:
+        """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
+        with self._timed("decide"):
+            context = state.context(own_namespace=self._deps.own_namespace)
+            proposals = propose(state, rules_for(state.policy, self._deps.rules), context=context)
+        if any(proposal.candidates for proposal in proposals):
+            state = self._signals.score_destinations(state, loaded)
+        with self._timed("decide"):
+            view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
+            context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
+            outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+            if self._deps.gate.plan:  # by the time that the running plan has ended, a swap would be outdated
+                return state, outcomes, ()
+            swaps = swapping.search(outcomes, state, context, open_reader=partial(self._deps.signals, loaded))
+            return state, swapping.mention(swaps, outcomes), swaps
+
+    def settle(self) -> Ledger | LedgerUnreadable:
+        """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
+        keeper = self._deps.keeper
+        try:
+            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
+        except LedgerUnreadable as error:
+            return error
+
+    # ------------------------------------------------------------------ verify what earlier runs did
+
+    def _verify(self, state: CycleState) -> tuple[CycleState, Landed]:
+        """Record the outcome of earlier evictions, including those of other processes. Only the leader does this."""
+        if not self._deps.leads():
+            return state, ()
+        news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
+        written = [
+            (record, seen) for record, seen in (*news, *measure_landed(state)) if self._deps.keeper.land(record, seen)
+        ]
+        state = state.with_records(tuple(replace(record, verification=seen) for record, seen in written))
+        changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
+        deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
+        self._deps.keeper.forget(tuple(record for record in deletable if record.name not in changed))
+        closed = (pair for pair in written if is_open(pair[0]))
+        return state, tuple(
+            (record, seen) for record, seen in closed if seen.landing is not record.verification.landing
+        )
+
+    def _judge(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
+        """Record how much overload earlier moves have removed. Only the leader does this."""
+        deps = self._deps
+        if not deps.leads() or not deps.keeper.stores_benefits:
+            return state, ()
+        news = benefits.judge(state, partial(deps.signals, loaded))
+        written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
+        changed = tuple(replace(record, verification=seen) for record, seen in written)
+        return state.with_records(changed) if changed else state, written
+
+    # ------------------------------------------------------------------ re-validate, act
+
+    def _act(
+        self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
+    ) -> tuple[EvictionAttempt, ...]:
+        deps = self._deps
+        victims = [outcome.victim for outcome in outcomes if outcome.victim is not None]
+
+        def outdated() -> bool:
+            return deps.policy().hash != loaded.hash
+
+        def halted(pod: Pod) -> Refusal | None:
+            candidate = next(victim.candidate for victim in victims if victim.candidate.pod.uid == pod.uid)
+            return deps.controls.check(candidate, state.policy)
+
+        def draft(victim: Victim) -> EvictionRecord:
+            record = evicting.draft_record(victim, policy_hash=loaded.hash)
+            return reserve_destination(record, victim.candidate.pod, state.context(own_namespace=deps.own_namespace))
+
+        waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
+        barred = last_check_for(leads=deps.leads, stopping=deps.stopping, outdated=outdated)
+        door = ApiEvictor(deps.api, barred=barred, halted=halted)
+        options = EvictionOptions(
+            observing=state.observing,
+            evictor=RecordingEvictor(deps.api) if state.observing else door,
+            retry_for=min(state.policy.eviction.retry_for, patience),
+            good_for=state.policy.signals.stale_after,
+            draft=draft,
+            announce=waiter.wait,
+            mover=self.moves.mover,
+        )
+        eviction_deps = EvictionDependencies(
+            keeper=deps.keeper,
+            leads=deps.leads,
+            stopping=deps.stopping,
+            outdated=outdated,
+            pause=deps.pause,
+            clock=deps.clock,
+            rng=self._rng,
+        )
+
+        def again(cluster: Cluster, known: Ledger) -> CycleState:
+            return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
+
+        with deps.gate.single(wait=self._gate_wait(state) if victims else lambda: False) as refusal:
+            if refusal is not None:
+                return tuple(EvictionAttempt(victim=victim, refusal=refusal) for victim in victims)
+            revalidate = Recheck(deps, state, again, at=at)
+            return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
+
+    def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
+        """Return the `wait` callback for `EvictionGate.single`. It gives up when the next cycle is due."""
+        ends = self._deps.clock.monotonic() + state.policy.signals.step
+
+        def wait() -> bool:
+            return self._deps.clock.monotonic() < ends and not self._deps.pause(_GATE_POLL_SECONDS)
+
+        return wait
+
+    # ------------------------------------------------------------------ plans
+
+    def _serve_plans(
+        self,
+        outcomes: tuple[Outcome, ...],
+        swaps: tuple[Swap, ...],
+        state: CycleState,
+        loaded: LoadedPolicy,
+        *,
+        at: float,
+    ) -> None:
+        """Pass node measurements to the planner, and request a plan for candidates without a destination.
+
+        `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
+        """
+        if swaps:
+            self._deps.ask(swapping.swap_request(swaps, state, at=at))
+        plan = state.policy.plan
+        if plan.violations:
+            self._violations.ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
+        if not plan.active or state.analysis is None:
+            return
+        workloads = self._signals.workload_use(state, loaded)
+        known = state if state.standings else state.with_standings(workloads)
+        if not all(purpose.expires for purpose in enabled_purposes(state.policy)):
+            self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
+        swapped = {swap.leaving.node for swap in swaps}
+        for_load = (one for one in outcomes if not state.policy.serves_every_scheduler(one.proposal.rule))
+        candidates = [
+            uids for one in for_load if one.proposal.node not in swapped and (uids := without_destination(one))
+        ]
+        if candidates and plan.relief:
+            pods = self._signals.additive_use(known, loaded)
+            self._deps.ask(
+                relief_request(candidates, collect_measurements(known, pods=pods, workloads=workloads), at=at)
+            )
+
+    # ------------------------------------------------------------------ report
+
+    def _status(self, state: CycleState, outcomes: tuple[Outcome, ...], *, acted: bool) -> Status:
+        if acted:  # evicting may have taken minutes, or been halted
+            state = replace(state, controls=self._deps.controls.read(state.policy))
+        context = state.context(own_namespace=self._deps.own_namespace)
+        self._deps.stops.note(automatic_stops(context), at=self._deps.clock.monotonic())
+        return status_of(state, context, outcomes, denied=self._right.check(context))
+
+    def report_blind(self, cause: str) -> None:
+        """Report that no cycle could complete, so that the previous state is not shown as current."""
+        deps, status = self._deps, Status({State.BLIND: cause})
+        deps.metrics.show_state(status.state)
+        self.measured = self.measured.after(None)
+        deps.stops.note([Refusal(READABLE, cause, Scope.CLUSTER)], at=deps.clock.monotonic())
+        if deps.leads():
+            deps.reporter.write_status(status)
+            self.moves.rescue(cause)
+
+    def _report(self, result: CycleResult, state: CycleState) -> None:
+        deps = self._deps
+        self._decision_log.log(result)
+        deps.events.tell(decisions.notices(result, state.cluster))
+        context = state.context(own_namespace=deps.own_namespace)
+        record_cycle(deps.metrics, state, result, context=context)
+        if deps.leads():
+            deps.reporter.write(result, consolidating=state.policy.plan.consolidation.enabled)
+
+    @contextmanager
+    def _timed(self, step: str) -> Iterator[None]:
+        began = self._deps.clock.monotonic()
+        yield
+        self._deps.metrics.cycle_seconds.labels(step).observe(self._deps.clock.monotonic() - began)

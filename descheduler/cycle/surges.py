@@ -1,0 +1,182 @@
+"""Advances unfinished surges in each cycle, and reattaches detached pods that no longer belong to a surge."""
+
+from __future__ import annotations
+
+import logging
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.moves import detaching
+from descheduler.moves.surging import LastCheck, Mover
+from policies.eviction import moves
+from policies.eviction.context import EvictionContext
+from policies.eviction.moves import surge_of
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rules.registry import rules_for
+from policies.values.cluster import PODS, Cluster
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.surges import Cause
+from sources.kube.api import ApiError
+from sources.kube.enrolment import EnrolmentReader
+
+if TYPE_CHECKING:
+    from collections.abc import Container, Iterable
+
+    from descheduler.cycle.dependencies import CycleDependencies
+
+_LOG: Final = logging.getLogger("descheduler.cycle_moves")
+POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
+
+
+class CycleMoves:
+    """Advances the surges that are not part of a running plan.
+
+    `troubled` holds the nodes that had a sustained overload in the last cycle.
+    """
+
+    def __init__(self, deps: CycleDependencies) -> None:
+        self.mover = Mover(
+            deps.api,
+            keeper=deps.keeper,
+            clock=deps.clock,
+            controls=deps.controls,
+            policy=deps.policy,
+            leads=deps.leads,
+            stopping=deps.stopping,
+        )
+        self.troubled: Container[str] = ()
+        self._deps = deps
+        self._open: dict[str, EvictionRecord] = {}
+        self._ended: list[EvictionRecord] = []
+
+    def advance(
+        self, ledger: Ledger | LedgerUnreadable, *, recheck: LastCheck | None = None
+    ) -> Ledger | LedgerUnreadable:
+        """Advance every unfinished surge and return the updated ledger.
+
+        If the ledger is unreadable, the last known surges are advanced.
+        """
+        if isinstance(ledger, LedgerUnreadable):
+            self._step_all(recheck)
+            return ledger
+        self._open = {record.name: record for record in ledger.records if record.surging}
+        if not self._open:
+            return ledger
+        stepped = self._step_all(recheck)
+        return replace(ledger, records=tuple(stepped.get(record.name, record) for record in ledger.records))
+
+    def follow(self, records: Iterable[EvictionRecord]) -> None:
+        """Start tracking the surges that a cycle has just begun."""
+        self._open |= {record.name: record for record in records if record.surging}
+
+    def poll(self, seconds: float) -> None:
+        """Advance the unfinished surges until none is left, the time is up, or the process is stopping."""
+        deps = self._deps
+        ends = deps.clock.monotonic() + seconds
+        while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
+            if deps.pause(POLL_SECONDS):
+                return
+            self._step_all(None)
+
+    def finish(self, seconds: float) -> None:
+        """Wait up to `seconds` for the surges of a `--once` run to finish.
+
+        Unfinished surges are left to the next run. They are undone if this run is terminated.
+        """
+        self.poll(seconds)
+        if self._deps.stopping():
+            self.give_back_all("the run was terminated")
+
+    def give_back_all(self, why: str) -> None:
+        """Undo the unfinished surges, if this process is still the leader."""
+        for record in list(self._open.values()) if self._deps.leads() else ():
+            self._note(self.mover.give_back(record, Cause.HALTED, why))
+
+    def take_ended(self) -> tuple[EvictionRecord, ...]:
+        """Return the records of the surges that have ended since the last call."""
+        ended, self._ended = tuple(self._ended), []
+        return ended
+
+    def sweep(self, cluster: Cluster | None) -> None:
+        """Reattach detached pods to their ReplicaSets, except pods that belong to an unfinished surge.
+
+        If `cluster` is None or its pods are unreadable, the pods are listed from the API.
+        """
+        if not self._deps.leads():
+            return
+        try:
+            known = cluster is not None and PODS not in cluster.unreadable
+            pods = cluster.pods.values() if cluster and known else detaching.list_detached(self._deps.api)
+        except ApiError as error:
+            _LOG.debug("failed to list the detached pods: %s", error)
+            return
+        detached = [pod for pod in pods if pod.detached is not None and not pod.terminating]
+        self._deps.metrics.detached.set(len(detached))
+        if others := [pod for pod in detached if not self._is_followed(pod.uid)]:
+            self._deps.metrics.strays.inc(len(self.mover.sweep(others, halted=self._is_halted())))
+
+    def rescue(self, cause: str) -> None:
+        """Advance or undo unfinished surges without evicting any pod. Used when a full cycle cannot run."""
+        try:
+            ledger: Ledger | LedgerUnreadable = self._deps.keeper.read()
+        except LedgerUnreadable as error:
+            ledger = error
+        self.advance(ledger, recheck=lambda *_: Refusal(READABLE, cause))
+        self.sweep(None)
+
+    def _is_halted(self) -> bool:
+        policy = self._deps.policy().policy
+        observing, controls = policy.eviction.mode == "observe", self._deps.controls.read(policy)
+        return moves.is_halted(
+            EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=observing, controls=controls)
+        )
+
+    def _is_followed(self, uid: str) -> bool:
+        return any(record.pod_uid == uid for record in self._open.values())
+
+    def _step_all(self, recheck: LastCheck | None) -> dict[str, EvictionRecord]:
+        stepped = {}
+        for record in list(self._open.values()) if self._deps.leads() else ():
+            stepped[record.name] = self._step(record, recheck)
+        return stepped
+
+    def _step(self, record: EvictionRecord, recheck: LastCheck | None) -> EvictionRecord:
+        gate, plan = self._deps.gate, surge_of(record).plan
+        if plan and plan == gate.plan:
+            del self._open[record.name]
+            return record
+        if plan:
+            return self._note(self.mover.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
+        with gate.single() as refusal:
+            check = recheck or (self._recheck if refusal is None else lambda *_: refusal)
+            others = tuple(self._open.values())
+            rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
+            step = self.mover.advance(record, recheck=check, troubled=self.troubled, records=others, rules=rules)
+            return self._note(step)
+
+    def _note(self, record: EvictionRecord) -> EvictionRecord:
+        if record.surging:
+            self._open[record.name] = record
+        else:
+            del self._open[record.name]
+            self._ended.append(record)
+        return record
+
+    def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+        deps, policy = self._deps, self._deps.policy().policy
+        try:
+            fresh = deps.clusters.fresh(Victim(candidate=candidate, destination=None))
+        except ApiError as error:
+            return Refusal(READABLE, f"the cluster could not be read again: {error}")
+        fresh = EnrolmentReader(deps.api, deps.own_namespace, deps.clock).add_to(fresh, policy)
+        cluster, ledger = on_one_clock(fresh, ledger)
+        context = EvictionContext(
+            cluster=cluster,
+            policy=policy,
+            observing=False,
+            records=ledger.records,
+            own_namespace=deps.own_namespace,
+            controls=deps.controls.read(policy),
+        )
+        return moves.last_refusal(candidate, context)

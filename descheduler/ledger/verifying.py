@@ -1,0 +1,185 @@
+"""Verification of earlier evictions: where each replacement landed, whether it is ready, whether the move helped.
+
+The functions are pure. They return updated `Verification` values, which the calling cycle writes to the ledger.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+
+from descheduler.ledger import keeper
+from policies.eviction.replacement_health import CLOCKS_APART, LandingTimes, never_ready, recovered_at
+from policies.eviction.reservations import RESERVED_FOR
+from policies.values import cluster
+from policies.values.cluster import PODS, Cluster, WorkloadRef
+from policies.values.evictions import EvictionRecord, Landing, Verification
+from policies.values.index import ClusterIndex
+from policies.values.pods import Pod
+
+
+def verify(
+    records: Iterable[EvictionRecord], cluster: Cluster, patience: LandingTimes
+) -> tuple[tuple[EvictionRecord, Verification], ...]:
+    """Check what became of each evicted pod's replacement.
+
+    Return a pair of the record and its new `Verification` for each eviction where something changed.
+    """
+    records = sorted(records, key=lambda record: (record.at, record.name))
+    if PODS in cluster.unreadable:
+        return ()
+    search = _ReplacementFinder(cluster, records)
+    view = ClusterIndex(cluster, tuple(records))
+    found = []
+    for record in records:
+        if record.surging:
+            continue
+        if keeper.is_open(record):
+            verification = _verify_record(record, search, patience)
+            if verification != record.verification:
+                found.append((record, verification))
+        elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
+            # Recorded, because the pod that shows the recovery may be scaled away.
+            found.append((record, replace(record.verification, ready_at=ready_at)))
+    return tuple(found)
+
+
+def _verify_record(record: EvictionRecord, search: "_ReplacementFinder", patience: LandingTimes) -> Verification:
+    cluster = search.cluster
+    late = cluster.now - record.at >= patience.timeout
+    pending = replace(record.verification, landing=Landing.TIMED_OUT, ready_at=None) if late else record.verification
+    old = cluster.pods.get(record.pod_uid)
+    if old is not None and not old.ended and not old.terminating:
+        return pending
+    pod = search.replacement(record)
+    if pod is None:
+        gone = replace(record.verification, landing=Landing.SCALED_DOWN)
+        return gone if search.needs_none(record) else pending
+    seen = replace(pending, replacement=pod.name, replacement_uid=pod.uid, node=pod.node)
+    return _judge(seen, pod, record, cluster.now - patience.ready_for)
+
+
+def _judge(seen: Verification, pod: Pod, record: EvictionRecord, ready_before: float) -> Verification:
+    ready_at = pod.ready_since if pod.ready else None
+    if pod.node == record.node:
+        return replace(seen, landing=Landing.RETURNED, ready_at=ready_at)
+    if pod.node is not None and ready_at is not None and ready_at <= ready_before:
+        return replace(seen, landing=Landing.MOVED, ready_at=ready_at)
+    return seen if seen.landing is Landing.TIMED_OUT else replace(seen, ready_at=ready_at)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HeadroomAndSlack:
+    """Current headroom by node and slack by pod UID; unknown values are left out."""
+
+    headroom: Mapping[str, float]
+    slack: Mapping[str, float]
+
+
+def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
+    """Return the records of completed moves whose effect can now be measured for the first time.
+
+    `settled_after` is how many seconds a replacement must have been ready before the samples reflect only its new
+    placement.
+    """
+    landed = {Landing.MOVED, Landing.RETURNED}
+    return tuple(
+        record
+        for record in records
+        if (seen := record.verification).landing in landed
+        and seen.before
+        and not seen.after
+        and seen.ready_at is not None
+        and now - max(seen.ready_at, record.at if record.surge else 0.0) >= settled_after
+    )
+
+
+def measure(
+    records: Iterable[EvictionRecord], figures: HeadroomAndSlack
+) -> tuple[tuple[EvictionRecord, Verification], ...]:
+    """Return each record with its verification, updated with the headroom and slack measured after the move.
+
+    Only values that are known now and were also recorded before the move are included.
+    """
+    found = []
+    for record in records:
+        seen = record.verification
+        after = {name: figure for name, figure in _after(record, figures).items() if name in seen.before}
+        if after:
+            found.append((record, replace(seen, after=after)))
+    return tuple(found)
+
+
+def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float]:
+    # Moving the overload elsewhere is no gain, so use the lower headroom of the two nodes.
+    nodes = {record.node, record.verification.node or record.node}
+    rooms = [figures.headroom[node] for node in nodes if node in figures.headroom]
+    headroom = min(rooms) if len(rooms) == len(nodes) else None
+    slack = figures.slack.get(record.verification.replacement_uid or "")
+    both = {"headroom": headroom, "slack": slack}
+    return {name: figure for name, figure in both.items() if figure is not None}
+
+
+class _ReplacementFinder:
+    """Matches evicted pods to their replacements. No pod is matched to more than one eviction."""
+
+    def __init__(self, cluster: Cluster, records: list[EvictionRecord]) -> None:
+        self.cluster = cluster
+        self._evicted = {record.pod_uid for record in records if record.counts}
+        known = (record.verification.replacement_uid for record in records)
+        self._claimed: set[str] = {uid for uid in known if uid is not None}
+        self._pods_of = self._grouped(records)
+
+    def _grouped(self, records: list[EvictionRecord]) -> Mapping[WorkloadRef | None, list[Pod]]:
+        wanted = {_owner(record) for record in records if keeper.is_open(record)} - {None}
+        groups: dict[WorkloadRef | None, list[Pod]] = {owner: [] for owner in wanted}
+        if not wanted:
+            return groups
+        for uid, owner in self.cluster.workload_of.items():
+            pod = self.cluster.pods.get(uid) if owner in groups else None
+            if pod is not None and not pod.ended and not pod.terminating:
+                groups[owner].append(pod)
+        return groups
+
+    def replacement(self, record: EvictionRecord) -> Pod | None:
+        """Return the pod that took the victim's place, None while there is none."""
+        uid = record.verification.replacement_uid
+        known = None if uid is None else self.cluster.pods.get(uid)
+        if known is not None and not known.ended:
+            return known
+        fits = [pod for pod in self._pods_of.get(_owner(record), ()) if self._fits(pod, record)]
+        best = min(fits, key=lambda pod: _order(pod, record), default=None)
+        if best is not None:
+            self._claimed.add(best.uid)
+        return best
+
+    def _fits(self, pod: Pod, record: EvictionRecord) -> bool:
+        if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - CLOCKS_APART:
+            return False
+        ordinal = record.controller is not None and record.controller.kind == "StatefulSet"
+        return pod.name == record.pod or not ordinal
+
+    def needs_none(self, record: EvictionRecord) -> bool:
+        """Return whether no replacement is expected, because the workload has enough pods or was deleted."""
+        owner = _owner(record)
+        below = None if record.controller is None else record.controller.kind
+        if owner is None or cluster.list_of(owner.kind, below) in self.cluster.unreadable:
+            return False
+        workload = self.cluster.workloads.get(owner)
+        living = len(self._pods_of.get(owner, ()))
+        if workload is None:
+            # An owner read through its scale subresource is found via its pods, so it may exist without any.
+            return living == 0 and (below or owner.kind) in cluster.BUILT_IN
+        return workload.wanted is not None and living >= workload.wanted
+
+
+def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, bool, float, str]:
+    """Rank possible replacements, best first.
+
+    A pod with the evicted pod's name (as in a StatefulSet) comes first, then a pod on the reserved destination, then
+    the oldest pod created since the eviction.
+    """
+    elsewhere = RESERVED_FOR in record.evidence and pod.node != record.destination
+    return pod.name != record.pod, elsewhere, pod.created_at < record.at, pod.created_at, pod.name
+
+
+def _owner(record: EvictionRecord) -> WorkloadRef | None:
+    return record.workload or record.controller

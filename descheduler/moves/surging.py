@@ -1,0 +1,209 @@
+"""Carries out surges, in which a replacement pod starts before the old pod is evicted.
+
+A surge takes the same steps whether a rule or a plan started it; `policies/eviction/moves.py` decides each step. All of
+a surge's state is in its eviction record and in its pod's labels and annotations.
+"""
+
+from collections.abc import Callable, Container, Iterable
+from dataclasses import replace
+from typing import Final, TypeAlias
+
+from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, check_unchanged, last_check_for
+from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable
+from descheduler.moves import detaching
+from descheduler.moves.controls import ControlsReader
+from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.moves.undoing import Undoer
+from policies.eviction import moves
+from policies.eviction.context import EvictionContext
+from policies.eviction.moves import EVICTION_API, MoveState, surge_of
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.surge import NO_SURGE
+from policies.model.loading import LoadedPolicy
+from policies.values.evictions import Candidate, EvictionRecord, RecordState, Refusal
+from policies.values.pods import Pod
+from policies.values.surges import Cause, SurgePhase
+from sources.kube.api import ApiError, Conflict, KubeApi, StatusError
+from sources.kube.surroundings import MoveReader
+from sources.runtime import Clock
+
+LastCheck: TypeAlias = Callable[[Candidate, Ledger], Refusal | None]
+"""Checks the rails against fresh state just before an eviction. The ledger excludes the move's own record."""
+_MAY_EVICT: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
+# Waiting would not help after these answers.
+_FINAL_REFUSALS: Final = frozenset(
+    {AnswerKind.FORBIDDEN, AnswerKind.SEVERAL_BUDGETS, AnswerKind.DENIED, AnswerKind.OTHER}
+)
+
+
+class Mover(Undoer):
+    """Starts, advances and undoes surges.
+
+    No method raises or waits. A step that fails is retried by the next call.
+    """
+
+    def __init__(  # noqa: PLR0913  # its collaborators
+        self,
+        api: KubeApi,
+        *,
+        keeper: LedgerKeeper,
+        clock: Clock,
+        controls: ControlsReader,
+        policy: Callable[[], LoadedPolicy],
+        leads: Callable[[], bool],
+        stopping: Callable[[], bool],
+    ) -> None:
+        super().__init__(api, keeper=keeper, clock=clock, namespace=controls.namespace, leads=leads)
+        self._controls = controls
+        self._policy = policy
+        self._stopping = stopping
+        self._reader = MoveReader(api, self._server_time)
+        self._obstacles = ObstacleFinder(api, clock=clock, namespace=controls.namespace)
+
+    # ------------------------------------------------------------------ start
+
+    def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
+        """Return why a pod cannot surge, or None if it can. This asks the API for what a snapshot does not show.
+
+        In enforce mode, it also tries to detach the pod as a dry run.
+        """
+        return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
+
+    def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
+        """Return the eviction record for a new surge, or a refusal if the surge must not start."""
+        if (why := self.obstacle(candidate.pod, fresh=True)) is not None:
+            return Refusal(NO_SURGE, why)
+        context = self._read(draft).context
+        if context.cluster.unreadable:
+            kind, cause = next(iter(context.cluster.unreadable.items()))
+            return Refusal(READABLE, f"{kind} could not be read: {cause}")
+        workload = context.workload(candidate)
+        # The generation that is stored must be one that the rails have seen at rest.
+        if workload is None or workload.rollout is not None:
+            return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
+        return replace(draft, surge=moves.begin(candidate, context, plan=plan))
+
+    def start(
+        self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]
+    ) -> tuple[EvictionRecord, EvictionAnswer]:
+        """Start a surge by detaching its pod. The surge's record must already be written.
+
+        `barred` is the last check before the patch, and must not block.
+        """
+        if record.surge is None:
+            text = "the CRD evictionrecords.bayplan.dev has no field status.surge; apply the current CRDs"
+            answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
+            return self._keeper.conclude(record, answer), answer
+        try:
+            why, cause = self._detach(record, candidate, barred), Cause.NOT_DETACHED
+        except ApiError as error:
+            refused = isinstance(error, StatusError) and error.status < 500  # noqa: PLR2004  # HTTP's own line
+            why, cause = f"the patch failed: {error}", Cause.NOT_DETACHED if refused else Cause.HALTED
+        if why is None:
+            record = self._store(record, moves.in_phase(record, SurgePhase.DETACHED))
+            if record.surging:
+                return record, EvictionAnswer(AnswerKind.DETACHED)
+            why = "another leader ended the move"
+        return self.give_back(record, cause, why), EvictionAnswer(AnswerKind.NOT_CALLED, why)
+
+    def _detach(self, record: EvictionRecord, candidate: Candidate, barred: Callable[[], Refusal | None]) -> str | None:
+        """Detach the pod from its ReplicaSet, or return why it was not detached.
+
+        Raises:
+            ApiError: a request failed.
+        """
+        for _ in range(detaching.ATTEMPTS):
+            halt = self._controls.check(candidate, self._policy().policy)
+            raw = detaching.read_pod(self._api, candidate.pod)
+            if raw is None or not detaching.is_attached(raw):
+                return f"{candidate.pod} has changed or is gone"
+            if (why := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
+                return str(why)
+            try:
+                detaching.detach(self._api, raw, move=self._mark(record), deadline=surge_of(record).deadline)
+            except Conflict:
+                continue
+            return None
+        return f"{candidate.pod} keeps changing"
+
+    # ------------------------------------------------------------------ advance
+
+    def advance(
+        self,
+        record: EvictionRecord,
+        *,
+        recheck: LastCheck,
+        troubled: Container[str] = (),
+        records: Iterable[EvictionRecord] = (),
+        rules: Container[str] | None = None,
+    ) -> EvictionRecord:
+        """Advance an unfinished surge as far as currently possible, and return its record.
+
+        `troubled` holds the nodes where a replacement would not help. `records` are other evictions, whose replacements
+        must not be mistaken for this surge's replacement. The surge is undone if `rules` is given and lacks its rule.
+        """
+        if not record.surging or not self._leads():
+            return record
+        loaded = self._policy()
+        state = replace(self._read(record, troubled=troubled, records=tuple(records)), rules=rules)
+        step = moves.next_step(record, state)
+        if surge_of(step).phase in _MAY_EVICT and not state.context.cluster.unreadable:
+            record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)
+        if step.surging and surge_of(step).phase is SurgePhase.GIVING_BACK:
+            return self._undo(record, step)
+        stored = self._store(record, step)
+        if not stored.counts:  # abandoned, or its record was closed or deleted meanwhile
+            self.give_back(stored, Cause.HALTED, "")
+        return stored
+
+    def _evict(
+        self, record: EvictionRecord, step: EvictionRecord, state: MoveState, *, recheck: LastCheck, policy_hash: str
+    ) -> tuple[EvictionRecord, EvictionRecord]:
+        """Evict the pod if the rails allow it. Return the stored record and the surge's next step."""
+        pods = state.context.cluster.pods
+        candidate = moves.candidate_of(step, pods[step.pod_uid])
+        try:
+            refusal = recheck(candidate, self._keeper.read_again().without(step.name))
+        except LedgerUnreadable as error:
+            refusal = Refusal(READABLE, str(error))
+        if refusal is not None:
+            return record, moves.after_refusal(step, refusal, state)
+        try:
+            # Always written: that it succeeds proves that no other leader has touched the move.
+            record = self._keeper.update(moves.in_phase(step, SurgePhase.EVICTING))
+        except ApiError as error:
+            return record, moves.after_refusal(step, Refusal(READABLE, f"the record was not written: {error}"), state)
+        evictor = ApiEvictor(
+            self._api,
+            barred=last_check_for(
+                leads=self._leads, stopping=self._stopping, outdated=lambda: self._policy().hash != policy_hash
+            ),
+            halted=lambda _: self._controls.check(replace(candidate, needs_extender=False), state.context.policy),
+        )
+        answer = evictor.evict_detached(candidate.pod, replacement=pods[step.verification.replacement_uid or ""])
+        return record, self._after_answer(replace(record, answer=str(answer)), answer, state)
+
+    def _after_answer(self, record: EvictionRecord, answer: EvictionAnswer, state: MoveState) -> EvictionRecord:
+        if answer.state is RecordState.ACCEPTED:
+            return moves.ended(record, SurgePhase.DONE, now=self._server_time.latest())
+        if answer.kind in _FINAL_REFUSALS:
+            return moves.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
+        # After a call without a response the phase stays, so that a pod that then ends counts as evicted.
+        phase = SurgePhase.EVICTING if answer.kind is AnswerKind.UNKNOWN else SurgePhase.LANDED
+        return moves.after_refusal(moves.in_phase(record, phase), Refusal(EVICTION_API, str(answer)), state)
+
+    def _read(
+        self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()
+    ) -> MoveState:
+        policy = self._policy().policy
+        cluster, failure = self._reader.read(record)
+        context = EvictionContext(
+            cluster=cluster,
+            policy=policy,
+            observing=policy.eviction.mode == "observe",
+            records=records,
+            own_namespace=self._controls.namespace,
+            controls=self._controls.read(policy),
+            measured=cluster.nodes,
+        )
+        return MoveState(context=context, failure=failure, troubled=troubled)

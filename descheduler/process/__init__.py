@@ -1,0 +1,1 @@
+"""The descheduler as a process: wiring, threads, leader election, probes, and the output of a single run."""

@@ -1,0 +1,123 @@
+"""The descheduler's Prometheus metrics.
+
+Cardinality is bounded. The labels for rails, rules, Eviction API responses and landings have fixed sets of values, and
+workloads beyond the first thousand are counted as `other`.
+"""
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
+from prometheus_client.exposition import generate_latest
+
+from policies.values.cluster import WorkloadRef
+from policies.values.handover import ClosedNode
+from policies.values.signals import Freshness
+from policies.values.status import State
+
+_MOST_WORKLOADS: Final = 1000
+OTHER: Final = "other"
+_CYCLE_BUCKETS: Final = (0.05, 0.1, 0.2, 0.35, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 60.0)
+
+
+class Metrics:
+    """The Prometheus metrics of one descheduler process."""
+
+    def __init__(self) -> None:
+        self.registry = CollectorRegistry()
+        self._workloads: set[str] = set()
+        self._counters()
+        self._gauges()
+
+    def _counters(self) -> None:
+        def counter(name: str, words: str, *labels: str) -> Counter:
+            return Counter(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
+
+        self.cycles = counter("cycles", "Cycles by result.", "result")
+        self.decisions = counter("decisions", "Proposals by rule and decision.", "rule", "decision")
+        self.refusals = counter("refusals", "Candidates and proposals refused, by rail.", "rail", "rule")
+        self.evictions = counter("evictions", "Eviction requests, by the API's response.", "rule", "answer", "mode")
+        self.outcomes = counter(
+            "outcomes", "Accepted evictions, by what happened to the replacement pod.", "rule", "outcome"
+        )
+        self.landings = counter("landings", "Replacements, by whether their node was checked for them.", "rule", "on")
+        self.verdicts = counter("verdicts", "Moves for load, by whether they helped.", "rule", "verdict")
+        self.overload_removed = counter(
+            "overload_removed_seconds", "Node-seconds of overload that moves removed.", "rule", "resource"
+        )
+        self.overload_added = counter(
+            "overload_added_seconds", "Node-seconds of overload that moves added.", "rule", "resource"
+        )
+        self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
+        self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
+        self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
+        self.handovers = counter("consolidation_nodes", "Nodes that were closed, emptied and removed.", "step")
+        self.openings = counter("consolidation_openings", "Closed nodes that were opened again, by cause.", "cause")
+        self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
+        self.events_failed = counter("events_failed", "Events that could not be written.")
+
+    def _gauges(self) -> None:
+        def gauge(name: str, words: str, *labels: str) -> Gauge:
+            return Gauge(f"bayplan_descheduler_{name}", words, labels, registry=self.registry)
+
+        self.leader = gauge("leader", "1 while this process holds the Lease.")
+        self.enforcing = gauge("enforcing", "1 while the policy is in enforce mode and not paused.")
+        self.state = gauge("state", "1 for the descheduler's state, 0 for the others.", "state")
+        self.evictable = gauge("candidates_evictable", "Candidates of the last cycle that passed every rail.")
+        self.candidates = gauge("candidates", "Candidates that the rules proposed in the last cycle.")
+        self.signal_age = gauge("signal_age_seconds", "Age of the latest sample of the stalest node or pod.", "signal")
+        self.signal_state = gauge(
+            "signal_objects", "Number of measured objects, by signal and state.", "signal", "state"
+        )
+        self.signal_failed = gauge("signal_failed", "1 for a query that returned no usable data.", "signal")
+        self.budget_used = gauge(
+            "budget_used",
+            "Highest number of evictions counted against each limit, such as for the busiest node.",
+            "scope",
+            "window",
+        )
+        self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
+        self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
+        self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
+        self.closed = gauge("consolidation_closed_nodes", "Nodes that are closed, by state.", "state")
+        self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
+        self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
+        self.policy_changes = gauge("policy_changes", "Policy file changes since the process started.", "result")
+        self.policy = gauge("policy_info", "Always 1. The label is the content hash of the active policy.", "hash")
+        self.cycle_seconds = Histogram(
+            "bayplan_descheduler_cycle_seconds",
+            "Duration of a cycle, by step.",
+            ("step",),
+            buckets=_CYCLE_BUCKETS,
+            registry=self.registry,
+        )
+
+    def show_state(self, current: State | None) -> None:
+        """Set the gauge of the descheduler's state. `current` is None for a standby replica."""
+        for state in State:
+            self.state.labels(state).set(float(state is current))
+
+    def show_closed(self, nodes: Sequence[ClosedNode], *, overdue: int) -> None:
+        """Set the gauge of closed nodes. `overdue` counts those that should be open by now, whoever closed them."""
+        emptying = sum(node.pods > 0 for node in nodes)
+        for state, count in (("emptying", emptying), ("empty", len(nodes) - emptying), ("overdue", overdue)):
+            self.closed.labels(state).set(count)
+
+    def workload_evicted(self, ref: WorkloadRef | None) -> None:
+        """Count an eviction for a workload. Workloads beyond the first thousand are counted as `other`."""
+        name = "" if ref is None else str(ref)
+        if ref is None or (name not in self._workloads and len(self._workloads) >= _MOST_WORKLOADS):
+            self.workload_evictions.labels(OTHER, OTHER).inc()
+            return
+        self._workloads.add(name)
+        self.workload_evictions.labels(ref.namespace, f"{ref.kind}/{ref.name}").inc()
+
+    def saw_signal(self, signal: str, states: Mapping[Freshness, int], age: float | None) -> None:
+        """Set one signal's gauges: objects by state, and the largest sample age (None if unknown)."""
+        for state in Freshness:
+            self.signal_state.labels(signal, state.name.lower()).set(states.get(state, 0))
+        self.signal_age.labels(signal).set(float("nan") if age is None else age)
+
+    def text(self) -> bytes:
+        """Return the metrics in Prometheus text format."""
+        return generate_latest(self.registry)

@@ -1,0 +1,253 @@
+"""Writes the DeschedulerReport, which holds the current state, the last run and running totals.
+
+The report keeps the results of a short-lived run available after its process has exited.
+
+Only the leader writes it. Its size is bounded: one run, at most a hundred decisions, a few top users, and totals
+over fixed sets of keys.
+"""
+
+import logging
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from typing import Any, Final
+
+from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
+from policies.values.handover import ClosedNode, ConsolidationReport
+from policies.values.plans import Plan
+from policies.values.status import State, Status
+from sources.kube import api, custom_resources
+from sources.kube.api import KubeApi
+from sources.kube.consolidation_report import encode_closed, encode_consolidation
+from sources.kube.custom_resources import encode_plan_status
+from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
+from sources.runtime import Clock, SystemClock
+
+_LOG: Final = logging.getLogger("descheduler.reporting")
+NAME: Final = "descheduler"
+MOST_DECISIONS: Final = 100
+LONGEST_TEXT: Final = 512
+_CONSOLIDATION: Final = "consolidation"
+_TRIES: Final = 3
+# A report is stale after three missed runs. A CronJob does not know its schedule, so the last interval is used.
+_MISSED_RUNS: Final = 3
+_SHORTEST_PERIOD: Final = 200.0
+_LONGEST_PERIOD: Final = 3600.0  # a longer gap is treated as an outage
+
+
+class Reporter:
+    """Writes the report of one namespace."""
+
+    def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None) -> None:
+        self._api = api
+        self._clock = clock or SystemClock()
+        self._namespace = namespace
+        self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
+
+    def write(self, result: CycleResult, *, consolidating: bool = True) -> bool:
+        """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
+
+        Unless `consolidating` is set, what an earlier policy found about consolidation is removed.
+        """
+
+        def change(status: dict[str, Any]) -> dict[str, Any]:
+            run = {"lastRun": last_run(result), "totals": updated_totals(status.get("totals") or {}, result)}
+            state = {} if result.status is None else encode_state(result.status, status, at=result.at)
+            kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
+            return kept | run | state
+
+        return self._change(change)
+
+    def write_status(self, new: Status) -> bool:
+        """Update only the state, when there is no run to report. Return False if the write failed."""
+        return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
+
+    def write_plan(self, plan: Plan, *, outcome: str) -> bool:
+        """Replace the report's last plan and update the totals. Return False if the write failed (not fatal)."""
+        key = f"plans/{plan.trigger}/{outcome}"
+
+        def change(status: dict[str, Any]) -> dict[str, Any]:
+            totals = _counts(status.get("totals") or {})
+            totals = totals | {key: totals.get(key, 0) + 1}
+            return _without_no_plan(status) | {"lastPlan": last_plan(plan), "totals": totals}
+
+        return self._change(change)
+
+    def write_no_plan(self, why: str, *, trigger: str, at: float) -> bool:
+        """Set `noPlan` to the reason why pending pods have no plan; False if the write failed."""
+        seen = {"at": rfc3339(at), "trigger": trigger, "reason": why[:LONGEST_TEXT]}
+        return self._change(lambda status: status | {"noPlan": seen})
+
+    def withdraw_no_plan(self) -> bool:
+        """Remove `noPlan` once no pod is pending; False if the write failed."""
+        return self._change(_without_no_plan)
+
+    def write_consolidation(self, report: ConsolidationReport) -> bool:
+        """Replace what is reported about consolidation; False if the write failed."""
+        return self._change(lambda status: status | {_CONSOLIDATION: encode_consolidation(report)})
+
+    def write_closed(self, nodes: Sequence[ClosedNode]) -> bool:
+        """Replace only the list of closed nodes, if consolidation is reported; False if the write failed."""
+
+        def change(status: dict[str, Any]) -> dict[str, Any]:
+            known = status.get(_CONSOLIDATION)
+            return status | {_CONSOLIDATION: known | {"closed": encode_closed(nodes)}} if known else status
+
+        return self._change(change)
+
+    def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> bool:
+        """Read, modify and write the report, retrying on conflicts: cycles and plans write it from separate threads."""
+        try:
+            for _ in range(_TRIES):
+                try:
+                    self._try(change)
+                except (api.Conflict, api.AlreadyExists):
+                    continue
+                return True
+        except api.ApiError as error:
+            _LOG.warning("failed to write the report: %s", error)
+            return False
+        _LOG.warning("failed to write the report: every attempt conflicted with another writer")
+        return False
+
+    def _try(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
+        path = custom_resources.reports_path(self._namespace, NAME)
+        known, self._written = self._written, None
+        if known is not None:
+            with suppress(api.Conflict, api.NotFound):
+                self._replace(path, known, change)
+                return
+        try:
+            seen = self._api.request("GET", path, timeout=5.0).body
+        except api.NotFound:
+            body = self._object(change({}))
+            self._api.request("POST", custom_resources.reports_path(self._namespace), body=body, timeout=5.0)
+            return
+        self._replace(path, seen, change)
+
+    def _replace(self, path: str, seen: dict[str, Any], change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
+        body = seen | {"status": change(seen.get("status") or {})}
+        self._written = self._api.request("PUT", path, body=body, timeout=5.0).body or None
+
+    def _object(self, status: dict[str, Any]) -> dict[str, Any]:
+        return {
+            "apiVersion": custom_resources.API_VERSION,
+            "kind": "DeschedulerReport",
+            "metadata": {"name": NAME, "namespace": self._namespace},
+            "spec": {},
+            "status": status,
+        }
+
+
+def _without_no_plan(status: Mapping[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in status.items() if name != "noPlan"}
+
+
+def _counts(totals: Mapping[str, Any]) -> dict[str, int]:
+    return {key: value for key, value in totals.items() if isinstance(value, int)}
+
+
+def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dict[str, Any]:
+    """Return the report's fields for the descheduler's state. `before` is the report's previous status."""
+    gap = at - (unix_seconds_or_none(before.get("updatedAt")) or at)
+    period = max(_SHORTEST_PERIOD, min(gap, _LONGEST_PERIOD))
+    since = {
+        (one.get("type"), one.get("status")): one.get("lastTransitionTime") for one in before.get("conditions") or ()
+    }
+
+    def condition(state: State) -> dict[str, str]:
+        holds = state in status.causes
+        shown = state if holds else status.state
+        kind, value = _camel_case(state), str(holds)
+        return {
+            "type": kind,
+            "status": value,
+            "reason": _camel_case(shown),
+            "message": status.causes.get(state, "")[:LONGEST_TEXT],
+            "lastTransitionTime": since.get((kind, value)) or rfc3339(at),
+        }
+
+    return {
+        "state": str(status.state),
+        "cause": status.cause[:LONGEST_TEXT],
+        "conditions": [condition(state) for state in State],
+        "updatedAt": rfc3339(at),
+        "staleAt": rfc3339(at + _MISSED_RUNS * period),
+    }
+
+
+def _camel_case(state: State) -> str:
+    return state.title().replace("-", "")
+
+
+def last_plan(plan: Plan) -> dict[str, Any]:
+    """Return the part of the report about one plan."""
+    status = encode_plan_status(plan)
+    return {
+        "name": plan.name,
+        "at": rfc3339(plan.started_at),
+        "trigger": plan.trigger,
+        "mode": "observe" if plan.observing else "enforce",
+        "phase": str(plan.phase),
+        "reason": plan.reason[:LONGEST_TEXT],
+        "placed": status["placed"],
+        "moved": status["moved"],
+        "evicted": status["evicted"],
+    }
+
+
+def last_run(result: CycleResult) -> dict[str, Any]:
+    """Return the report's section for one run. Victims come first, so that truncation drops only refusals."""
+    lines = sorted(result.decisions, key=lambda line: line.kind is DecisionKind.REFUSED)
+    return {
+        "at": rfc3339(result.at),
+        "duration": round(result.duration, 3),
+        "mode": result.mode,
+        "policyHash": result.policy_hash,
+        "summary": result.summary()[:LONGEST_TEXT],
+        "decisions": [_line(line) for line in lines[:MOST_DECISIONS]],
+        "omitted": max(0, len(lines) - MOST_DECISIONS),
+        "refusals": dict(result.refusals()),
+        "rules": dict(Counter(line.rule for line in result.decisions)),
+        "troubles": {step: text[:LONGEST_TEXT] for step, text in result.troubles.items()},
+    } | ({"topUsers": [*result.top_users]} if result.top_users else {})
+
+
+def _line(line: EvictionDecision) -> dict[str, Any]:
+    words = {
+        "decision": line.kind.value,
+        "rule": line.rule,
+        "trouble": line.trouble,
+        "node": line.node,
+        "pod": None if line.pod is None else str(line.pod),
+        "workload": None if line.workload is None else str(line.workload),
+        "destination": line.destination,
+        "reason": line.reason,
+        "rail": line.rail,
+        "message": line.message,
+        "answer": line.answer,
+    }
+    return {key: text[:LONGEST_TEXT] for key, text in words.items() if text}
+
+
+def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, int]:
+    """Return the totals after one more run, under keys such as `evictions/<rule>/<decision>` and `refusals/<rail>`."""
+    new: Counter[str] = Counter(_counts(totals))
+    new["cycles"] += 1
+    for line in result.decisions:
+        if line.kind is DecisionKind.REFUSED:
+            new[f"refusals/{line.rail}"] += 1
+        else:
+            new[f"evictions/{line.rule}/{line.kind}"] += 1
+    for record in result.moves:
+        new[f"evictions/{record.rule}/{DecisionKind.EVICTED if record.counts else 'undone'}"] += 1
+    for record, seen in result.landed:
+        new[f"outcomes/{record.rule}/{seen.landing}"] += 1
+    for record, benefit in result.verdicts():
+        new[f"verdicts/{record.rule}/{benefit.verdict}"] += 1
+    for _, resource, amount in result.overload_removed():
+        if round(amount):
+            new[f"overload-seconds/{resource}/{'removed' if amount > 0 else 'added'}"] += abs(round(amount))
+    for step in result.troubles:
+        new[f"troubles/{step}"] += 1
+    return dict(new)

@@ -1,0 +1,178 @@
+"""When a node is closed, which of its moves come next, and when it is opened."""
+
+import math
+
+import pytest
+
+from policies.eviction.rails.order import first_refusal
+from policies.plans.consolidation.opening import why_abandoned, why_overdue
+from policies.plans.consolidation.pacing import next_moves, seconds_needed
+from policies.plans.consolidation.quiet import why_not_quiet
+from policies.values.consolidation import Move
+from policies.values.evictions import Candidate, RecordState
+from policies.values.handover import CLOSED_TAINT, format_time, rests_until
+from policies.values.plans import CONSOLIDATION
+from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, NO_EVICT, OPENED_AT, OPENED_BECAUSE, Constraints
+from tests.builders import NOW, make_node, make_pod
+from tests.descheduler.builders import make_policy
+from tests.descheduler.consolidation.clusters import ANY_POD, HOST, cluster_of, context_of, term
+from tests.policies.eviction.rules.worlds import make_record
+
+LAYOUT = {"n1": "web web api", "n2": "web web api api db", "n3": "web api db db"}
+
+
+def moves(context, **targets):
+    """Return the moves of pods such as `web_0`."""
+    pods = {pod.name.replace("-", "_"): pod for pod in context.cluster.pods.values()}
+    workload_of = context.cluster.workload_of
+    return [
+        Move(uid=pods[name].uid, pod=name, workload=workload_of[pods[name].uid], source=pods[name].node, target=target)
+        for name, target in targets.items()
+    ]
+
+
+def next_of(context, **targets):
+    found = next_moves(moves(context, **targets), context)
+    return [move.pod for move in found.moves], found.refusal and found.refusal.rail
+
+
+def limit(scope, most):
+    return {"limits": [{"scope": scope, "max": most, "window": "10m"}]}
+
+
+def test_pod_moves_only_after_its_partner_has_arrived():
+    near = {"constraints": Constraints(affinity=(term(HOST, "web"),))}
+    cluster = cluster_of({"n1": "web api", "n2": "web api", "n3": "db"}, pods={"api": near})
+
+    assert next_of(context_of(cluster), web_0="n3", api_0="n3") == (["web_0"], "affinity")
+
+
+def test_plan_takes_one_pod_of_each_workload():
+    assert next_of(context_of(cluster_of(LAYOUT)), web_0="n2", web_1="n3", api_0="n3") == (
+        ["web_0", "api_0"],
+        "in-flight",
+    )
+
+
+def test_move_waits_for_room_that_another_move_has_yet_to_free():
+    context = context_of(cluster_of(LAYOUT, nodes={"n2": {"cpu": 2400}}, pods={"logs": {"cpu": 0}}))
+
+    assert next_of(context, db_0="n3", api_0="n2") == (["db_0"], "resources")
+
+
+def test_no_pod_moves_while_another_is_held_for_a_reason_of_its_own():
+    context = context_of(cluster_of(LAYOUT, pods={"api-0": {"annotations": {NO_EVICT: "true"}}}))
+
+    assert next_of(context, web_0="n2", api_0="n3") == ([], "veto")
+
+
+def test_single_replica_is_not_evicted_even_if_other_plans_may():
+    enforce = {"mode": "enforce"}
+    context = context_of(cluster_of({"n1": "solo", "n2": ""}), plan=ANY_POD, consolidation=enforce, eviction=enforce)
+
+    assert next_of(context, solo_0="n2") == ([], "ready-floor")
+
+
+def test_refused_eviction_holds_the_moves_but_is_no_failure():
+    cluster = cluster_of(LAYOUT)
+    context = context_of(cluster, records=(make_record("web-0", ago=5, state=RecordState.REFUSED),))
+
+    found = next_moves(moves(context, web_0="n2", api_0="n3"), context)
+
+    assert (found.moves, found.refusal.rail, found.failure) == ((), "refused-lately", None)
+
+
+@pytest.mark.parametrize(
+    ("rule", "relief", "consolidation"), [(CONSOLIDATION, None, "limits"), ("other", "limits", "limits")]
+)
+def test_its_moves_leave_the_limits_of_relief_alone(rule, relief, consolidation):
+    records = (make_record(rule=rule),)
+    context = context_of(
+        cluster_of(LAYOUT), records=records, consolidation=limit("cluster", 1), eviction=limit("cluster", 1)
+    )
+    pod = context.cluster.pods["uid-web-0"]
+
+    refusal = first_refusal(Candidate(pod=pod, node="n1", rule="buoyancy", reason=""), context)
+
+    assert (refusal and refusal.rail, next_of(context, web_0="n2")[1]) == (relief, consolidation)
+
+
+@pytest.mark.parametrize(
+    ("settings", "records", "wait"),
+    [
+        (limit("cluster", 3), (), None),
+        (limit("cluster", 1), (), 1200),
+        (limit("workload", 1), (), 600),
+        (limit("cluster", 3), (make_record(ago=100),), 500),
+        (limit("node", 0), (), math.inf),
+    ],
+)
+def test_time_for_a_node_counts_the_limits_and_what_has_used_them(settings, records, wait):
+    context = context_of(cluster_of(LAYOUT), consolidation=settings, records=records)
+    one_plan = seconds_needed(moves(context, api_0="n3"), context_of(context.cluster))
+
+    needed = seconds_needed(moves(context, web_0="n2", web_1="n3", api_0="n3"), context)
+
+    assert needed == one_plan + (one_plan if wait is None else wait)
+
+
+def opened(cause, ago):
+    return {"annotations": {OPENED_AT: format_time(NOW - ago), OPENED_BECAUSE: cause}}
+
+
+@pytest.mark.parametrize(
+    ("node", "pending_for", "remembered", "expected"),
+    [
+        ({}, None, {}, None),
+        ({"created_at": NOW - 60}, None, {}, "n1 was added 1 min ago, plan.consolidation.quietFor is 10m"),
+        (opened("paused", 599), None, {}, "n1 was opened"),
+        (opened("paused", 600), None, {}, None),
+        (opened("not-removed", 3600), None, {}, "no node is closed for another 11 h"),
+        (opened("not-removed", 12 * 3600), None, {}, None),
+        ({}, 30, {}, "default/late became unschedulable 30 s ago"),
+        ({}, 7200, {}, None),
+        ({}, None, {"a pod was unschedulable": NOW - 30}, "a pod was unschedulable 30 s ago"),
+    ],
+)
+def test_quiet_time(node, pending_for, remembered, expected):
+    more = [] if pending_for is None else [make_pod("late", node=None, unschedulable_since=NOW - pending_for)]
+
+    why = why_not_quiet(context_of(cluster_of(nodes={"n1": node}, more=more)), remembered)
+
+    assert why is None if expected is None else expected in why
+
+
+def test_only_a_failed_hand_over_rests_the_node():
+    rests = [rests_until(make_node(**opened(cause, 0))) for cause in ("not-removed", "cannot-empty", "pod-pending")]
+
+    assert rests == [NOW + 48 * 3600, NOW + 6 * 3600, None]
+
+
+def closed(by, until):
+    return make_node(taints=(CLOSED_TAINT,), annotations={CLOSED_BY: by, CLOSED_UNTIL: until})
+
+
+@pytest.mark.parametrize(
+    ("by", "until", "opens"),
+    [
+        ("own/earlier", format_time(NOW + 600), True),
+        ("other/a", format_time(NOW + 600), False),
+        ("other/a", format_time(NOW - 600), True),
+        ("other/a", "soon", True),
+        ("", "", True),
+    ],
+)
+def test_node_of_another_installation_is_left_alone_until_its_deadline(by, until, opens):
+    assert (why_abandoned(closed(by, until), namespace="own", now=NOW) is not None) is opens
+
+
+@pytest.mark.parametrize(
+    ("left", "pods", "empty_for", "cause"),
+    [(1, 0, 900, None), (0, 2, 0, "not-emptied"), (0, 0, 60, "not-emptied"), (0, 0, 900, "not-removed")],
+)
+def test_autoscaler_is_blamed_only_if_it_had_its_time(left, pods, empty_for, cause):
+    node = closed("own/a", format_time(NOW + left))
+
+    opening = why_overdue(node, make_policy(), now=NOW, pods=pods, empty_for=empty_for)
+
+    assert (opening and opening.cause) == cause

@@ -1,0 +1,151 @@
+"""The report and the metrics show one state with its cause, also when no pod is a candidate."""
+
+import math
+from dataclasses import replace
+
+import pytest
+
+from extender.state import decode_report
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure
+from simulator.kube.rbac import Grant, Rights
+from tests.descheduler.builders import make_policy
+from tests.descheduler.cycles import hot
+from tests.descheduler.moves.test_controls import forbid_leases, kill_extender, pause, reject
+from tests.descheduler.process.test_process_running import runner
+from tests.descheduler.site import CPU, OWN, Site, policy
+
+
+def quiet():
+    site = Site()
+    site.add("web", "n1", "n2", "n3")
+    site.signals.nodes = dict.fromkeys(("n1", "n2", "n3", "rest"), 0.2)
+    return site
+
+
+def report(site):
+    return site.server.find("deschedulerreports", "descheduler", OWN)
+
+
+def may_evict_in(site, *namespaces):
+    others = (grant for grant in site.rights.grants if "pods/eviction" not in grant.resources)
+    evicts = Grant(groups=frozenset({""}), resources=frozenset({"pods/eviction"}), verbs=frozenset({"create"}))
+    site.rights = Rights((*others, *(replace(evicts, namespace=name) for name in namespaces)))
+
+
+def cordon(site):
+    for node in ("n2", "n3"):
+        site.server.put(site.server.find("nodes", node) | {"spec": {"unschedulable": True}})
+
+
+def forbid(path):
+    fault = Fail(Failure(403, "Forbidden", "no right"))
+    return lambda site: site.server.faults.add(fault, method="GET", path=path, times=math.inf)
+
+
+def signals(**changes):
+    return lambda site: setattr(site, "signals", replace(site.signals, **changes))
+
+
+def hot_for_a_minute(*, before):
+    return lambda site: site.signals.nodes.update(n1=lambda at: 1.4 if at > site.clock.now() - 60 else before)
+
+
+def settings(**eviction):
+    return lambda site: setattr(site, "policy", policy(**eviction))
+
+
+@pytest.mark.parametrize(
+    ("change", "state", "cause"),
+    [
+        (lambda _: None, "acting", "eviction.mode is enforce"),
+        (lambda site: may_evict_in(site, "default"), "acting", "eviction.mode is enforce"),
+        (settings(mode="observe"), "observing", "eviction.mode is observe"),
+        (settings(paused=True), "paused", "eviction.paused"),
+        (pause, "paused", "paused by oncall at 2027-01-15T08:00:00Z: etcd upgrade"),
+        (reject, "policy-rejected", "eviction.pasued"),
+        (may_evict_in, "no-right-to-evict", "pods/eviction in the namespace default"),
+        (signals(failed={"cpu.node": "connection refused"}), "blind", "connection refused"),
+        (signals(nodes={"n1": 0.2}), "blind", "coverage: only 25%"),
+        (signals(remembers=15), "blind", "no-history"),
+        (hot_for_a_minute(before=None), "blind", "no-history: n1 is hot, but was not measured"),
+        (hot_for_a_minute(before=0.2), "acting", "eviction.mode is enforce"),
+        (forbid("*/replicasets"), "blind", "replicasets could not be read"),
+        (forbid("*/evictionrecords"), "blind", "evictionrecords could not be read"),
+        (forbid_leases, "blind", "evictions count as paused"),
+        (kill_extender, "stopped", "no-extender: "),
+        (cordon, "stopped", "unusable-nodes: 2 of 4"),
+    ],
+)
+def test_a_cycle_without_candidates_reports_its_state(change, state, cause):
+    site = quiet()
+    change(site)
+    process = site.process()
+
+    process.run()
+
+    status = report(site)["status"]
+    assert (status["state"], status["lastRun"]["summary"]) == (state, "0 of 0 evictable")
+    assert cause in status["cause"]
+    assert [one["type"].lower() for one in status["conditions"] if one["status"] == "True"] == [state.replace("-", "")]
+    assert (process.count("state", state=state), process.count("state", state="acting")) == (1, state == "acting")
+
+
+def test_a_policy_without_signals_is_not_blind():
+    site = quiet()
+    site.policy = make_policy(eviction={"mode": "enforce"})
+
+    assert site.process().run().status.state == "acting"
+
+
+def test_an_observing_policy_needs_no_right_to_evict():
+    site = quiet()
+    site.policy = make_policy(signals={"resources": {"cpu": CPU}})
+    may_evict_in(site)
+
+    assert site.process().run().status.state == "observing"
+
+
+def test_a_limit_that_is_used_up_is_acting_and_named():
+    site = hot(limits=[{"scope": "cluster", "max": 0, "window": "1h"}])
+
+    assert str(site.process().run().status).startswith("acting: eviction.mode is enforce; limits: cluster limit of 0")
+
+
+def test_conditions_show_all_that_applies_and_since_when():
+    site = quiet()
+    process = site.process()
+    reject(site)
+    process.run()
+    pause(site)
+
+    process.run(after=60)
+
+    status = report(site)["status"]
+    since = {one["type"]: one["lastTransitionTime"][11:19] for one in status["conditions"] if one["status"] == "True"}
+    assert (status["state"], since) == ("paused", {"Paused": "08:01:00", "PolicyRejected": "08:00:00"})
+
+
+def test_a_cycle_that_crashes_is_blind_until_one_succeeds():
+    site = quiet()
+    process = site.process()
+    process.run()
+    working, site.signals = site.signals, None
+
+    assert runner(process).step(site.loaded) is None
+    assert report(site)["status"]["cause"].startswith("the cycle failed: AttributeError")
+    assert (report(site)["status"]["state"], process.count("state", state="blind")) == ("blind", 1)
+    site.signals = working
+    assert runner(process).step(site.loaded).status.state == "acting"
+
+
+@pytest.mark.parametrize(("period", "lasts"), [(15, 600), (900, 2700)])
+def test_a_report_is_stale_after_three_missed_runs_and_ten_minutes(period, lasts):
+    site = quiet()
+    process = site.process()
+    process.run()
+    process.run(after=period)
+
+    seen, now = decode_report(report(site)), site.clock.now()
+
+    assert (seen.state_at(now + lasts - 1), seen.state_at(now + lasts + 1)) == ("acting", "stale")
