@@ -13,9 +13,9 @@ from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails import storage
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.surge import why_no_surge
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
-from policies.eviction.surge import why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.violations.listing import list_violations

@@ -13,11 +13,10 @@ from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import cluster_halts
-from policies.eviction.limit_usage import limit_usage
 from policies.eviction.moves import surge_of
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE, UNUSABLE_NODES, is_paused
-from policies.eviction.rails.limits import LIMITS, sized_for_key
-from policies.eviction.rails.resting import resting_rules
+from policies.eviction.rails.history import resting_rules
+from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
 from policies.eviction.reservations import landed_on
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis

@@ -44,7 +44,7 @@ from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from policies.eviction import choosing
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.replacement_health import LandingTimes
+from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import rules_for
 from policies.eviction.swaps import Swap

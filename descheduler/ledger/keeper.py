@@ -14,9 +14,8 @@ from typing import Any, Final, TypeAlias
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from descheduler.ledger.archive import PERIOD_LABEL, LedgerArchive, period_at, period_of
 from policies.eviction.benefit import unjudged
-from policies.eviction.rails.history import RECORDED
-from policies.eviction.rails.resting import REMEMBER_FOR
-from policies.eviction.replacement_health import LandingTimes, can_judge, has_failed
+from policies.eviction.rails.failed_starts import LandingTimes, can_judge, has_failed
+from policies.eviction.rails.history import RECORDED, REMEMBER_FOR
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes

@@ -7,11 +7,11 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from descheduler.ledger import keeper
-from policies.eviction.replacement_health import CLOCKS_APART, LandingTimes, never_ready, recovered_at
+from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at
 from policies.eviction.reservations import RESERVED_FOR
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
-from policies.values.evictions import EvictionRecord, Landing, Verification
+from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 

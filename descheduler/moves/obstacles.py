@@ -6,7 +6,7 @@ It checks permissions, admission, Services, NetworkPolicies and quotas.
 from typing import Final
 
 from descheduler.moves import detaching
-from policies.eviction.surge import why_adopted, why_selection_changes
+from policies.eviction.rails.surge import why_adopted, why_selection_changes
 from policies.values.pods import Owner, Pod
 from sources.kube import reviews
 from sources.kube.api import ApiError, KubeApi

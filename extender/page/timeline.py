@@ -6,7 +6,7 @@ from typing import Any, Final, TypeAlias
 
 from extender.state import ReportStatus
 from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
-from policies.eviction.limit_usage import frees_at, limit_usage
+from policies.eviction.rails.limits import frees_at, limit_usage
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.model.slos import Slo

@@ -18,8 +18,8 @@ from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rails.order import first_refusal, waived_for
+from policies.eviction.rails.surge import explain_no_surge, why_no_surge
 from policies.eviction.rules.departures import DESTINATION, requests_in
-from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.feasibility.pod_filters import why_infeasible
 from policies.scope import PodScope
 from policies.values.evictions import (

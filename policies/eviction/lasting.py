@@ -8,11 +8,11 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import PAUSED, UNUSABLE_NODES
 from policies.eviction.rails.history import IN_FLIGHT, STARTING
-from policies.eviction.rails.surge import DETACHED
-from policies.eviction.rails.window import WINDOW
+from policies.eviction.rails.limits import WINDOW
+from policies.eviction.rails.pod import DETACHED
+from policies.eviction.rails.surge import why_no_surge
 from policies.eviction.rails.workload import MIN_AGE, ROLLOUT, SOURCE_NODE
 from policies.eviction.rules.registry import typical_candidate
-from policies.eviction.surge import why_no_surge
 from policies.node_scope import EXCLUDED
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod

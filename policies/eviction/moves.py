@@ -12,18 +12,19 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails import cluster as cluster_rails
-from policies.eviction.rails import failed_starts, history, limits, resting, window
-from policies.eviction.rails import surge as surge_rails
+from policies.eviction.rails import failed_starts, history, limits
 from policies.eviction.rails import workload as workload_rails
+from policies.eviction.rails.failed_starts import FAILED_SURGE
+from policies.eviction.rails.history import RESTING
+from policies.eviction.rails.limits import WINDOW
 from policies.eviction.rails.order import rails_for
-from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.replacement_health import CLOCKS_APART
-from policies.eviction.surge import why_opted_out, why_unavailable
+from policies.eviction.rails.pod import DETACHED, VETOES, check_vetoes
+from policies.eviction.rails.surge import why_opted_out, why_unavailable
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.values.cluster import Workload, why_unusable
-from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
+from policies.values.evictions import CLOCKS_APART, Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Cause, Detachment, Surge, SurgePhase
 
@@ -32,8 +33,8 @@ UNSCHEDULABLE_FOR: Final = 30.0
 # These decide whether a move may begin. Once the replacement is Ready, the eviction costs nothing that they protect.
 _ONLY_AT_START: Final = frozenset(
     {
-        surge_rails.DETACHED,
-        surge_rails.FAILED_SURGE,
+        DETACHED,
+        FAILED_SURGE,
         workload_rails.SOURCE_NODE,
         workload_rails.READY_FLOOR,
         workload_rails.MIN_AGE,
@@ -42,10 +43,10 @@ _ONLY_AT_START: Final = frozenset(
         history.STARTING,
         history.COOL_DOWN,
         history.JUST_MOVED,
-        resting.RESTING,
+        RESTING,
         failed_starts.FAILED_REPLACEMENT,
         limits.PER_CYCLE,
-        window.WINDOW,
+        WINDOW,
     }
 )
 EVICTION_API: Final = "eviction-api"

@@ -13,6 +13,7 @@ from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
 from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
 from policies.eviction.rails.order import rails_for
 from policies.eviction.rails.pod import check_vetoes
+from policies.eviction.rails.surge import explain_no_surge, why_no_surge
 from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
 from policies.eviction.rules.analysis import (
     SignalAnalysis,
@@ -23,7 +24,6 @@ from policies.eviction.rules.analysis import (
     with_pod_use,
 )
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
-from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.evictions import Candidate, Proposal, Refusal, Victim

@@ -18,9 +18,9 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
 from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
 from policies.eviction.packed_nodes import empty_packed_nodes
+from policies.eviction.rails.surge import detached_labels
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.rule import RuleInput
-from policies.eviction.surge import detached_labels
 from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes, filter_host_ports
 from policies.feasibility.occupancy import Counts, Mask

@@ -11,9 +11,8 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import PREEMPTS
-from policies.eviction.replacement_health import CLOCKS_APART
 from policies.scope import STEERING_STATES
-from policies.values.evictions import EvictionRecord, Verification
+from policies.values.evictions import CLOCKS_APART, EvictionRecord, Verification
 from policies.values.pods import Pod
 
 RESERVED_FOR: Final = "destination.reservedSeconds"

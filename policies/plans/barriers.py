@@ -13,9 +13,15 @@ from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.cost import move_cost
-from policies.eviction.limit_usage import LimitKey
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of, sized_for_key
+from policies.eviction.rails.limits import (
+    LimitKey,
+    budgets_of,
+    evictions_in_window,
+    exempt_from_pdb,
+    limit_key_of,
+    sized_for_key,
+)
 from policies.eviction.rails.order import under_plan
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text

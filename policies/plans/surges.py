@@ -10,9 +10,8 @@ from dataclasses import replace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
-from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.rails.surge import NO_SURGE, explain_no_surge, why_no_surge
 from policies.eviction.rails.workload import READY_FLOOR
-from policies.eviction.surge import explain_no_surge, why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import Replacements, beside_original

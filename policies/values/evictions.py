@@ -9,6 +9,8 @@ from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.surges import FINAL_PHASES, Cause, Surge
 
+# API servers' clocks differ and timestamps are whole seconds, so a replacement may look older than its record.
+CLOCKS_APART: Final = 2.0
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
 POD_PREFIX: Final = "pod."  # prefix of a pod's own scores in evidence

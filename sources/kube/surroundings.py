@@ -5,9 +5,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from policies.eviction.replacement_health import CLOCKS_APART
 from policies.values.cluster import PODS, Cluster, WorkloadRef
-from policies.values.evictions import EvictionRecord
+from policies.values.evictions import CLOCKS_APART, EvictionRecord
 from policies.values.resources import LabelSelector
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi

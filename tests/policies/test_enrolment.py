@@ -8,7 +8,7 @@ from policies.enrolment import is_stranded, relies_on_enrolment, wanted_enrolmen
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import check_extender
 from policies.eviction.rails.pod import check_scope
-from policies.eviction.rails.template import check_template
+from policies.eviction.rails.workload import check_template
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.values.controls import Controls

@@ -16,7 +16,7 @@ import yaml
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import first_refusal
-from policies.eviction.surge import why_no_surge
+from policies.eviction.rails.surge import why_no_surge
 from policies.model.loading import load_preset
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal

@@ -1,14 +1,24 @@
-"""Rails that check the ledger for earlier evictions."""
+"""Rails that check the ledger for earlier evictions: what is in flight, cool-downs, back-off and resting rules."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from policies.eviction.benefit import is_no_better, verdict_of
+from policies.eviction.benefit import is_for_load, is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope, Verdict
-from policies.values.formatting import format_duration
+from policies.values.evictions import (
+    CLOCKS_APART,
+    Action,
+    Candidate,
+    EvictionRecord,
+    Landing,
+    RecordState,
+    Refusal,
+    Scope,
+    Verdict,
+)
+from policies.values.formatting import format_count, format_duration
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Pod
 
@@ -242,3 +252,88 @@ def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
         moves.append(record)
         uid = record.pod_uid
     return moves
+
+
+BACK_OFF: Final = "back-off"
+ATTEMPT: Final = "restart.attempt"  # evidence key: 1, plus the number of restarts in a row before that did not help
+
+
+def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """If evicting a crashing or unready pod did not help, its workload's next such eviction waits.
+
+    The wait is `eviction.coolDown`, and grows with each one in a row.
+    """
+    last = _unhelpful_restart(candidate.pod, context) if ATTEMPT in candidate.evidence else None
+    if last is None:
+        return None
+    attempts = int(last.evidence[ATTEMPT])
+    left = last.at + cool_down_seconds(context.policy.eviction.cool_down, times=attempts) - context.now
+    if left <= 0:
+        return None
+    restarts = format_count(attempts, "restart")
+    return Refusal(BACK_OFF, f"{restarts} in {last.workload} did not help; the next is in {format_duration(left)}")
+
+
+def next_attempt(pod: Pod, context: EvictionContext) -> float:
+    """Return the value of `ATTEMPT` for restarting a faulty pod now."""
+    last = _unhelpful_restart(pod, context)
+    return 1.0 if last is None else last.evidence[ATTEMPT] + 1
+
+
+def _unhelpful_restart(pod: Pod, context: EvictionContext) -> EvictionRecord | None:
+    """Return the workload's last restart of a faulty pod, unless it helped.
+
+    It helped if the replacement is healthy and `pod`, which is faulty, already existed then.
+    """
+    ref = context.cluster.workload_of.get(pod.uid)
+    records = context.view.workload_records(ref) if ref is not None else ()
+    last = next((one for one in reversed(records) if ATTEMPT in one.evidence and one.counts), None)
+    if last is None or pod.created_at >= last.at - CLOCKS_APART:
+        return last
+    seen = last.verification
+    replacement = context.cluster.pods.get(seen.replacement_uid or "")
+    healthy = seen.ready_at is not None if replacement is None else replacement.ready and replacement.health is None
+    return None if healthy else last
+
+
+RESTING: Final = "resting"
+REMEMBER_FOR: Final = 86_400.0
+_REST: Final = 1800.0  # seconds; arbitrary: with the hour that a verdict takes, one trial in 90 minutes
+
+
+def check_resting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """A rule rests for 30 minutes once `eviction.restAfter` of its moves in a row were in vain within a day.
+
+    It then tries again, and rests anew unless that move helps.
+    """
+    return _rest(candidate.rule, context)
+
+
+def resting_rules(context: EvictionContext) -> Iterator[Refusal]:
+    """Yield a refusal for each rule that is resting."""
+    if context.policy.eviction.rest_after:
+        yield from filter(None, (_rest(rule, context) for rule in sorted(context.view.records_by_rule)))
+
+
+def _rest(rule: str, context: EvictionContext) -> Refusal | None:
+    most = context.policy.eviction.rest_after
+    if not most:
+        return None
+    in_vain, judged_at = 0, 0.0
+    for record in reversed(context.view.records_by_rule.get(rule, ())):
+        benefit = record.verification.benefit
+        if record.at < context.now - REMEMBER_FOR or verdict_of(record) is Verdict.HELPED:
+            break
+        if benefit is None or not is_for_load(record):
+            continue
+        in_vain += benefit.verdict is Verdict.IN_VAIN
+        if benefit.verdict is Verdict.IN_VAIN or not benefit.final:  # the latter is a trial that has not helped so far
+            judged_at = max(judged_at, benefit.at)
+    left = judged_at + _REST - context.now
+    if in_vain < most or left <= 0:
+        return None
+    message = (
+        f"rule {rule} rests for another {format_duration(left)} after {format_count(in_vain, 'move')} in vain in a row "
+        f"(eviction.restAfter is {most})"
+    )
+    return Refusal(RESTING, message)

@@ -1,19 +1,57 @@
-"""Rails that enforce a budget: victims per node, rolling limits and PodDisruptionBudgets."""
+"""Rails that enforce a budget: time windows, victims per node, rolling limits and PodDisruptionBudgets."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import takewhile
-from typing import Final
+from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.limit_usage import LimitKey, frees_at, limit_key, limit_usage
 from policies.model.eviction import Limit
+from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Phase, Pod
+
+LimitKey: TypeAlias = WorkloadRef | str | None
+"""What a limit is counted by: a workload, the name of a namespace or node, or None for the cluster."""
+
+
+def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, node: str) -> LimitKey:
+    """Return the key under which a limit counts an eviction."""
+    match limit.scope:
+        case "workload":
+            return workload
+        case "namespace":
+            return namespace
+        case "node":
+            return node
+    return None
+
+
+def limit_usage(limit: Limit, records: Iterable[EvictionRecord], *, now: float) -> dict[LimitKey, list[float]]:
+    """Return the times of the records in a limit's window, grouped by `limit_key`.
+
+    A record exactly one window old is excluded; one dated in the future (clock skew) is included.
+    """
+    usage: dict[LimitKey, list[float]] = {}
+    for record in records:
+        if record.at > now - limit.window:
+            key = limit_key(limit, workload=record.workload, namespace=record.namespace, node=record.node)
+            usage.setdefault(key, []).append(record.at)
+    return usage
+
+
+def frees_at(limit: Limit, times: Iterable[float]) -> float | None:
+    """Return the time at which an exhausted limit will allow the next eviction.
+
+    Return None if the limit is not exhausted, or if it allows no evictions at all.
+    """
+    used = sorted(times)
+    return used[-limit.max] + limit.window if 0 < limit.max <= len(used) else None
+
 
 PER_CYCLE: Final = "victims-per-node"
 
@@ -204,3 +242,14 @@ def _draws_on(pdb: Pdb, pod: Pod, context: EvictionContext) -> bool:
     known = context.cluster.pods.get(pod.uid)
     standing = known is not None and not known.terminating and not known.ended
     return standing and pdb in budgets_of(pod, context) and not exempt_from_pdb(pod, pdb)
+
+
+WINDOW: Final = "window"
+
+
+def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """A rule with `windows` evicts only while one is open. A surge that has started may finish."""
+    settings = context.policy.rules.get(candidate.rule)
+    if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
+        return None
+    return Refusal(WINDOW, f"rules.{candidate.rule}.windows next opens in {format_duration(wait)}")

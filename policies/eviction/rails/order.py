@@ -16,7 +16,6 @@ from types import MappingProxyType
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.back_off import BACK_OFF, check_back_off
 from policies.eviction.rails.cluster import (
     LEDGER,
     NO_EXTENDER,
@@ -33,30 +32,46 @@ from policies.eviction.rails.cluster import (
 )
 from policies.eviction.rails.failed_starts import (
     FAILED_REPLACEMENT,
+    FAILED_SURGE,
     PODS_NOT_STARTING,
     check_failed_replacement,
+    check_failed_surge,
     check_pods_not_starting,
 )
 from policies.eviction.rails.history import (
+    BACK_OFF,
     COOL_DOWN,
     IN_FLIGHT,
     JUST_MOVED,
     RECORDED,
     REFUSED_LATELY,
+    RESTING,
     STARTING,
+    check_back_off,
     check_cool_down,
     check_in_flight,
     check_just_moved,
     check_recorded,
     check_refused_lately,
+    check_resting,
     check_starting,
 )
-from policies.eviction.rails.limits import LIMITS, PDB, PER_CYCLE, check_limits, check_pdb, check_per_cycle
+from policies.eviction.rails.limits import (
+    LIMITS,
+    PDB,
+    PER_CYCLE,
+    WINDOW,
+    check_limits,
+    check_pdb,
+    check_per_cycle,
+    check_window,
+)
 from policies.eviction.rails.pod import (
     BARE,
     COMPLETED,
     CRITICAL,
     DAEMON_SET,
+    DETACHED,
     JOB,
     PENDING,
     POD_GROUP,
@@ -69,6 +84,7 @@ from policies.eviction.rails.pod import (
     check_completed,
     check_critical,
     check_daemon_set,
+    check_detached,
     check_job,
     check_pending,
     check_pod_group,
@@ -78,7 +94,6 @@ from policies.eviction.rails.pod import (
     check_terminating,
     check_vetoes,
 )
-from policies.eviction.rails.resting import RESTING, check_resting
 from policies.eviction.rails.storage import (
     CLAIMS,
     DEVICE_CLAIMS,
@@ -91,16 +106,7 @@ from policies.eviction.rails.storage import (
     check_node_bound_volume,
     check_stateful_set,
 )
-from policies.eviction.rails.surge import (
-    DETACHED,
-    FAILED_SURGE,
-    NO_SURGE,
-    check_detached,
-    check_failed_surge,
-    check_no_surge,
-)
-from policies.eviction.rails.template import TEMPLATE, check_template
-from policies.eviction.rails.window import WINDOW, check_window
+from policies.eviction.rails.surge import NO_SURGE, check_no_surge
 from policies.eviction.rails.workload import (
     MIN_AGE,
     READY_FLOOR,
@@ -108,12 +114,14 @@ from policies.eviction.rails.workload import (
     ROLLOUT,
     SOURCE_NODE,
     STATEFUL_SET_ORDER,
+    TEMPLATE,
     check_min_age,
     check_ready_floor,
     check_revision,
     check_rollout,
     check_source_node,
     check_stateful_set_order,
+    check_template,
 )
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef

@@ -273,3 +273,13 @@ def _veto(key: str, value: str, age: float | None) -> str | None:
     if seconds is None:
         return ": neither 'true', 'false' nor a duration such as 4h, so treated as a veto"
     return f", for another {format_duration(seconds - age)}" if age < seconds else None
+
+
+DETACHED: Final = "detached"
+
+
+def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
+    """A pod detached by a surge is left alone: the surge will evict it or return it to its ReplicaSet."""
+    if candidate.pod.detached is None:
+        return None
+    return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")

@@ -1,23 +1,26 @@
-"""Rails for ongoing, failed and newly starting surges."""
+"""Decides whether a pod may surge.
 
+A surge detaches the pod from its ReplicaSet, so that the replacement starts before the pod is evicted. A pod that
+cannot surge may still be evicted in the ordinary way if the rails allow it.
+"""
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.failed_surges import find_rest
-from policies.eviction.surge import why_no_surge
-from policies.values.evictions import Candidate, Refusal, Scope
-
-DETACHED: Final = "detached"
-
-
-def check_detached(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """A pod detached by a surge is left alone: the surge will evict it or return it to its ReplicaSet."""
-    if candidate.pod.detached is None:
-        return None
-    return Refusal(DETACHED, f"{candidate.pod} is detached while its replacement starts")
-
+from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.values import surges
+from policies.values.cluster import Workload
+from policies.values.evictions import Candidate, Refusal
+from policies.values.index import ClusterIndex
+from policies.values.pods import Pod
+from policies.values.resources import LabelSelector
+from policies.values.surges import SURGE, TEMPLATE_HASH, Strategy
 
 NO_SURGE: Final = "no-surge"
+_WAIVED: Final = frozenset({READY_FLOOR, PDB})
 
 
 def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -30,16 +33,125 @@ def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | 
     return None if why is None else Refusal(NO_SURGE, why)
 
 
-FAILED_SURGE: Final = "failed-surge"
+def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return why a pod cannot surge, or None if the snapshot shows no obstacle."""
+    why = why_never_surges(candidate, context)
+    workload = None if why else context.workload(candidate)
+    return why if workload is None else next(_state_objections(workload, context.view), None)
 
 
-def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A workload is left alone for `eviction.coolDown` after a surge failed; the time grows with each failure in a row.
+def why_never_surges(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return why a pod could not surge even with its workload at rest, or None."""
+    if not context.policy.eviction.surge.enabled:
+        return "eviction.surge.enabled is false"
+    pod, workload = candidate.pod, context.workload(candidate)
+    if workload is None or workload.strategy is None:
+        return f"{context.ref(candidate) or pod} is not a Deployment"
+    return (
+        why_opted_out(pod, workload)
+        or next(_strategy_objections(workload, workload.strategy), None)
+        or next(_pod_objections(pod, context), None)
+        or next(_budget_objections(pod, context.view), None)
+    )
 
-    A surge has failed if its replacement did not start or landed on an unsuitable node, or if the eviction was refused.
-    """
-    rest = find_rest(context.ref(candidate), context)
-    if rest is None:
+
+def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
+    """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
+    return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _WAIVED else refusal
+
+
+def why_opted_out(pod: Pod, workload: Workload) -> str | None:
+    """Describe the annotation by which a pod or its workload opts out. Any value except `true` opts out."""
+    for where, annotations in (("the pod", pod.annotations), (workload.ref, workload.annotations)):
+        if annotations.get(SURGE, "true") != "true":
+            return f"annotation {SURGE}={annotations[SURGE]!r} on {where}"
+    return None
+
+
+def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return a message if a Deployment has fewer available pods than desired, not counting detached pods."""
+    ready_before = view.cluster.now - (workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+    ready = (view.cluster.pods[uid] for uid in view.ready_in(workload.ref))
+    # A kubelet's clock may be ahead, which must not matter without minReadySeconds.
+    available = sum(min(pod.ready_since or 0.0, view.cluster.now) <= ready_before for pod in ready)
+    if workload.wanted is not None and available >= workload.wanted:
         return None
-    message = f"the surge of {rest.record.pod} was undone: {rest.message}; in cool-down for another {rest.left:.0f} s"
-    return Refusal(FAILED_SURGE, message, Scope.WORKLOAD)
+    return f"{workload.ref} has {available} of {workload.wanted} pods available"
+
+
+def detached_labels(pod: Pod) -> Mapping[str, str]:
+    """Return the labels that a pod has while it is detached."""
+    return {surges.DETACHED if key == TEMPLATE_HASH else key: value for key, value in pod.labels.items()}
+
+
+def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
+    """Name the first object whose selector would start or stop matching the pod once it is detached."""
+    detached = detached_labels(pod)
+    for name, selector in selectors.items():
+        if selector.matches(pod.labels) != selector.matches(detached):
+            return f"{name} selects on {TEMPLATE_HASH}"
+    return None
+
+
+def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
+    """Name the first controller that would adopt a detached pod, and then delete a pod as surplus."""
+    detached = detached_labels(pod)
+    return next((f"{name} would adopt the pod" for name, one in selectors.items() if one.matches(detached)), None)
+
+
+def _strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]:
+    if strategy.recreate:
+        yield f"{workload.ref} has the strategy Recreate"
+    if strategy.max_surge < 1:
+        yield f"{workload.ref} has maxSurge 0"
+    if strategy.paused:
+        yield f"{workload.ref} is paused"
+
+
+def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
+    template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
+    if template is None or TEMPLATE_HASH not in pod.labels:
+        yield "its ReplicaSet is not known"
+    elif not template.probed and not context.policy.eviction.surge.without_probe:
+        yield "it has no readiness probe, and eviction.surge.withoutProbe is false"
+    yield from (f"it belongs to {group}" for group in pod.groups)
+    yield from (f"its volume {disk.volume} can only be attached to one node" for disk in pod.disks)
+    for name in pod.claims:
+        claim = context.cluster.claims.get(f"{pod.namespace}/{name}")
+        # The replacement gets an ephemeral volume of its own.
+        if claim is None or not (claim.shared or pod.uid in claim.owners):
+            yield f"PVC {name} cannot be used on two nodes"
+
+
+def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSelector]]:
+    """Return the PDBs' selectors that name a label which detaching changes, by namespace."""
+    found: dict[str, dict[str, LabelSelector]] = {}
+    for pdb in view.cluster.pdbs:
+        if pdb.selector is not None and any(
+            one.key in {TEMPLATE_HASH, surges.DETACHED} for one in pdb.selector.requirements
+        ):
+            found.setdefault(pdb.namespace, {})[f"PDB {pdb}"] = pdb.selector
+    return found
+
+
+def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
+    selectors = view.memo(_selectors_on_hash, lambda: _selectors_on_hash(view))
+    if why := why_selection_changes(pod, selectors.get(pod.namespace, {})):
+        yield why
+    for pdb in view.pdbs_of(pod):
+        if pdb.never_allows:
+            yield f"PDB {pdb} never allows an eviction"
+        if pdb.healthy < pdb.desired_healthy:
+            yield f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
+
+
+def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
+    """Yield the conditions under which undoing a surge could delete the wrong pod.
+
+    When the old pod is returned to its ReplicaSet, the ReplicaSet must delete the replacement and no other pod.
+    """
+    if workload.rollout is not None:
+        yield f"{workload.ref} is in a rollout"
+    if why := why_unavailable(workload, view):
+        yield why
+    yield from (f"{pod} is detached" for pod in view.pods_in(workload.ref) if pod.detached and not pod.terminating)

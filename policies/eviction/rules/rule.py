@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.cost import asks_to_go_last
-from policies.eviction.rails.back_off import ATTEMPT, next_attempt
+from policies.eviction.rails.history import ATTEMPT, next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.feasibility.node_filters import ignored_resources

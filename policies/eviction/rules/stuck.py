@@ -8,7 +8,7 @@ from functools import partial
 from typing import NamedTuple
 
 from policies.eviction.gains import ForecastGain
-from policies.eviction.rails.back_off import ATTEMPT, next_attempt
+from policies.eviction.rails.history import ATTEMPT, next_attempt
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.rules.stuck import FailedPods, PodConditionMatch, PodLifetime, TooManyRestarts
 from policies.values.evictions import Action, Candidate, Proposal

@@ -7,12 +7,10 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.limit_usage import LimitKey
-from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
+from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, FAILED_SURGE
 from policies.eviction.rails.history import in_flight
-from policies.eviction.rails.limits import LIMITS, evictions_in_window, limit_key_of, sized_limit
+from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rails.order import first_plan_refusal
-from policies.eviction.rails.surge import FAILED_SURGE
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import Replacements, beside_original

@@ -10,15 +10,12 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history, order, workload
-from policies.eviction.rails.back_off import BACK_OFF
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
-from policies.eviction.rails.limits import LIMITS, PDB, PER_CYCLE, budgets_of
-from policies.eviction.rails.pod import JOB, PENDING, VETOES, check_vetoes
-from policies.eviction.rails.resting import RESTING
-from policies.eviction.rails.surge import DETACHED, FAILED_SURGE, NO_SURGE
-from policies.eviction.rails.window import WINDOW
-from policies.eviction.surge import explain_no_surge, why_never_surges, why_no_surge
+from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, FAILED_SURGE
+from policies.eviction.rails.history import BACK_OFF, RESTING
+from policies.eviction.rails.limits import LIMITS, PDB, PER_CYCLE, WINDOW, budgets_of
+from policies.eviction.rails.pod import DETACHED, JOB, PENDING, VETOES, check_vetoes
+from policies.eviction.rails.surge import NO_SURGE, explain_no_surge, why_never_surges, why_no_surge
 from policies.model.plan import DAY
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.values.cluster import WorkloadRef

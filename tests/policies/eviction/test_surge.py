@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.choosing import choose, recheck
-from policies.eviction.surge import why_adopted, why_no_surge
+from policies.eviction.rails.surge import why_adopted, why_no_surge
 from policies.placement.filter import Reason, decide_filter, special_nodes
 from policies.scope import confining_nodes
 from policies.values.evictions import Proposal, RecordState

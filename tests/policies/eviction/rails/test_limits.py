@@ -8,8 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.limit_usage import frees_at
-from policies.eviction.rails.limits import check_limits, evictions_in_window
+from policies.eviction.rails.limits import check_limits, evictions_in_window, frees_at
 from policies.model.eviction import Limit
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Victim

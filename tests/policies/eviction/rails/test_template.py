@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.rails.template import check_template
+from policies.eviction.rails.workload import check_template
 from policies.model.scope import Scope
 from policies.values.templates import PodTemplate
 from tests.builders import make_cluster, make_node, make_pod
