@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from extender.state import CompiledPolicyCache, PodAndNodeCache
-from policies.plans.room import KeptRoom, RoomIndex, scheduler_node_terms
+from policies.eviction.kept_room import KeptRoom, RoomIndex, scheduler_node_terms
 
 _NO_ROOM: Final = KeptRoom()
 

@@ -8,14 +8,13 @@ from typing import Final
 
 from bayplan.common import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
-from policies.eviction.lasting import lasting_refusals
+from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails import storage
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.surge import why_no_surge
 from policies.eviction.rails.workload import READY_FLOOR
-from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
+from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.violations.listing import list_violations
@@ -24,7 +23,7 @@ from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate
+from policies.values.evictions import Candidate, ObstacleKind, Refusal
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
@@ -165,11 +164,10 @@ def find_mobility(
     movable = set()
     for pod in live_pods(cluster.pods.values()):
         if pod.node is not None and pod.ready and not pod.terminating:
-            refusals = (one.rail for one in lasting_refusals(pod, context))
-            if (rail := next(refusals, None)) is None:
+            if (refusal := next(lasting_refusals(pod, context), None)) is None:
                 movable.add(pod.uid)
-            elif rail not in _NEVER_MOVED:
-                held[rail, *_describe_hold(rail, pod, context)].append(str(pod))
+            elif refusal.rail not in _NEVER_MOVED:
+                held[refusal.rail, *_describe_hold(refusal, pod, context)].append(str(pod))
     holds = [
         Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
         for (rail, reason, remedy), pods in held.items()
@@ -179,9 +177,10 @@ def find_mobility(
     return Mobility(pods=count, movable=len(movable), holds=tuple(holds)), frozenset(movable)
 
 
-def _describe_hold(rail: str, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
+def _describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
     """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
-    if rail == READY_FLOOR and "withoutProbe" in (why_no_surge(typical_candidate(pod, context), context) or ""):
+    rail, obstacle = refusal.rail, refusal.no_surge
+    if rail == READY_FLOOR and obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE:
         return _NO_PROBE
     if rail == pod_rails.SCOPE and not context.hypothetical:
         scope = context.policy.scope

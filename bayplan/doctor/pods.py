@@ -10,7 +10,7 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
 from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
-from policies.eviction.lasting import lasting_refusals
+from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import LIMITS, PDB

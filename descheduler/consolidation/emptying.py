@@ -15,8 +15,8 @@ from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import NO_DESTINATION
 from policies.eviction.halting import cluster_halts
+from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.model.fields import duration_text
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, seconds_needed
 from policies.plans.consolidation.pins import UNMEASURED

@@ -12,7 +12,7 @@ from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate
 from descheduler.solver.solution import Options, Solver, Stop
-from policies.eviction.destinations import NO_DESTINATION
+from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.plans.consolidation.pacing import seconds_needed
 from policies.plans.consolidation.pins import pin_by
 from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay, StayReason

@@ -77,7 +77,7 @@ def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str])
 def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
     """Refuse moves that take the last room of a rollout's extra pod, or of a pod without a node."""
     pods = survey.context.cluster.pods
-    after = Occupancy(survey.context.view, ignored=survey.occupancy.ignored).vacated_by(pods[one.uid] for one in moves)
+    after = survey.context.new_occupancy().vacated_by(pods[one.uid] for one in moves)
     for pod in survey.coming:
         after.place(pod, pod.node or "")
     for move in moves:

@@ -11,7 +11,6 @@ from descheduler.plans.layout import PodPartition, check_shared_volumes, expecte
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
-from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.plans.consolidation import spare
 from policies.plans.consolidation.immovable import goes_with_node
@@ -73,7 +72,7 @@ class Survey:
     def __init__(self, question: ConsolidationInput, *, moving: Collection[str] | None = None) -> None:
         self.question = question
         self.context = context = under_consolidation(question.context)
-        self.occupancy = Occupancy(context.view, ignored=ignored_resources(context.cluster, context.policy.scheduler))
+        self.occupancy = context.new_occupancy()
         self.load = PeakLoad(context, question.measured, enforcing=question.enforcing)
         self.stays: dict[str, Stay] = {}
         self.reserved: dict[str, Resources] = {}

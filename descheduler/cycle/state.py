@@ -15,12 +15,12 @@ from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
+from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.assumed_load import LoadEstimator, PodTransition, full_capacity
 from policies.scoring.estimating import estimate_use_of, recent_bindings

@@ -48,6 +48,7 @@ from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import rules_for
 from policies.eviction.swaps import Swap
+from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.scoring.measured import Measured
@@ -109,7 +110,7 @@ class Recheck:
                 else f"the cluster has changed; {victim.candidate.rule} no longer applies",
             )
         context = replace(context, victims=done)
-        return choosing.recheck(victim, context, now.standings, now.troubled) or victim
+        return recheck(victim, context, now.standings, now.troubled) or victim
 
 
 def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:

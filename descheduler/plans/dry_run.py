@@ -10,10 +10,11 @@ from descheduler.plans.solving import PendingExplanation, PlanSolver
 from descheduler.plans.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
 from policies.plans.purposes.registry import KEPT_ROOM
-from policies.plans.room import KeptRoom, kept_room, moves_left, why_not_quiet
+from policies.plans.room import moves_left, why_not_quiet
 from policies.values.plans import Plan
 from sources.runtime import Clock
 from sources.snapshots.snapshot import Snapshot

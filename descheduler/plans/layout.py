@@ -17,8 +17,8 @@ from numpy.typing import NDArray
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, representative_pod
-from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
-from policies.feasibility.node_filters import ignored_resources
+from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.occupancy import (
     UNLIMITED,
     Mask,
@@ -32,10 +32,9 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
-from policies.plans.surges import check_surge_instead
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.index import ClusterIndex
 from policies.values.plans import RELIEF, RULE
 from policies.values.pods import Phase, Pod
@@ -116,15 +115,15 @@ def _held(
 
     A pod must stay if a rail refuses to move it or if it shares a single-node volume.
     """
-    fixed, refused = dict[str, Refusal](), set[str]()
+    fixed, surge_only = dict[str, Refusal](), set[str]()
     for pod in bound:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule, reason="")
-        if (refusal := first_plan_refusal(candidate, context, resting=resting)) is not None:
-            refused.add(pod.uid)
-            refusal = check_surge_instead(refusal, candidate, context, resting=resting)
-        if (refusal := refusal or check_shared_volumes(pod, context)) is not None:
+        answer = release_for_plan(candidate, context, resting=resting)
+        if (refusal := answer if isinstance(answer, Refusal) else check_shared_volumes(pod, context)) is not None:
             fixed[pod.uid] = refusal
-    return fixed, refused
+        elif isinstance(answer, Victim) and answer.candidate.surge:
+            surge_only.add(pod.uid)
+    return fixed, surge_only
 
 
 def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) -> dict[str, Refusal]:
@@ -225,7 +224,7 @@ class ProblemLayout:
     @staticmethod
     def of(context: EvictionContext, partition: PodPartition) -> "ProblemLayout":
         """Return the layout of all pods that may be placed or moved."""
-        replacements = Replacements(context.cluster, context.policy.scheduler)
+        replacements = context.replacements
         pods, arriving = [], {}
         for pod in (*partition.movable, *partition.leaving, *partition.pending):
             coming = replacements.of(pod) if pod.uid in context.cluster.pods else pod  # else a placeholder
@@ -252,7 +251,7 @@ class ProblemLayout:
     @cached_property
     def occupancy(self) -> Occupancy:
         """The nodes' current occupancy, including the pods that the plan may move."""
-        return Occupancy(self.context.view, ignored=ignored_resources(self.cluster, self.context.policy.scheduler))
+        return self.context.new_occupancy()
 
     @cached_property
     def ground(self) -> Occupancy:

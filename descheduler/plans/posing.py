@@ -11,9 +11,10 @@ from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
 from descheduler.plans.violations import build_for_violations
 from descheduler.solver.solution import Proof, Solution
-from policies.eviction.choosing import GONE
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import kept_room
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.verdict.judging import GONE
 from policies.plans.lifecycle import SolveConditions, SolvedStates, SolveLoad, state_hash
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.consolidation import EmptyNodes
@@ -21,7 +22,7 @@ from policies.plans.purposes.kept_room import ROOM_LIMITS
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS
 from policies.plans.purposes.swap import SwapPods
 from policies.plans.purposes.violations import MendViolations
-from policies.plans.room import kept_room, moves_left, why_not_quiet
+from policies.plans.room import moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan

@@ -10,9 +10,10 @@ from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.solver.problem import Budget
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import KeptRoom, placeholder
 from policies.eviction.placeholders import find_placeholders, looks_like_placeholder
 from policies.eviction.rails.order import WorkloadOnNode, under_plan
-from policies.plans.room import KeptRoom, moved_lately, moves_left, placeholder
+from policies.plans.room import moved_lately, moves_left
 from policies.values.pods import Pod
 from policies.values.resources import NOTHING, Resources
 

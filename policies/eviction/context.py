@@ -7,6 +7,9 @@ from functools import cached_property
 from itertools import filterfalse
 
 from policies.enrolment import next_scheduler
+from policies.feasibility.node_filters import ignored_resources
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.node_scope import left_out_nodes
 from policies.scoring.expected_use import ExpectedUse
@@ -105,6 +108,18 @@ class EvictionContext:
         """Return the context with one more victim."""
         return replace(self, victims=(*self.victims, victim))
 
+    def new_occupancy(self) -> Occupancy:
+        """Return a working copy of what occupies each node, without the resources that kube-scheduler ignores."""
+        scheduler = self.policy.scheduler
+        ignored = self.view.memo((ignored_resources, id(scheduler)), lambda: ignored_resources(self.cluster, scheduler))
+        return Occupancy(self.view, ignored=ignored)
+
+    @property
+    def replacements(self) -> Replacements:
+        """Predicts the pod that would replace an evicted pod. It is that new pod which must fit on a destination."""
+        scheduler = self.policy.scheduler
+        return self.view.memo((Replacements, id(scheduler)), lambda: Replacements(self.cluster, scheduler))
+
     def ref(self, candidate: Candidate) -> WorkloadRef | None:
         """Return a reference to the candidate's workload, or None for a bare pod or an unknown workload."""
         return candidate.workload or self.cluster.workload_of.get(candidate.pod.uid)
@@ -113,6 +128,10 @@ class EvictionContext:
         """Return whether a live extender would steer the pod's replacement."""
         scheduler = next_scheduler(pod, self.cluster)
         return scheduler in self.policy.scope.scheduler_names and scheduler in (self.controls.schedulers or ())
+
+    def is_reserved(self, pod: Pod) -> bool:
+        """Return whether the extender would send the pod's replacement to the destination of its move."""
+        return self.policy.steering.reserve_destination and self.is_steered(pod)
 
     def workload(self, candidate: Candidate) -> Workload | None:
         """Return the candidate's workload, or None if it is not in the snapshot."""

@@ -12,7 +12,6 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.rules.departures import pod_scores_in
-from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.scoring.assumed_load import full_capacity, with_load
@@ -49,10 +48,10 @@ class ClusterForecast:
     shifted: list[tuple[Pod, str, int]] = field(default_factory=list)
     _memos: dict[Hashable, Any] = field(default_factory=dict)
 
-    @cached_property
+    @property
     def replacements(self) -> Replacements:
-        """Predicts the pod that would replace an evicted pod. It is that new pod which must fit on a destination."""
-        return Replacements(self.context.cluster, self.context.policy.scheduler)
+        """Predicts the pod that would replace an evicted pod."""
+        return self.context.replacements
 
     @cached_property
     def placeholders(self) -> tuple[Pod, ...]:
@@ -230,8 +229,9 @@ def forecast_cluster(
     context: EvictionContext, standings: Mapping[str, NodeStanding], troubled: Collection[str]
 ) -> ClusterForecast:
     """Return the forecast for a context, including its moves in flight and its victims."""
-    occupancy = Occupancy(context.view, ignored=ignored_resources(context.cluster, context.policy.scheduler))
-    forecast = ClusterForecast(context=context, standings=standings, troubled=troubled, occupancy=occupancy)
+    forecast = ClusterForecast(
+        context=context, standings=standings, troubled=troubled, occupancy=context.new_occupancy()
+    )
     for record in awaiting_replacement(context):
         forecast.expect_in_flight(record)
     for victim in context.unrecorded_victims():

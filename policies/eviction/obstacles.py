@@ -9,12 +9,9 @@ from typing import Final
 from policies.eviction.bystanders import check_relief
 from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT
-from policies.eviction.rails.history import COOL_DOWN, IN_FLIGHT, STARTING
-from policies.eviction.rails.order import rails_for
+from policies.eviction.rails.order import PLAN_RAILS, RAILS, Hold, Reads, rails_for
 from policies.eviction.rails.pod import check_vetoes
-from policies.eviction.rails.surge import explain_no_surge, why_no_surge
-from policies.eviction.rails.workload import READY_FLOOR, ROLLOUT
+from policies.eviction.rails.surge import why_no_surge
 from policies.eviction.rules.analysis import (
     SignalAnalysis,
     analyse_signals,
@@ -24,15 +21,15 @@ from policies.eviction.rules.analysis import (
     with_pod_use,
 )
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
+from policies.eviction.verdict.method import find_protections
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.evictions import Candidate, Proposal, Refusal, Victim
+from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 
 NOT_PROPOSED: Final = "not-proposed"
-_SIBLING_RAILS: Final = (READY_FLOOR, STARTING, FAILED_REPLACEMENT)
-_WORKLOAD_RAILS: Final = (*_SIBLING_RAILS, ROLLOUT, IN_FLIGHT, COOL_DOWN)
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
@@ -136,13 +133,9 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
 def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Iterator[Refusal]:
     """Yield the refusals of all rails, skipping rails whose input data was not read."""
     unknown = candidate.pod.uid in case.siblings_unknown
-    skipped = _WORKLOAD_RAILS if context.ref(candidate) is None else _SIBLING_RAILS if unknown else ()
-    enabled, why = context.policy.eviction.surge.enabled, _why_no_surge(candidate, context)
-    candidate = replace(candidate, surge=why is None)
-    refusals = filter(
-        None, (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in skipped)
-    )
-    return (explain_no_surge(refusal, why) if enabled and why else refusal for refusal in refusals)
+    known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
+    rails = (rail for rail in rails_for(candidate) if rail.reads <= known)
+    return (one.refusal for one in find_protections(candidate, context, rails, surge_first=True) if one.hold)
 
 
 def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
@@ -169,3 +162,10 @@ def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
             if full > 0:
                 scores[name] = case.use[name][uid] / full
     return replace(typical_candidate(pod, case.context), scores=scores)
+
+
+def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
+    """Return the refusals of a bound pod's move that waiting would not lift, in the order of the rails."""
+    rails = RAILS if context.section == "eviction" else PLAN_RAILS
+    found = find_protections(typical_candidate(pod, context), context, rails, surge_first=True)
+    return (one.refusal for one in found if one.hold is not None and one.hold >= Hold.OPEN_ENDED)

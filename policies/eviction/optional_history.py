@@ -6,9 +6,10 @@ They count for as long as the ledger keeps their records, which is twice `evicti
 from collections.abc import Collection, Iterator
 from typing import Final
 
-from policies.eviction.choosing import MAX_ALTERNATIVES
 from policies.eviction.context import EvictionContext
 from policies.eviction.packed_nodes import packed_nodes
+from policies.eviction.rails.history import moves_that_led_to
+from policies.eviction.verdict.destinations import MAX_ALTERNATIVES
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.violations import PodAffinityRule, PodAntiAffinityRule, TopologySpreadRule
 from policies.values.evictions import Candidate, EvictionRecord
@@ -57,16 +58,6 @@ def _bars_return(record: EvictionRecord, context: EvictionContext) -> bool:
     """Return whether a pod may not go back. It may if its node was at fault, as with a taint, and has since changed."""
     between_pods = PodAntiAffinityRule | PodAffinityRule | TopologySpreadRule
     return OPTIONAL in record.evidence or isinstance(context.policy.rules.get(record.rule), between_pods)
-
-
-def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
-    """Yield the evictions of a pod's predecessors, newest first."""
-    seen, uid = set[str](), candidate.pod.uid
-    while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
-        if record.counts:
-            yield record
-        seen.add(record.name)
-        uid = record.pod_uid
 
 
 def _has_same_controller(candidate: Candidate, record: EvictionRecord) -> bool:

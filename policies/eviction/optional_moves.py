@@ -13,14 +13,14 @@ from typing import Final, TypeAlias
 import numpy as np
 
 from policies.enrolment import next_scheduler
-from policies.eviction.destinations import search_destinations
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
 from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
 from policies.eviction.packed_nodes import empty_packed_nodes
 from policies.eviction.rails.surge import detached_labels
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.rule import RuleInput
+from policies.eviction.verdict.destinations import search_destinations
+from policies.eviction.verdict.intents import UNSAFE_LANDING, ForecastGain
 from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes, filter_host_ports
 from policies.feasibility.occupancy import Counts, Mask
@@ -145,7 +145,7 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     candidate, rows = victim.candidate, forecast.occupancy.rows
     if victim.destination is None:  # `eviction.destination: off` does not apply
         return search_destinations(candidate, forecast).refusal()
-    if _is_reserved(candidate, forecast):
+    if forecast.context.is_reserved(candidate.pod):
         return None
     if (refusal := _check_timing(candidate, forecast)) is not None:
         return refusal
@@ -167,15 +167,11 @@ def _check_timing(candidate: Candidate, forecast: ClusterForecast) -> Refusal | 
     """Refuse an eviction that is not steered in a cycle with replacements whose node cannot be predicted."""
     if (
         candidate.surge
-        or _is_reserved(candidate, forecast)
+        or forecast.context.is_reserved(candidate.pod)
         or not any(map(_may_land_anywhere, forecast.context.victims))
     ):
         return None
     return _unsteered("kube-scheduler's choice depends on where the replacements of this cycle's other evictions land")
-
-
-def _is_reserved(candidate: Candidate, forecast: ClusterForecast) -> bool:
-    return forecast.context.policy.steering.reserve_destination and forecast.context.is_steered(candidate.pod)
 
 
 def _unsteered(why: str) -> Refusal:

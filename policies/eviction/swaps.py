@@ -9,12 +9,14 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
-from policies.eviction.destinations import NO_DESTINATION, NO_USEFUL_MOVE, nodes_that_cause_repairs
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.optional_history import moves_that_led_to
 from policies.eviction.overload_gain import GAIN, PRICE, OverloadGain
+from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
 from policies.eviction.rules.departures import NODE_PREFIX, SWAP
+from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
+from policies.eviction.verdict.method import release_for_plan, surge_or_evict
+from policies.eviction.verdict.nodes import nodes_that_cause_repairs
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -23,7 +25,7 @@ from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.scope import steered_nodes
 from policies.scoring import overload
 from policies.scoring.moves import UNCOUNTABLE_MARGIN
-from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Proposal, Victim
+from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Proposal, Refusal, Victim
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY, NOTHING
@@ -154,7 +156,7 @@ class _SwapSearch:
         """Return whether the rails let a pod go, and it would not return to a node that it was moved off."""
         if any(record.node == self._hot for record in moves_that_led_to(candidate, self._forecast.context)):
             return False
-        return self._may_go(candidate, surge=False) or self._may_go(candidate, surge=True)
+        return isinstance(release_for_plan(candidate, self._forecast.context, asking=True), Victim)
 
     def _coolest_nodes(self) -> list[str]:
         forecast, policy = self._forecast, self._forecast.context.policy
@@ -223,19 +225,18 @@ class _SwapSearch:
 
     def _has_order(self, first: Candidate, second: Candidate) -> bool:
         """Return whether the rails let two pods move in this order. The second one always finds room to surge."""
-        replacement = beside_original(self._forecast.replacements.of(first.pod))
-        has_room = why_infeasible(replacement, second.node, self._forecast.occupancy) is None
-        for surge in (True, False) if has_room else (False,):
-            if self._may_go(first, surge=surge):
-                gone = Victim(candidate=replace(first, surge=surge), destination=second.node)
-                return self._may_go(second, surge=False, after=gone) or self._may_go(second, surge=True, after=gone)
-        return False
+        context, occupancy = self._forecast.context, self._forecast.occupancy
 
-    def _may_go(self, candidate: Candidate, *, surge: bool, after: Victim | None = None) -> bool:
-        context = self._forecast.context if after is None else self._forecast.context.plus(after)
-        if first_plan_refusal(replace(candidate, surge=surge), context) is not None:
-            return False
-        return not surge or context.surge_obstacle(candidate.pod) is None
+        def check(one: Candidate) -> Victim | Refusal:
+            gone = Victim(candidate=one, destination=second.node)
+            if one.surge and why_infeasible(beside_original(context.replacements.of(one.pod)), second.node, occupancy):
+                return Refusal(NO_DESTINATION, f"{second.node} has no room for both pods")
+            if (refusal := first_plan_refusal(one, context)) is not None:
+                return refusal
+            later = release_for_plan(second, context.plus(gone), asking=True)
+            return later if isinstance(later, Refusal) else gone
+
+        return isinstance(surge_or_evict(first, context, check, surge_first=True), Victim)
 
     def _describe(self, leaving: Candidate, partner: Candidate, figures: Mapping[str, float]) -> Swap:
         """Return the swap, with the reasons and evidence for its two records."""
@@ -269,5 +270,7 @@ class _SwapSearch:
                 reason=f"it swaps with {leaving.pod} to relieve {gain.resource} on {leaving.node}: {effect}",
                 evidence=own | headroom | both,
             ),
-            surge_only=frozenset(one.pod.uid for one in (leaving, partner) if not self._may_go(one, surge=False)),
+            surge_only=frozenset(
+                one.pod.uid for one in (leaving, partner) if first_plan_refusal(one, forecast.context)
+            ),
         )

@@ -10,12 +10,12 @@ from dataclasses import dataclass, replace
 from typing import Any, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import kept_room
 from policies.eviction.reservations import NOTHING_RESERVED, reserved_nodes
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
 from policies.placement.gathering import Gathering
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
-from policies.plans.room import kept_room
 from policies.scope import PodScope, confining_nodes, owners, steered_nodes
 from policies.scoring.node_scores import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable

@@ -4,17 +4,14 @@ A move can surge once its target node has room for the replacement while the old
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
-from policies.eviction.rails.surge import NO_SURGE, explain_no_surge, why_no_surge
-from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.rails.surge import NO_SURGE, why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
-from policies.feasibility.replacement import Replacements, beside_original
+from policies.feasibility.replacement import beside_original
 from policies.plans.gains import victim_is_running
 from policies.plans.reservations import place_for, remaining_counts, scale_requests, unbound_pins
 from policies.values.cluster import WorkloadRef
@@ -24,22 +21,12 @@ from policies.values.pods import Pod
 from policies.values.resources import Resources
 
 
-def check_surge_instead(
-    refusal: Refusal, candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float]
-) -> Refusal | None:
-    """Return why a pod that is protected from plain eviction cannot surge either; None if it can surge."""
-    if refusal.rail not in {READY_FLOOR, PDB} or not context.policy.eviction.surge.enabled:
-        return refusal
-    found = first_plan_refusal(replace(candidate, surge=True), context, resting=resting)
-    return explain_no_surge(refusal, found.message) if found is not None and found.rail == NO_SURGE else found
-
-
 class TargetRoom:
     """Simulates the free capacity of a plan's nodes step by step. Pods that are about to be bound already count."""
 
     def __init__(self, plan: Plan, context: EvictionContext) -> None:
         self._pods = context.cluster.pods
-        self._replacements = Replacements(context.cluster, context.policy.scheduler)
+        self._replacements = context.replacements
         self._occupancy = Occupancy(context.view, ignored=plan.ignored_resources)
         for node, requests in _on_their_way(plan, context):
             self._occupancy.place(Pod(namespace="", name="", uid=node, requests=requests), node)

@@ -27,17 +27,35 @@ class Scope(StrEnum):
     CLUSTER = "cluster"
 
 
+class ObstacleKind(StrEnum):
+    """What keeps a pod from surging."""
+
+    UNSUITED = "unsuited"  # the policy, the pod, its workload or the objects around it
+    NO_PROBE = "no-probe"
+    BUSY = "busy"  # its workload is not at rest
+    NO_NODE = "no-node"
+
+
+@dataclass(frozen=True, slots=True)
+class SurgeObstacle:
+    """Why a pod's replacement cannot start first."""
+
+    kind: ObstacleKind
+    message: str
+
+
 @dataclass(frozen=True, slots=True)
 class Refusal:
     """Why a candidate is not evicted (or a node not used).
 
     `rail` is the rail's name in logs, events, metrics and the reference (`pdb`, `ready-floor`). `message` gives the
-    observed value and the limit in one sentence.
+    observed value and the limit in one sentence. `no_surge` is set if a surge would have avoided the refusal.
     """
 
     rail: str
     message: str
     scope: Scope = Scope.POD
+    no_surge: SurgeObstacle | None = field(default=None, compare=False)
 
     def __str__(self) -> str:
         return f"{self.rail}: {self.message}"

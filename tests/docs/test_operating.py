@@ -14,8 +14,8 @@ from descheduler.plans.context import PlanMetrics
 from descheduler.reporting.metrics import Metrics
 from extender.gauges import Gauges
 from extender.metrics import RequestMetrics
-from policies.eviction.gains import RESOLVED
 from policies.eviction.rails.order import RAILS
+from policies.eviction.verdict.intents import RESOLVED
 from policies.placement.filter import TEXTS, Reason
 from policies.plans.purposes.registry import PURPOSES
 from simulator.clock import ManualClock

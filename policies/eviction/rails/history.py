@@ -337,3 +337,13 @@ def _rest(rule: str, context: EvictionContext) -> Refusal | None:
         f"(eviction.restAfter is {most})"
     )
     return Refusal(RESTING, message)
+
+
+def moves_that_led_to(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    """Yield the evictions of a pod's predecessors, newest first."""
+    seen, uid = set[str](), candidate.pod.uid
+    while (record := context.view.origin_of(uid)) is not None and record.name not in seen:
+        if record.counts:
+            yield record
+        seen.add(record.name)
+        uid = record.pod_uid

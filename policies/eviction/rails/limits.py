@@ -253,3 +253,16 @@ def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | No
     if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
         return None
     return Refusal(WINDOW, f"rules.{candidate.rule}.windows next opens in {format_duration(wait)}")
+
+
+def pdb_never_allows(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether a pod's PDB would refuse an eviction even if all of its pods were healthy."""
+
+    def count_covered() -> Counter[str]:
+        pods = (pod for pod in context.cluster.pods.values() if not pod.ended)
+        return Counter(str(pdb) for pod in pods for pdb in budgets_of(pod, context))
+
+    pdb, *others = budgets_of(candidate.pod, context)
+    if others or pdb.failure or pdb.never_allows:
+        return True
+    return pdb.desired_healthy >= context.view.memo(pdb_never_allows, count_covered)[str(pdb)]

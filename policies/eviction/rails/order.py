@@ -1,4 +1,4 @@
-"""Defines the order in which rails are checked, and how the rails differ for plans.
+"""The table of rails, in the order in which they are checked and with their traits, and how they differ for plans.
 
 The first refusal is the one reported. Broad and permanent reasons come before narrow and transient ones, so that an
 operator sees the reason that will still hold tomorrow.
@@ -11,215 +11,216 @@ separately.
 import inspect
 import math
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import KW_ONLY, dataclass, replace
+from enum import Flag, IntEnum, auto
 from types import MappingProxyType
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import (
-    LEDGER,
-    NO_EXTENDER,
-    PAUSED,
-    POLICY_REJECTED,
-    READABLE,
-    UNUSABLE_NODES,
-    check_extender,
-    check_ledger,
-    check_paused,
-    check_policy_rejected,
-    check_readable,
-    check_unusable_nodes,
-)
-from policies.eviction.rails.failed_starts import (
-    FAILED_REPLACEMENT,
-    FAILED_SURGE,
-    PODS_NOT_STARTING,
-    check_failed_replacement,
-    check_failed_surge,
-    check_pods_not_starting,
-)
-from policies.eviction.rails.history import (
-    BACK_OFF,
-    COOL_DOWN,
-    IN_FLIGHT,
-    JUST_MOVED,
-    RECORDED,
-    REFUSED_LATELY,
-    RESTING,
-    STARTING,
-    check_back_off,
-    check_cool_down,
-    check_in_flight,
-    check_just_moved,
-    check_recorded,
-    check_refused_lately,
-    check_resting,
-    check_starting,
-)
-from policies.eviction.rails.limits import (
-    LIMITS,
-    PDB,
-    PER_CYCLE,
-    WINDOW,
-    check_limits,
-    check_pdb,
-    check_per_cycle,
-    check_window,
-)
-from policies.eviction.rails.pod import (
-    BARE,
-    COMPLETED,
-    CRITICAL,
-    DAEMON_SET,
-    DETACHED,
-    JOB,
-    PENDING,
-    POD_GROUP,
-    PROTECTED,
-    SCOPE,
-    STATIC,
-    TERMINATING,
-    VETOES,
-    check_bare,
-    check_completed,
-    check_critical,
-    check_daemon_set,
-    check_detached,
-    check_job,
-    check_pending,
-    check_pod_group,
-    check_protected,
-    check_scope,
-    check_static,
-    check_terminating,
-    check_vetoes,
-)
-from policies.eviction.rails.storage import (
-    CLAIMS,
-    DEVICE_CLAIMS,
-    LOCAL_STORAGE,
-    NODE_BOUND_VOLUME,
-    STATEFUL_SET,
-    check_claims,
-    check_device_claims,
-    check_local_storage,
-    check_node_bound_volume,
-    check_stateful_set,
-)
-from policies.eviction.rails.surge import NO_SURGE, check_no_surge
-from policies.eviction.rails.workload import (
-    MIN_AGE,
-    READY_FLOOR,
-    REVISION,
-    ROLLOUT,
-    SOURCE_NODE,
-    STATEFUL_SET_ORDER,
-    TEMPLATE,
-    check_min_age,
-    check_ready_floor,
-    check_revision,
-    check_rollout,
-    check_source_node,
-    check_stateful_set_order,
-    check_template,
-)
+from policies.eviction.rails import cluster, failed_starts, history, limits, pod, storage, surge, workload
 from policies.model.policy import Policy
+from policies.node_scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.formatting import format_duration
 
+MAX_GRACE: Final = "max-grace"
+FAILED_PLAN: Final = "failed-plan"
+_USUAL_LIFETIME: Final = 7 * 86400.0  # pods are expected to outgrow a shorter minPodAge
+
+WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
+"""A workload, and the node from which a plan would have moved one of its pods."""
+_NO_COOL_DOWNS: Final[Mapping[WorkloadOnNode, float]] = MappingProxyType({})
+
+
+class Hold(IntEnum):
+    """For how long a rail's refusal holds."""
+
+    PACE = auto()  # it decides when pods move, not whether
+    BRIEF = auto()  # it passes by itself, usually within minutes
+    LONG = auto()  # it passes by itself, but may take days
+    OPEN_ENDED = auto()  # it passes if the pod ends or a fault is mended
+    LASTING = auto()  # it takes a change to the pod, its workload or the policy
+
+
+class Reads(IntEnum):
+    """What a rail needs to know besides the policy, for callers that have not read the whole cluster."""
+
+    POD = auto()  # enough to refuse, although other objects may add reasons
+    OTHER = auto()
+    WORKLOAD = auto()
+    SIBLINGS = auto()
+
+
+class Waived(Flag):
+    """The kinds of eviction to which a rail does not apply."""
+
+    NEVER = 0
+    RESTART = auto()
+    UNREADY_RESTART = auto()  # such a rail waits for a recovery, which is what the restart is for
+    CLEAN_UP = auto()  # a pod that has ended serves nobody, and no replacement has to start
+
 
 @dataclass(frozen=True, slots=True)
 class Rail:
-    """A safety check, with its name and its documentation for operators.
+    """A safety check, with its documentation for operators and its traits.
 
-    The name appears in logs, events, metrics and the reference.
+    The name appears in logs, events, metrics and the reference. `lasts` tells whether a refusal is `LASTING` after all.
+    A rail that is `lifted_by_surge` protects against a gap, which a surge does not leave.
     """
 
     name: str
     check: Callable[[Candidate, EvictionContext], Refusal | None]
-    prose: str
+    prose: str = ""
+    _: KW_ONLY
+    hold: Hold = Hold.LASTING
+    lasts: Callable[[Candidate, EvictionContext], bool] | None = None
+    reads: Reads = Reads.OTHER
+    waived: Waived = Waived.NEVER
+    lifted_by_surge: bool = False
+
+    def __post_init__(self) -> None:
+        """Take the check's docstring as the documentation."""
+        object.__setattr__(self, "prose", self.prose or inspect.cleandoc(self.check.__doc__ or ""))
+        # Checks run for every pod of a plan, by position, so they skip the wrapper that accepts old keywords.
+        object.__setattr__(self, "check", inspect.unwrap(self.check))
+
+    def hold_on(self, candidate: Candidate, context: EvictionContext) -> Hold:
+        """Return for how long this rail's refusal of a candidate holds."""
+        return Hold.LASTING if self.lasts is not None and self.lasts(candidate, context) else self.hold
 
 
-def _rail(name: str, check: Callable[[Candidate, EvictionContext], Refusal | None]) -> Rail:
-    # Checks run for every pod of a plan, by position, so they skip the wrapper that accepts old keywords.
-    return Rail(name, inspect.unwrap(check), inspect.cleandoc(check.__doc__ or ""))
+def _veto_never_expires(candidate: Candidate, context: EvictionContext) -> bool:
+    return pod.check_vetoes(replace(candidate, pod=replace(candidate.pod, started_at=-math.inf)), context) is not None
 
+
+def _has_too_few_replicas(candidate: Candidate, context: EvictionContext) -> bool:
+    owner = context.workload(candidate)
+    return owner is None or (owner.wanted or 0) <= context.policy.eviction.min_ready_replicas
+
+
+_BRIEF, _PACE, _CLEAN_UP = Hold.BRIEF, Hold.PACE, Waived.CLEAN_UP
 
 # Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
 CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
-    _rail(PAUSED, check_paused),
-    _rail(POLICY_REJECTED, check_policy_rejected),
-    _rail(READABLE, check_readable),
-    _rail(LEDGER, check_ledger),
-    _rail(UNUSABLE_NODES, check_unusable_nodes),
-    _rail(PODS_NOT_STARTING, check_pods_not_starting),
-    _rail(NO_EXTENDER, check_extender),
+    Rail(cluster.PAUSED, cluster.check_paused, hold=_PACE),
+    Rail(cluster.POLICY_REJECTED, cluster.check_policy_rejected, hold=_PACE),
+    Rail(cluster.READABLE, cluster.check_readable, hold=Hold.OPEN_ENDED),
+    Rail(cluster.LEDGER, cluster.check_ledger, hold=_PACE),
+    Rail(cluster.UNUSABLE_NODES, cluster.check_unusable_nodes, hold=_PACE),
+    Rail(failed_starts.PODS_NOT_STARTING, failed_starts.check_pods_not_starting, hold=_PACE, waived=_CLEAN_UP),
+    Rail(cluster.NO_EXTENDER, cluster.check_extender, hold=_PACE),
 )
 
 RAILS: Final[tuple[Rail, ...]] = (
     *CLUSTER_RAILS,
     # The pod's kind and state.
-    _rail(STATIC, check_static),
-    _rail(DAEMON_SET, check_daemon_set),
-    _rail(CRITICAL, check_critical),
-    _rail(PROTECTED, check_protected),
-    _rail(SCOPE, check_scope),
-    _rail(BARE, check_bare),
-    _rail(POD_GROUP, check_pod_group),
-    _rail(JOB, check_job),
-    _rail(COMPLETED, check_completed),
-    _rail(TERMINATING, check_terminating),
-    _rail(PENDING, check_pending),
-    _rail(DETACHED, check_detached),
+    Rail(pod.STATIC, pod.check_static),
+    Rail(pod.DAEMON_SET, pod.check_daemon_set),
+    Rail(pod.CRITICAL, pod.check_critical, reads=Reads.POD),
+    Rail(pod.PROTECTED, pod.check_protected, reads=Reads.POD),
+    Rail(pod.SCOPE, pod.check_scope),
+    Rail(pod.BARE, pod.check_bare),
+    Rail(pod.POD_GROUP, pod.check_pod_group),
+    Rail(pod.JOB, pod.check_job, hold=Hold.OPEN_ENDED, reads=Reads.POD),
+    Rail(pod.COMPLETED, pod.check_completed, waived=_CLEAN_UP),
+    Rail(pod.TERMINATING, pod.check_terminating),
+    Rail(pod.PENDING, pod.check_pending, hold=_BRIEF, waived=Waived.RESTART | _CLEAN_UP),
+    Rail(pod.DETACHED, pod.check_detached, hold=_BRIEF),
     # Annotations.
-    _rail(VETOES, check_vetoes),
+    Rail(pod.VETOES, pod.check_vetoes, hold=Hold.LONG, lasts=_veto_never_expires, reads=Reads.POD),
     # Storage and devices.
-    _rail(LOCAL_STORAGE, check_local_storage),
-    _rail(CLAIMS, check_claims),
-    _rail(NODE_BOUND_VOLUME, check_node_bound_volume),
-    _rail(DEVICE_CLAIMS, check_device_claims),
-    _rail(STATEFUL_SET, check_stateful_set),
+    Rail(storage.LOCAL_STORAGE, storage.check_local_storage, reads=Reads.POD),
+    Rail(storage.CLAIMS, storage.check_claims, reads=Reads.POD),
+    Rail(storage.NODE_BOUND_VOLUME, storage.check_node_bound_volume, waived=_CLEAN_UP),
+    Rail(storage.DEVICE_CLAIMS, storage.check_device_claims, reads=Reads.POD, waived=_CLEAN_UP),
+    Rail(storage.STATEFUL_SET, storage.check_stateful_set),
     # The state of its node and workload.
-    _rail(SOURCE_NODE, check_source_node),
-    _rail(ROLLOUT, check_rollout),
-    _rail(REVISION, check_revision),
-    _rail(TEMPLATE, check_template),
-    _rail(STATEFUL_SET_ORDER, check_stateful_set_order),
-    _rail(NO_SURGE, check_no_surge),
-    _rail(READY_FLOOR, check_ready_floor),
-    _rail(MIN_AGE, check_min_age),
+    Rail(
+        workload.SOURCE_NODE,
+        workload.check_source_node,
+        hold=_PACE,
+        # A drain ends, and series may appear.
+        lasts=lambda candidate, context: context.view.left_out.get(candidate.node) == EXCLUDED,
+    ),
+    Rail(
+        workload.ROLLOUT,
+        workload.check_rollout,
+        hold=_BRIEF,
+        lasts=lambda candidate, context: context.workload(candidate) is None,  # an unknown kind stays unknown
+        reads=Reads.WORKLOAD,
+        waived=_CLEAN_UP,
+    ),
+    Rail(workload.REVISION, workload.check_revision, waived=_CLEAN_UP),
+    Rail(workload.TEMPLATE, workload.check_template, waived=_CLEAN_UP),
+    Rail(workload.STATEFUL_SET_ORDER, workload.check_stateful_set_order, hold=_BRIEF, waived=_CLEAN_UP),
+    Rail(surge.NO_SURGE, surge.check_no_surge, hold=_PACE),
+    Rail(
+        workload.READY_FLOOR,
+        workload.check_ready_floor,
+        hold=_BRIEF,
+        lasts=_has_too_few_replicas,
+        reads=Reads.SIBLINGS,
+        waived=_CLEAN_UP,
+        lifted_by_surge=True,
+    ),
+    Rail(
+        workload.MIN_AGE,
+        workload.check_min_age,
+        hold=_BRIEF,
+        lasts=lambda _, context: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
+        waived=_CLEAN_UP,
+    ),
     # Recent evictions.
-    _rail(RECORDED, check_recorded),
-    _rail(FAILED_SURGE, check_failed_surge),
-    _rail(REFUSED_LATELY, check_refused_lately),
-    _rail(IN_FLIGHT, check_in_flight),
-    _rail(FAILED_REPLACEMENT, check_failed_replacement),
-    _rail(STARTING, check_starting),
-    _rail(COOL_DOWN, check_cool_down),
-    _rail(JUST_MOVED, check_just_moved),
-    _rail(BACK_OFF, check_back_off),
-    _rail(RESTING, check_resting),
+    Rail(history.RECORDED, history.check_recorded, hold=_BRIEF),
+    Rail(failed_starts.FAILED_SURGE, failed_starts.check_failed_surge, hold=_BRIEF, waived=_CLEAN_UP),
+    Rail(history.REFUSED_LATELY, history.check_refused_lately, hold=_BRIEF),
+    Rail(history.IN_FLIGHT, history.check_in_flight, hold=_PACE, reads=Reads.WORKLOAD, waived=_CLEAN_UP),
+    Rail(
+        failed_starts.FAILED_REPLACEMENT,
+        failed_starts.check_failed_replacement,
+        hold=_BRIEF,
+        reads=Reads.SIBLINGS,
+        waived=Waived.UNREADY_RESTART | _CLEAN_UP,
+    ),
+    Rail(
+        history.STARTING,
+        history.check_starting,
+        hold=_PACE,
+        reads=Reads.SIBLINGS,
+        waived=Waived.UNREADY_RESTART | _CLEAN_UP,
+    ),
+    Rail(
+        history.COOL_DOWN, history.check_cool_down, hold=_BRIEF, reads=Reads.WORKLOAD, waived=Waived.RESTART | _CLEAN_UP
+    ),
+    Rail(history.JUST_MOVED, history.check_just_moved, hold=_BRIEF, waived=Waived.RESTART | _CLEAN_UP),
+    Rail(history.BACK_OFF, history.check_back_off, hold=_PACE),
+    Rail(history.RESTING, history.check_resting, hold=_PACE),
     # Budgets.
-    _rail(WINDOW, check_window),
-    _rail(PER_CYCLE, check_per_cycle),
-    _rail(LIMITS, check_limits),
-    _rail(PDB, check_pdb),
+    Rail(limits.WINDOW, limits.check_window, hold=_PACE),
+    Rail(limits.PER_CYCLE, limits.check_per_cycle, hold=_PACE, waived=_CLEAN_UP),
+    Rail(
+        limits.LIMITS,
+        limits.check_limits,
+        hold=_PACE,
+        lasts=lambda candidate, context: any(not limit.max for limit, _ in limits.limits_for(candidate, context)),
+    ),
+    Rail(
+        limits.PDB, limits.check_pdb, hold=_BRIEF, lasts=limits.pdb_never_allows, waived=_CLEAN_UP, lifted_by_surge=True
+    ),
 )
 
-# The rails that do not apply to each kind of action. A new rail applies to all of them.
+
+def _waived(kind: Waived) -> frozenset[str]:
+    return frozenset(rail.name for rail in RAILS if kind in rail.waived)
+
+
 WAIVED: Final[Mapping[Action, frozenset[str]]] = {
     Action.MOVE: frozenset(),
-    Action.RESTART: frozenset({PENDING, COOL_DOWN, JUST_MOVED}),
-    # A pod that has ended serves nobody, and no replacement has to start.
-    Action.CLEAN_UP: frozenset(
-        {PODS_NOT_STARTING, COMPLETED, PENDING, NODE_BOUND_VOLUME, DEVICE_CLAIMS, ROLLOUT, REVISION, TEMPLATE}
-        | {STATEFUL_SET_ORDER, READY_FLOOR, MIN_AGE, FAILED_SURGE, IN_FLIGHT, FAILED_REPLACEMENT, STARTING}
-        | {COOL_DOWN, JUST_MOVED, PER_CYCLE, PDB}
-    ),
+    Action.RESTART: _waived(Waived.RESTART),
+    Action.CLEAN_UP: _waived(Waived.CLEAN_UP),
 }
-# These wait for a workload to recover, which is what restarting an unready pod is for. `back-off` takes their place.
-WAIVED_IF_UNREADY: Final = frozenset({FAILED_REPLACEMENT, STARTING})
+WAIVED_IF_UNREADY: Final = _waived(Waived.UNREADY_RESTART)
 _UNREADY_RESTART: Final = WAIVED[Action.RESTART] | WAIVED_IF_UNREADY
 _RAILS_WITHOUT: Final = {
     waived: tuple(rail for rail in RAILS if rail.name not in waived) for waived in (*WAIVED.values(), _UNREADY_RESTART)
@@ -248,14 +249,6 @@ def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | N
 def first_halt(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Return the first refusal from the cluster-wide rails, or None."""
     return next(filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS)), None)
-
-
-MAX_GRACE: Final = "max-grace"
-FAILED_PLAN: Final = "failed-plan"
-
-WorkloadOnNode: TypeAlias = tuple[WorkloadRef | None, str]
-"""A workload, and the node from which a plan would have moved one of its pods."""
-_NO_COOL_DOWNS: Final[Mapping[WorkloadOnNode, float]] = MappingProxyType({})
 
 
 def under_plan_rules(policy: Policy) -> Policy:
@@ -317,3 +310,6 @@ def check_failed_plan(
         return None
     message = f"a plan that moved {ref} off {candidate.node} failed: in cool-down for another {format_duration(left)}"
     return Refusal(FAILED_PLAN, message)
+
+
+PLAN_RAILS: Final = (*RAILS, Rail(MAX_GRACE, check_max_grace, reads=Reads.POD))

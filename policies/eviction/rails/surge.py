@@ -5,22 +5,21 @@ cannot surge may still be evicted in the ordinary way if the rails allow it.
 """
 
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.workload import READY_FLOOR
 from policies.values import surges
 from policies.values.cluster import Workload
-from policies.values.evictions import Candidate, Refusal
+from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
 from policies.values.surges import SURGE, TEMPLATE_HASH, Strategy
 
 NO_SURGE: Final = "no-surge"
-_WAIVED: Final = frozenset({READY_FLOOR, PDB})
+_NO_PROBE: Final = SurgeObstacle(
+    ObstacleKind.NO_PROBE, "it has no readiness probe, and eviction.surge.withoutProbe is false"
+)
 
 
 def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -33,31 +32,29 @@ def check_no_surge(candidate: Candidate, context: EvictionContext) -> Refusal | 
     return None if why is None else Refusal(NO_SURGE, why)
 
 
-def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
-    """Return why a pod cannot surge, or None if the snapshot shows no obstacle."""
-    why = why_never_surges(candidate, context)
-    workload = None if why else context.workload(candidate)
-    return why if workload is None else next(_state_objections(workload, context.view), None)
-
-
-def why_never_surges(candidate: Candidate, context: EvictionContext) -> str | None:
-    """Return why a pod could not surge even with its workload at rest, or None."""
+def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:
+    """Return what keeps a pod from surging, or None if the snapshot shows nothing. What passes by itself comes last."""
     if not context.policy.eviction.surge.enabled:
-        return "eviction.surge.enabled is false"
+        return SurgeObstacle(ObstacleKind.UNSUITED, "eviction.surge.enabled is false")
     pod, workload = candidate.pod, context.workload(candidate)
     if workload is None or workload.strategy is None:
-        return f"{context.ref(candidate) or pod} is not a Deployment"
-    return (
-        why_opted_out(pod, workload)
-        or next(_strategy_objections(workload, workload.strategy), None)
-        or next(_pod_objections(pod, context), None)
-        or next(_budget_objections(pod, context.view), None)
-    )
+        return SurgeObstacle(ObstacleKind.UNSUITED, f"{context.ref(candidate) or pod} is not a Deployment")
+    why = why_opted_out(pod, workload) or next(_strategy_objections(workload, workload.strategy), None)
+    template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
+    if why or template is None or TEMPLATE_HASH not in pod.labels:
+        return SurgeObstacle(ObstacleKind.UNSUITED, why or "its ReplicaSet is not known")
+    if not template.probed and not context.policy.eviction.surge.without_probe:
+        return _NO_PROBE
+    if why := next(_pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None):
+        return SurgeObstacle(ObstacleKind.UNSUITED, why)
+    why = next(_state_objections(workload, context.view), None)
+    return None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
 
 
-def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
-    """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
-    return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _WAIVED else refusal
+def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return the message of `find_obstacle`."""
+    obstacle = find_obstacle(candidate, context)
+    return None if obstacle is None else obstacle.message
 
 
 def why_opted_out(pod: Pod, workload: Workload) -> str | None:
@@ -109,11 +106,6 @@ def _strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str
 
 
 def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
-    template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
-    if template is None or TEMPLATE_HASH not in pod.labels:
-        yield "its ReplicaSet is not known"
-    elif not template.probed and not context.policy.eviction.surge.without_probe:
-        yield "it has no readiness probe, and eviction.surge.withoutProbe is false"
     yield from (f"it belongs to {group}" for group in pod.groups)
     yield from (f"its volume {disk.volume} can only be attached to one node" for disk in pod.disks)
     for name in pod.claims:

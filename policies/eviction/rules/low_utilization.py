@@ -12,11 +12,11 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.cost import move_cost
-from policies.eviction.destinations import NO_USEFUL_MOVE
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate
 from policies.eviction.packed_nodes import packed_nodes
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.intents import NO_USEFUL_MOVE
 from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy

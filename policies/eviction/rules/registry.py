@@ -5,7 +5,6 @@ from dataclasses import replace
 from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.gains import ForecastGain
 from policies.eviction.rules import (
     buoyancy,
     expected_overload,
@@ -17,6 +16,7 @@ from policies.eviction.rules import (
     violations,
 )
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.intents import ForecastGain
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule

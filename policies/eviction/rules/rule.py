@@ -8,7 +8,6 @@ from policies.eviction.cost import asks_to_go_last
 from policies.eviction.rails.history import ATTEMPT, next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
-from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
@@ -49,10 +48,7 @@ class RuleInput:
     @property
     def occupancy(self) -> Occupancy:
         """What occupies each node now. All rules share it, so it must not be changed."""
-        view = self.context.view
-        return view.memo(
-            Occupancy, lambda: Occupancy(view, ignored=ignored_resources(self.cluster, self.policy.scheduler))
-        )
+        return self.context.view.memo(Occupancy, self.context.new_occupancy)
 
     def covers(self, pod: Pod) -> bool:
         """Return whether a pod is within the running rule's scope."""

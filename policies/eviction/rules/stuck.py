@@ -7,9 +7,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
 from typing import NamedTuple
 
-from policies.eviction.gains import ForecastGain
 from policies.eviction.rails.history import ATTEMPT, next_attempt
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.intents import ForecastGain
 from policies.model.rules.stuck import FailedPods, PodConditionMatch, PodLifetime, TooManyRestarts
 from policies.values.evictions import Action, Candidate, Proposal
 from policies.values.formatting import format_count, format_duration

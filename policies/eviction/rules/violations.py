@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import numpy as np
 
-from policies.eviction.gains import UNSAFE_LANDING, ForecastGain
 from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.intents import UNSAFE_LANDING, ForecastGain
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes
 from policies.feasibility.scheduler_scores import PodToPlace, score_nodes

@@ -5,8 +5,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails import storage
-from policies.eviction.rails.order import check_max_grace
+from policies.eviction.rails.order import PLAN_RAILS, Reads
 from policies.model.policy import Policy
 from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
@@ -14,16 +13,7 @@ from policies.values.evictions import Candidate
 from policies.values.plans import RULE
 from policies.values.pods import Pod
 
-_CHECKS: Final = (
-    pod_rails.check_critical,
-    pod_rails.check_protected,
-    pod_rails.check_job,
-    pod_rails.check_vetoes,
-    storage.check_local_storage,
-    storage.check_claims,
-    storage.check_device_claims,
-    check_max_grace,
-)
+_CHECKS: Final = tuple(rail.check for rail in PLAN_RAILS if rail.reads is Reads.POD)
 _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
 
 

@@ -10,14 +10,13 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, FAILED_SURGE
 from policies.eviction.rails.history import in_flight
 from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
-from policies.eviction.rails.order import first_plan_refusal
+from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
-from policies.feasibility.replacement import Replacements, beside_original
+from policies.feasibility.replacement import beside_original
 from policies.model.eviction import Limit
 from policies.plans.consolidation.limits import under_consolidation
 from policies.plans.consolidation.pins import is_leaving
-from policies.plans.surges import check_surge_instead
 from policies.values.consolidation import Consolidation, Move
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.plans import CONSOLIDATION
@@ -62,28 +61,27 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
     if (held := next(_obstacles(moves, context), None)) is not None:
         failure = next((one for one in _obstacles(moves, context) if one.rail in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
-    occupancy, replacements = Occupancy(context.view), Replacements(context.cluster, context.policy.scheduler)
+    occupancy, replacements = Occupancy(context.view), context.replacements
     today, chosen = Occupancy(context.view), list[Move]()
     first_refusal = None
     # Cluster Autoscaler drains a half-empty node by itself after a while, and would take single replicas down.
     for move in sorted(moves, key=lambda move: not move.surge_only):
         if len(chosen) >= context.policy.plan.max_disruptions:
             break
-        candidate = _candidate(move, context)
-        plain = first_plan_refusal(candidate, context)
-        refusal = None if plain is None else check_surge_instead(plain, candidate, context, resting={})
-        replacement = replacements.of(candidate.pod)
-        arriving = replacement if plain is None else beside_original(replacement)
-        refusal = refusal or why_infeasible(arriving, move.target, occupancy)
+        answer = release_for_plan(_candidate(move, context), context)
+        if isinstance(answer, Refusal):
+            first_refusal = first_refusal or answer
+            continue
+        surge, replacement = answer.candidate.surge, replacements.of(answer.candidate.pod)
+        arriving = beside_original(replacement) if surge else replacement
+        refusal = why_infeasible(arriving, move.target, occupancy)
         if chosen and refusal is None:
             refusal = why_infeasible(arriving, move.target, today)
         first_refusal = first_refusal or refusal
         if refusal is None:
-            chosen.append(replace(move, surge_only=plain is not None))
+            chosen.append(replace(move, surge_only=surge))
             occupancy.place(replacement, move.target)
-            context = context.plus(
-                Victim(candidate=replace(candidate, surge=plain is not None), destination=move.target)
-            )
+            context = context.plus(replace(answer, destination=move.target))
     return NextMoves(moves=tuple(chosen), refusal=first_refusal)
 
 
@@ -91,9 +89,8 @@ def _obstacles(moves: Sequence[Move], context: EvictionContext) -> Iterator[Refu
     """Yield the refusals that are caused neither by the limits nor by an eviction that is under way."""
     for move in moves:
         candidate = _candidate(move, context)
-        plain = first_plan_refusal(candidate, context)
-        refusal = None if plain is None else check_surge_instead(plain, candidate, context, resting={})
-        if refusal is None or refusal.rail == LIMITS:
+        refusal = release_for_plan(candidate, context)
+        if isinstance(refusal, Victim) or refusal.rail == LIMITS:
             continue
         if refusal.rail in _FAILURES or not any(in_flight(context.ref(candidate), context)):
             yield replace(refusal, message=f"{move.pod}: {refusal.message}")

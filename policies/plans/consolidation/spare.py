@@ -7,6 +7,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import kept_room, placeholder, suits
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.feasibility.pod_filters import run_predicates
@@ -14,7 +15,6 @@ from policies.feasibility.preferences import allowed_nodes, with_room
 from policies.feasibility.replacement import Replacements
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.pins import is_leaving
-from policies.plans.room import kept_room, placeholder, suits
 from policies.values.handover import CLOSED_TAINT
 from policies.values.pods import Pod, Toleration
 from policies.values.resources import CPU, NOTHING, Resources

@@ -3,12 +3,13 @@
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import kept_room
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
 from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
-from policies.plans.room import kept_room, moved_lately, moves_left, newly_unschedulable
+from policies.plans.room import moved_lately, moves_left, newly_unschedulable
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
 from policies.values.plans import KEEP_ROOM, Plan, PlanAction

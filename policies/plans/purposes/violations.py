@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.gains import RESOLVED
+from policies.eviction.verdict.intents import RESOLVED
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.violations.base import Check
 from policies.feasibility.violations.listing import DEFAULT_CHECKS

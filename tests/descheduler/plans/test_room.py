@@ -15,10 +15,10 @@ from descheduler.plans.requests import PlanRequest, PlanRequestQueue
 from descheduler.plans.solving import PlanSolver
 from descheduler.solver.opening import in_process
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import kept_room
 from policies.model.loading import dump, load, load_preset
 from policies.model.plan import DAY, KeepRoom
 from policies.plans.purposes.registry import KEPT_ROOM
-from policies.plans.room import kept_room
 from policies.plans.validation import validate_plan, validate_step
 from policies.values.cluster import Taint, WorkloadRef
 from policies.values.evictions import EvictionRecord

@@ -4,7 +4,8 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.choosing import choose, recheck
+from policies.eviction.choosing import choose
+from policies.eviction.verdict.judging import recheck
 from policies.model.eviction import Limit
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope, Victim
 from tests.builders import make_cluster, make_node, make_pod

@@ -4,9 +4,9 @@ from typing import Any
 
 import pytest
 
-from policies.eviction.destinations import DestinationSearch, destinations
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rules.departures import evidence
+from policies.eviction.verdict.destinations import DestinationSearch, destinations
 from policies.model.buoyancy import Buoyancy
 from policies.model.signals import ResourceSignal
 from policies.values.cluster import Node

@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.choosing import choose, recheck
+from policies.eviction.choosing import choose
 from policies.eviction.placeholders import PREEMPTS, find_placeholders
+from policies.eviction.verdict.judging import recheck
 from policies.values.cluster import Pdb
 from policies.values.pods import Owner
 from policies.values.resources import LabelSelector

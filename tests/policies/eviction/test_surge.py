@@ -4,8 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.choosing import choose, recheck
+from policies.eviction.choosing import choose
 from policies.eviction.rails.surge import why_adopted, why_no_surge
+from policies.eviction.verdict.judging import recheck
 from policies.placement.filter import Reason, decide_filter, special_nodes
 from policies.scope import confining_nodes
 from policies.values.evictions import Proposal, RecordState

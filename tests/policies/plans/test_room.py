@@ -2,8 +2,8 @@
 
 import pytest
 
+from policies.eviction.kept_room import RoomIndex
 from policies.model.plan import KeepRoom
-from policies.plans.room import RoomIndex
 from tests.builders import make_node, make_pod
 
 LARGE = KeepRoom(requests={"cpu": "4"})

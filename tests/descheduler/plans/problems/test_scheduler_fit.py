@@ -8,7 +8,7 @@ from descheduler.plans.from_solution import to_plan
 from descheduler.plans.problem import build
 from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
-from policies.eviction.destinations import destinations
+from policies.eviction.verdict.destinations import destinations
 from policies.model.scope import Scheduler
 from policies.plans.barriers import BarrierKind, barriers
 from policies.plans.in_force import PlanInForce

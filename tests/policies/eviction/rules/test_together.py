@@ -6,7 +6,7 @@ import pytest
 
 from descheduler.moves.evicting import draft_record
 from policies.eviction.context import EvictionContext
-from policies.eviction.destinations import destinations
+from policies.eviction.verdict.destinations import destinations
 from policies.model.loading import load
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.pods import Phase, PodTerm

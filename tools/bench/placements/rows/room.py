@@ -17,13 +17,13 @@ from bench.results import BenchResult
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import PlanSolver
 from policies.eviction.context import EvictionContext
+from policies.eviction.kept_room import RoomIndex
 from policies.model.loading import load
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.placement.filter import PlacementView, decide_filter
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.purposes.registry import KEPT_ROOM
-from policies.plans.room import RoomIndex
 from policies.plans.validation import validate_plan
 from policies.scope import PodScope
 from policies.values.cluster import Cluster, Node, Workload, WorkloadRef

@@ -9,7 +9,7 @@ An `OverloadGain` is the exception: it comes on top of all tests for load.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -17,27 +17,30 @@ import numpy as np
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.gains import ForecastGain
-from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
-from policies.eviction.rules.departures import pod_scores_in
-from policies.feasibility.node_filters import RejectedNodes
+from policies.eviction.rules.departures import DESTINATION, pod_scores_in, requests_in
+from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, gain_of, is_for_load
+from policies.eviction.verdict.nodes import closed_nodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.replacement import beside_original
-from policies.feasibility.violations.affinity import nodes_that_break_affinity
-from policies.feasibility.violations.spread import nodes_that_break_spread
-from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
-from policies.scope import steered_nodes
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.resource_scores import below
-from policies.values.evictions import Candidate, PlacementGain, Refusal
-from policies.values.formatting import format_share
-from policies.values.pods import Pod
+from policies.values.evictions import (
+    Candidate,
+    EvictionRecord,
+    Landing,
+    Refusal,
+)
+from policies.values.formatting import format_duration, format_headroom, format_share
 from policies.values.signals import Floats, NodeStanding
 
-NO_DESTINATION: Final = "no-destination"
-NO_USEFUL_MOVE: Final = "no-useful-move"
+MOVED_IN_VAIN: Final = "moved-in-vain"
+MAX_ALTERNATIVES: Final = 20  # destinations kept in a record; if it is full, only nodes created later count as new
+MIN_HEADROOM_GAIN: Final = 0.1  # arbitrary: several times the noise in a quiet node's headroom
+
+
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 
 
@@ -132,21 +135,21 @@ def _search(
         can_take.open = beside.open
         can_take.reasons.update({f"{why} while the old pod runs": count for why, count in beside.reasons.items()})
     useful = RemainingNodes.over(can_take.open)
-    gains = None
-    if isinstance(gain := candidate.gain, ForecastGain) and useful.open.any():
+    gain, for_load, gains = gain_of(candidate), is_for_load(candidate), None
+    if not for_load and useful.open.any():
         gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
         useful.close(~(gains > 0), gain.otherwise)
-    for closure in _unfit(candidate, forecast):
-        useful.close(closure.rows, closure.reason)
-    for closure in gain.rejects(candidate, forecast) if isinstance(gain, ForecastGain) and useful.open.any() else ():
-        useful.close(closure.rows, closure.reason)
+    for rejected in closed_nodes(candidate, forecast):
+        useful.close(rejected.rows, rejected.reason)
+    for rejected in gain.rejects(candidate, forecast) if useful.open.any() else ():
+        useful.close(rejected.rows, rejected.reason)
         if not useful.open.any():
             break
     measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
     if measured.any():
         headroom = _reject_unhelpful(candidate, forecast, useful)
-    if isinstance(gain, OverloadGain) and useful.open.any():
-        gains = gain.by_node(candidate, forecast)
+    if for_load and useful.open.any():
+        gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
         useful.close(~(gains > 0), gain.otherwise)
     return DestinationSearch(
         ranked=_ranked(useful.open, headroom, forecast, gains=gains),
@@ -154,43 +157,6 @@ def _search(
         useless=useful.reasons,
         afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
     )
-
-
-def _is_for_load(candidate: Candidate) -> bool:
-    """Return whether measured load decides where a candidate may go."""
-    return candidate.gain is None or isinstance(candidate.gain, OverloadGain)
-
-
-def _unfit(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    """Yield the nodes that cannot be destinations regardless of the pod's load."""
-    rows, context = forecast.occupancy.rows, forecast.context
-    if isinstance(gain := candidate.gain, PlacementGain):
-        yield RejectedNodes(gain.otherwise, ~rows.where(lambda node: gain.holds(candidate.pod, node)))
-    elif _is_for_load(candidate) and forecast.standing_of(candidate.node) is None:
-        yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
-    elif _is_for_load(candidate):
-        yield RejectedNodes("not fully measured", ~forecast.whole)
-        yield from nodes_that_cause_repairs(candidate.pod, forecast)
-    yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
-    if context.view.closed:  # the pod may tolerate the taint
-        yield RejectedNodes("closed for consolidation", rows.named(context.view.closed))
-    yield RejectedNodes("in trouble", rows.named(forecast.troubled))
-    records = context.view.records_of.get(context.ref(candidate), ())
-    steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
-    yield RejectedNodes("with a recent eviction of this workload", rows.named(steered))
-    yield RejectedNodes("awaiting a pod of unknown size", rows.named(forecast.unsized))
-
-
-def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    """Yield the nodes where a move would break a constraint that another rule then mends with further moves.
-
-    A pod that follows its partner brings its load along, so the two rules could otherwise take turns for ever.
-    """
-    enabled = {type(rule) for rule in forecast.context.policy.rules.values() if rule.enabled}
-    if PodAffinityRule in enabled:
-        yield from nodes_that_break_affinity(pod, forecast.replacements.of(pod), forecast.occupancy)
-    if TopologySpreadRule in enabled:
-        yield from nodes_that_break_spread(pod, forecast.replacements.of(pod), forecast.occupancy)
 
 
 def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
@@ -201,7 +167,7 @@ def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: R
     slack_counts = policy.buoyancy.include_slack == "filter"
     headroom = np.minimum(after.headroom, forecast.slack) if slack_counts else after.headroom
     useful.close(below(headroom, keep) & forecast.whole, f"less than {format_share(keep)} headroom left")
-    if not _is_for_load(candidate):
+    if not is_for_load(candidate):
         return np.where(forecast.whole, headroom, np.nan)
     useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
     useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")
@@ -248,3 +214,98 @@ def _ranked(
 def _counted(reasons: Counter[str]) -> str:
     """Return the reasons with their counts, the most frequent first."""
     return ", ".join(f"{count} {why}" for why, count in sorted(reasons.items(), key=lambda each: (-each[1], each[0])))
+
+
+def promising_destinations(
+    candidate: Candidate, context: EvictionContext, ranked: Sequence[Destination]
+) -> tuple[Destination, ...] | Refusal:
+    """Return the destinations that are still worth trying, given earlier moves that did not help.
+
+    A move did not help if the replacement returned to the same node or performed no better. A retry then needs a new
+    destination, clearly more headroom, or a change in the pod's requests or controller. If no destination qualifies, a
+    refusal is returned.
+
+    An earlier move is ignored once it is older than `eviction.coolDown.max`, as the load will have changed by then. It
+    is also ignored if its record does not list the destinations considered; only the cool-down then delays a retry.
+    """
+    now, longest = context.now, context.policy.eviction.cool_down.max
+    vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
+    if not vain or context.policy.eviction.destination == "off" or _reshaped(candidate, vain[0]):
+        return tuple(ranked)
+    found = tuple(each for each in ranked if _is_new(each, vain, context))
+    return found or _in_vain_refusal(vain, left=vain[0].at + longest - now)
+
+
+def _unhelpful_moves(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:
+    """Return the earlier moves related to a candidate that did not help, newest first.
+
+    A move is related if it took a pod of the same workload off the candidate's node, or led to the candidate's
+    creation. Moves that precede a helpful move are omitted.
+    """
+    found = {
+        record.name: record
+        for record in (*_moves_off_node(candidate, context), *_moves_that_created(candidate, context))
+    }
+    return sorted(found.values(), key=lambda record: record.at, reverse=True)
+
+
+def _moves_off_node(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    for record in reversed(context.view.records_of.get(context.ref(candidate), ())):
+        if record.node != candidate.node or not record.counts:
+            continue
+        if helped(record):
+            return
+        if _was_in_vain(record):
+            yield record
+
+
+def _moves_that_created(candidate: Candidate, context: EvictionContext) -> Iterator[EvictionRecord]:
+    made, seen, uid = context.view.record_that_made, set[str](), candidate.pod.uid
+    while (record := made.get(uid)) is not None and record.name not in seen and _was_in_vain(record):
+        yield record
+        seen.add(record.name)
+        uid = record.pod_uid
+
+
+def _was_in_vain(record: EvictionRecord) -> bool:
+    """Return whether a move did not help and its record lists the destinations that were considered.
+
+    A move that timed out does not count, because its effect is unknown.
+    """
+    return bool(record.alternatives) and is_unhelpful(record) and record.verification.landing is not Landing.TIMED_OUT
+
+
+def _reshaped(candidate: Candidate, last: EvictionRecord) -> bool:
+    """Return whether the pod's requests or controller differ from those of the pod evicted last."""
+    owner, before = candidate.pod.owner, last.controller
+    another = owner is not None and before is not None and (owner.kind, owner.name) != (before.kind, before.name)
+    return another or requests_in(last.evidence) != {**candidate.pod.requests.amounts}
+
+
+def _is_new(destination: Destination, vain: Sequence[EvictionRecord], context: EvictionContext) -> bool:
+    if destination.headroom >= _best_headroom(vain) + MIN_HEADROOM_GAIN:
+        return True
+    if any(destination.node in record.alternatives for record in vain):
+        return False
+    node = context.cluster.nodes.get(destination.node)
+    listed = all(len(record.alternatives) < MAX_ALTERNATIVES for record in vain)
+    return listed or (node is not None and node.created_at > vain[0].at)
+
+
+def _best_headroom(vain: Sequence[EvictionRecord]) -> float:
+    return max(record.evidence.get(DESTINATION, 0.0) for record in vain)
+
+
+def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:
+    last, known = vain[0], dict.fromkeys(node for record in vain for node in record.alternatives)
+    names = ", ".join([*known][:_NAMED]) + (f" and {len(known) - _NAMED} more" if len(known) > _NAMED else "")
+    came = (
+        "came back" if last.verification.landing is Landing.RETURNED else f"fared no better on {last.verification.node}"
+    )
+    return Refusal(
+        MOVED_IN_VAIN,
+        f"{last.pod} was moved off {last.node} and {came}; not retrying for {format_duration(left)} unless "
+        f"a destination other than {names} appears, "
+        f"a destination reaches {format_headroom(_best_headroom(vain) + MIN_HEADROOM_GAIN)}, "
+        "or the pod's requests change",
+    )

@@ -1,0 +1,119 @@
+"""The verdict on a single move: its rails, method and destination, when it is chosen and again before it starts."""
+
+import math
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from functools import partial
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.rails.order import first_refusal
+from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, promising_destinations, search_destinations
+from policies.eviction.verdict.intents import NO_DESTINATION, check_landing, check_needed, gain_of, with_advice
+from policies.eviction.verdict.method import surge_or_evict
+from policies.feasibility.pod_filters import why_infeasible
+from policies.values.evictions import (
+    Action,
+    Candidate,
+    Refusal,
+    Victim,
+)
+from policies.values.signals import NodeStanding
+
+GONE = "gone"
+
+
+def judge(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    """Return the candidate as a victim, with its method and its best destination, or the first reason to refuse it."""
+    return surge_or_evict(candidate, forecast.context, partial(_check_move, forecast=forecast), surge_first=True)
+
+
+def recheck(
+    victim: Victim,
+    context: EvictionContext,
+    standings: Mapping[str, NodeStanding],
+    troubled: Collection[str],
+) -> Refusal | None:
+    """Return why a victim must no longer be evicted, or None if it still may be.
+
+    `context` must be built from cluster state that was read after the victim was chosen. `context.victims` are the pods
+    already acted on in this cycle. The pod must have the same UID and node, and its destination must still be valid.
+    """
+    chosen = victim.candidate
+    pod = context.cluster.pods.get(chosen.pod.uid)
+    if pod is None:
+        return Refusal(GONE, f"{chosen.pod} is gone")
+    candidate = replace(chosen, pod=pod)
+    counted = tuple(each for each in context.victims if chosen.hypothetical or not each.candidate.hypothetical)
+    context = replace(context, hypothetical=chosen.hypothetical, victims=counted)
+    refusal = first_refusal(candidate, context)
+    if refusal is not None or candidate.action is Action.CLEAN_UP:
+        return refusal
+    forecast = forecast_cluster(context, standings, troubled)
+    victim = replace(victim, candidate=candidate)
+    return (
+        check_needed(candidate, forecast) or _recheck_destination(victim, forecast) or check_landing(victim, forecast)
+    )
+
+
+def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+    candidate, context = victim.candidate, forecast.context
+    if context.policy.eviction.destination == "off" and not candidate.surge:
+        return None
+    if victim.destination is None and _waits_for_new_node(candidate, context):
+        return None
+    if victim.destination is None and candidate.action is Action.RESTART:
+        return _check_own_node(candidate, forecast)
+    if victim.destination is None or victim.destination not in context.cluster.nodes:
+        return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
+    found = search_destinations(candidate, forecast, only=victim.destination)
+    if found.ranked and found.preempts_up_to is not None and PREEMPTS not in candidate.evidence:
+        return Refusal(NO_DESTINATION, f"{victim.destination} no longer has enough free capacity")
+    return found.refusal()
+
+
+def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    answer = first_refusal(candidate, forecast.context) or _pick_destination(candidate, forecast)
+    return answer if isinstance(answer, Refusal) else check_landing(answer, forecast) or answer
+
+
+def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+    in_place = candidate.action is Action.RESTART and not candidate.surge
+    if candidate.action is Action.CLEAN_UP or (in_place and _check_own_node(candidate, forecast) is None):
+        return Victim(candidate=candidate, destination=None)
+    if (refusal := gain_of(candidate).check_timing(candidate, forecast)) is not None:
+        return refusal
+    found = search_destinations(candidate, forecast)
+    refusal = found.refusal()
+    if refusal is not None and refusal.rail == NO_DESTINATION and _waits_for_new_node(candidate, forecast.context):
+        reason = f"{candidate.reason}; no node fits, so its replacement will wait for a new one"
+        return Victim(candidate=replace(candidate, reason=reason), destination=None)
+    if refusal is not None and (candidate.surge or forecast.context.policy.eviction.destination == "required"):
+        return with_advice(refusal, candidate, forecast)
+    ranked = promising_destinations(candidate, forecast.context, found.ranked)
+    if isinstance(ranked, Refusal):
+        return ranked
+    best = ranked[0] if ranked else None
+    if found.preempts_up_to is not None:
+        reason = f"{candidate.reason}; its replacement will preempt a placeholder"
+        candidate = replace(candidate, reason=reason, evidence={**candidate.evidence, PREEMPTS: found.preempts_up_to})
+    return Victim(
+        candidate=candidate,
+        destination=best.node if best else None,
+        destination_headroom=best.headroom if best and not math.isnan(best.headroom) else None,
+        alternatives=tuple(each.node for each in found.ranked[:MAX_ALTERNATIVES]),
+    )
+
+
+def _check_own_node(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse if the candidate's node could not take the replacement, even once the pod is gone."""
+    replacement, vacated = forecast.replacements.of(candidate.pod), forecast.occupancy.vacated_by([candidate.pod])
+    why = why_infeasible(replacement, candidate.node, vacated)
+    return None if why is None else Refusal(NO_DESTINATION, f"its own node cannot take the replacement: {why.message}")
+
+
+def _waits_for_new_node(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether the candidate's rule evicts pods that fit on no other node."""
+    settings = context.policy.rules.get(candidate.rule)
+    return settings is not None and settings.without_destination and not candidate.surge

@@ -1,0 +1,100 @@
+"""Decides whether a pod leaves by a surge or by a plain eviction, and what protects it from both."""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Final, NamedTuple, TypeAlias
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import RAILS, Hold, Rail, WorkloadOnNode, first_plan_refusal
+from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.verdict.intents import NO_SUITABLE_NODE
+from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
+
+Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
+"""Judges a candidate by the method that its `surge` names."""
+
+_LIFTED: Final = frozenset(rail.name for rail in RAILS if rail.lifted_by_surge)
+_NO_NODE: Final = SurgeObstacle(ObstacleKind.NO_NODE, "no suitable node for the replacement while the old pod runs")
+
+
+def surge_or_evict(
+    candidate: Candidate, context: EvictionContext, check: Check, *, surge_first: bool, asking: bool = True
+) -> Victim | Refusal:
+    """Return the candidate as a victim by the first method that passes `check`, or why neither does.
+
+    With `asking`, a surge must also pass `context.surge_obstacle`, which is too slow to ask about every pod.
+    """
+    gap_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
+    if not (context.policy.eviction.surge.enabled and gap_matters):
+        return check(candidate)
+    plain = None if surge_first else check(candidate)
+    if isinstance(plain, Victim) or (plain is not None and plain.rail not in _LIFTED):
+        return plain
+    obstacle = find_obstacle(candidate, context)
+    if obstacle is not None:
+        return _without_surge(plain or check(candidate), obstacle)
+    surged = check(replace(candidate, surge=True))
+    if isinstance(surged, Victim):
+        why = context.surge_obstacle(candidate.pod) if asking else None
+        obstacle = None if why is None else SurgeObstacle(ObstacleKind.UNSUITED, why)
+        return surged if obstacle is None else _without_surge(plain or check(candidate), obstacle)
+    # If both fail, the missing node is reported: a plan can mend that, and the rails have let the surge pass.
+    if surged.rail in NO_SUITABLE_NODE and isinstance(plain := plain or check(candidate), Victim):
+        return _without_surge(plain, _NO_NODE)
+    return surged
+
+
+def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim | Refusal:
+    if isinstance(plain, Refusal):
+        return replace(explain_no_surge(plain, obstacle.message), no_surge=obstacle) if plain.rail in _LIFTED else plain
+    reason = f"{plain.candidate.reason}; no surge: {obstacle.message}"
+    return replace(plain, candidate=replace(plain.candidate, reason=reason))
+
+
+def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
+    """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
+    return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _LIFTED else refusal
+
+
+def release_for_plan(
+    candidate: Candidate,
+    context: EvictionContext,
+    *,
+    resting: Mapping[WorkloadOnNode, float] | None = None,
+    asking: bool = False,
+) -> Victim | Refusal:
+    """Return whether the rails let a plan move a pod. The victim surges only if it may not be evicted outright."""
+
+    def check(one: Candidate) -> Victim | Refusal:
+        return first_plan_refusal(one, context, resting=resting or {}) or Victim(candidate=one, destination=None)
+
+    return surge_or_evict(candidate, context, check, surge_first=False, asking=asking)
+
+
+class Protection(NamedTuple):
+    """A rail's refusal to evict a pod outright, and for how long it holds. It is None if the pod may surge instead."""
+
+    refusal: Refusal
+    hold: Hold | None
+
+
+def find_protections(
+    candidate: Candidate, context: EvictionContext, rails: Iterable[Rail], *, surge_first: bool
+) -> Iterator[Protection]:
+    """Yield the protection of each of these rails, for callers that want more than the first refusal."""
+    for rail in rails:
+        if (refusal := rail.check(candidate, context)) is not None:
+            yield _protection(rail, refusal, candidate, context, surge_first=surge_first)
+
+
+def _protection(
+    rail: Rail, refusal: Refusal, candidate: Candidate, context: EvictionContext, *, surge_first: bool
+) -> Protection:
+    def check(one: Candidate) -> Victim | Refusal:
+        return (rail.check(one, context) or Victim(candidate=one, destination=None)) if one.surge else refusal
+
+    answer = surge_or_evict(candidate, context, check, surge_first=surge_first)
+    if isinstance(answer, Victim):
+        return Protection(refusal, None)
+    busy = answer.no_surge is not None and answer.no_surge.kind is ObstacleKind.BUSY
+    return Protection(answer, Hold.BRIEF if busy else rail.hold_on(candidate, context))
