@@ -18,7 +18,10 @@ from rich.progress_bar import ProgressBar
 from rich.table import Table
 from rich.text import Text
 
-from bayplan.common import Exit, NotInstalled, console, html_option, in_writable_folder, stop_on_signals
+from bayplan.exits import Exit, NotInstalled
+from bayplan.interrupts import stop_on_signals
+from bayplan.options import html_option, in_writable_folder
+from bayplan.tables import console
 from policies.model.presets import preset_text
 from simulator.page import PageRecorder, RunSummary, write_page
 from simulator.story import scenario

@@ -16,23 +16,18 @@ from typing import TYPE_CHECKING
 
 import click
 
-from bayplan.common import (
-    EXPIRED_HINT,
-    MANDATORY_KINDS,
-    ClusterUnreachable,
-    Exit,
-    NoLease,
+from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable, Exit, NoLease, exit_on_bad_policy
+from bayplan.interrupts import stop_on_signals
+from bayplan.logs import set_up_logging
+from bayplan.options import (
     ProcessSettings,
     common_options,
-    console,
     diagnostics_access_option,
     duration,
-    exit_on_bad_policy,
     output_option,
     port_option,
-    set_up_logging,
-    stop_on_signals,
 )
+from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from descheduler.process import printing
 from descheduler.process.service import CrdsMissing, DeschedulerConfig, NotLeading, Process, report_rejected_policy

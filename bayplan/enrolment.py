@@ -8,12 +8,13 @@ from typing import Final
 
 import click
 
-from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option
+from bayplan.exits import ClusterUnreachable
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.cycle.enrolment import recreate_stranded
 from descheduler.evictor import AnswerKind
-from policies.enrolment import STOPPED
+from policies.scope import STOPPED
 from sources.kube import enrolment as kube
 from sources.kube.api import AlreadyExists, Conflict, KubeApi, NotFound
 

@@ -7,15 +7,9 @@ from typing import Final
 
 import click
 
-from bayplan.common import (
-    ClusterUnreachable,
-    ProcessSettings,
-    common_options,
-    diagnostics_access_option,
-    exit_on_bad_policy,
-    port_option,
-    set_up_logging,
-)
+from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
+from bayplan.logs import set_up_logging
+from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, port_option
 from extender.polling import signal_source_opener
 from extender.server import ExtenderServer, ListenerConfig
 from extender.service import ExtenderDependencies, ExtenderService

@@ -8,9 +8,9 @@ from typing import Final
 
 import click
 
-from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.installations import read_activity
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.consolidation import closing
 from descheduler.ledger.keeper import LedgerKeeper

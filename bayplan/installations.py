@@ -9,7 +9,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
 
-from bayplan.common import DEFAULT_NAMESPACE
+from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.reporting import reporter
 from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable

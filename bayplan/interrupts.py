@@ -1,4 +1,4 @@
-"""End a command at the first Ctrl-C, whatever it is waiting for."""
+"""End a command at the first Ctrl-C, whatever it is waiting for, and let a service stop in good order."""
 
 import os
 import signal
@@ -34,3 +34,22 @@ def _interrupt(_number: int, _frame: FrameType | None) -> NoReturn:
     deadline.daemon = True
     deadline.start()
     raise KeyboardInterrupt
+
+
+def stop_on_signals(stop: threading.Event | None = None) -> threading.Event:
+    """Return an event that is set on SIGTERM or SIGINT. Repeating the signal ends the process.
+
+    Must be called in the main thread, as Python delivers signals there.
+    """
+    event = stop or threading.Event()
+
+    def on_signal(number: int, _frame: FrameType | None) -> None:
+        signal.signal(number, signal.SIG_DFL if number == signal.SIGTERM else signal.default_int_handler)
+        # The interrupted thread may hold the event's lock, inside `wait`, and would then wait for itself.
+        setter = threading.Thread(target=event.set, name="stop", daemon=True)
+        setter.start()
+        setter.join(timeout=1)
+
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, on_signal)
+    return event

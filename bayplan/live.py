@@ -9,10 +9,9 @@ from pathlib import Path
 
 import click
 
-from bayplan.common import (
-    EXPIRED_HINT,
-    MANDATORY_KINDS,
-    ClusterUnreachable,
+from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable
+from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, connect_prometheus, open_prometheus, read_measurements
+from bayplan.options import (
     default_kubeconfig_path,
     in_pod,
     kube_context,
@@ -20,7 +19,6 @@ from bayplan.common import (
     namespace_option,
     policy_option,
 )
-from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, connect_prometheus, read_measurements
 from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or
 from bayplan.terminal import echo, progress
 from descheduler.cycle.live_snapshot import take_live_snapshot
@@ -120,8 +118,6 @@ def _open_reader(
     if installed:
         source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)
     else:
-        from bayplan.policy_live import open_prometheus  # noqa: PLC0415  # it imports this module
-
         source, _ = open_prometheus(signals.prometheus, api, at=SystemClock().now(), namespace=namespace, direct=False)
     return NarrowingReader(policy, source, inventory)
 

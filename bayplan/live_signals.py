@@ -12,8 +12,8 @@ from typing import Any, Final
 
 import numpy as np
 
-from bayplan.common import in_pod
 from bayplan.explain.load import reported_users
+from bayplan.options import in_pod
 from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
@@ -29,6 +29,7 @@ from sources.kube.extender_proxy import find_replicas, get_page
 from sources.kube.listing import list_raw
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.proxied import ProxiedPrometheus
+from sources.prometheus.responses import QueryError
 from sources.signals.metrics_server import PODS_PATH
 from sources.signals.past_use import RESOURCES, PresentUse
 from sources.signals.prometheus_reader import QuerySource
@@ -162,3 +163,24 @@ def _metrics_server_use(api: KubeApi, cluster: Cluster) -> Iterator[tuple[str, s
         source = PresentUse.from_metrics(cluster, nodes=(), pods=list_raw(api, PODS_PATH).items)
         for resource in RESOURCES:
             yield from ((resource, one.pod, float(one.values[0])) for one in source.of_pods(resource, np.zeros(1)))
+
+
+def open_prometheus(
+    settings: Prometheus, api: KubeApi, *, at: float, namespace: str, direct: bool
+) -> tuple[QuerySource, str]:
+    """Connect to Prometheus through the API server's Service proxy, or else directly.
+
+    Return the connection and the reason why the proxy could not be used, if any. A user who may not use the proxy can
+    sometimes still reach Prometheus directly, for example over a VPN.
+    """
+    why = ""
+    try:
+        proxied = None if direct or in_pod() else ProxiedPrometheus.find(api, settings, own_namespace=namespace)
+        if proxied and (settings.bearer_token_file or settings.basic_auth or settings.headers):
+            why = "the policy's credentials and headers are not sent through the API server"
+        elif proxied:
+            proxied.instant("vector(1)", at)
+            return proxied, ""
+    except (ApiError, QueryError) as problem:
+        why = str(problem)
+    return PrometheusSource(settings), why

@@ -11,7 +11,9 @@ from typing import Final
 import click
 from flask import Flask, Response, redirect, request
 
-from bayplan.common import ClusterUnreachable, kube_context, kubeconfig_option, namespace_option, stop_on_signals
+from bayplan.exits import ClusterUnreachable
+from bayplan.interrupts import stop_on_signals
+from bayplan.options import kube_context, kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from extender.admin import AdminServer
 from extender.page.live import error_response, loopback_blueprint

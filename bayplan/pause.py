@@ -12,14 +12,15 @@ from typing import Any, Final
 
 import click
 
-from bayplan.common import ClusterUnreachable, kubeconfig_option, namespace_option
+from bayplan.exits import ClusterUnreachable
 from bayplan.installations import Activity, Installations, find_installations, read_activity
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo, progress
 from policies.values.controls import Pause
 from policies.values.status import State
-from sources.kube import leases, reviews
-from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
+from sources.kube import leases
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable, who_am_i
 
 _WAIT: Final = 20.0  # seconds; a little more than the default interval between cycles
 _POLL_SECONDS: Final = 0.5
@@ -60,7 +61,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
     none, or more than one.
     """
     with cluster_connection(kubeconfig) as api:
-        wanted = Pause(by=reviews.who_am_i(api) or "", reason=_as_text(reason))
+        wanted = Pause(by=who_am_i(api) or "", reason=_as_text(reason))
         try:
             created, refusal = _create(api, namespace, wanted), None
         except (Forbidden, NotFound) as error:  # as expected in a wrong namespace

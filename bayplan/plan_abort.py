@@ -4,8 +4,8 @@ from pathlib import Path
 
 import click
 
-from bayplan.common import kubeconfig_option, namespace_option
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from descheduler.plans.store import PlanStore, SlotKeeper
 from policies.plans.purposes.registry import purpose_of

@@ -4,8 +4,9 @@ from pathlib import Path
 
 import click
 
-from bayplan.common import console, kubeconfig_option, namespace_option, output_option
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option, output_option
+from bayplan.tables import console
 from bayplan.terminal import echo_document
 from descheduler.plans.printing import plans_as_json, print_plan, print_plans
 from descheduler.plans.store import PlanStore

@@ -10,19 +10,12 @@ import click
 from bayplan import consolidation
 from bayplan.assess.fewer_nodes import peak_standings
 from bayplan.assess.inputs import saved_metrics
-from bayplan.common import (
-    BadSnapshot,
-    NotInstalled,
-    console,
-    duration,
-    live_kubeconfig_option,
-    namespace_option,
-    output_option,
-    policy_option,
-    stop_on_signals,
-)
+from bayplan.exits import BadSnapshot, NotInstalled
+from bayplan.interrupts import stop_on_signals
 from bayplan.live import ClusterAccess, live_policy, live_snapshot, policy_or_default
+from bayplan.options import duration, live_kubeconfig_option, namespace_option, output_option, policy_option
 from bayplan.policy_choice import ChosenPolicy, Origin, given_policy
+from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from descheduler.consolidation.dry_run import consolidate_snapshot
 from descheduler.plans.dry_run import DryRunner

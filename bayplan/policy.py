@@ -9,12 +9,10 @@ from pydantic import ValidationError
 from rich.table import Column, Table
 from rich.text import Text
 
-from bayplan.common import (
+from bayplan.exits import BadPolicy, Exit
+from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
-    BadPolicy,
-    Exit,
-    console,
     duration,
     live_kubeconfig_option,
     namespace_option,
@@ -22,6 +20,7 @@ from bayplan.common import (
     policy_file,
 )
 from bayplan.powers import describe_powers, powers_of
+from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from policies.eviction.rules.registry import rules_for
 from policies.model.differences import changed_settings
@@ -29,7 +28,7 @@ from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
-from policies.model.policy import Policy
+from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import preset_names, preset_text
 from policies.model.reference import default_text, json_schema
 from policies.model.signals import Prometheus
@@ -151,12 +150,6 @@ def checked_prometheus_url(url: str) -> str:
     except ValidationError as error:
         message = error.errors()[0]["msg"].removeprefix("Value error, ")
         raise click.BadParameter(message, param_hint="--prometheus-url") from error
-
-
-def with_prometheus(policy_: Policy, **changes: object) -> Policy:
-    """Return a policy with some fields of `signals.prometheus` replaced."""
-    prometheus = policy_.signals.prometheus.model_copy(update=changes)
-    return policy_.model_copy(update={"signals": policy_.signals.model_copy(update={"prometheus": prometheus})})
 
 
 @policy.command("import")

@@ -7,8 +7,9 @@ from typing import Final
 
 import click
 
-from bayplan.common import BadPolicy, exit_on_bad_policy, is_preset, policy_file
+from bayplan.exits import BadPolicy, exit_on_bad_policy
 from bayplan.installations import find_installations
+from bayplan.options import is_preset, policy_file
 from bayplan.terminal import echo
 from policies.model.loading import LoadedPolicy, content_hash, load
 from policies.model.policy import Policy

@@ -9,25 +9,21 @@ from typing import Any
 
 from rich.table import Column, Table
 
-from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadPolicy, ClusterUnreachable, Exit, console, in_pod
+from bayplan.exits import MANDATORY_KINDS, BadPolicy, ClusterUnreachable, Exit
 from bayplan.explain.load import measured_scores
 from bayplan.live import cluster_connection
-from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, ask_extender
-from bayplan.policy import with_prometheus
+from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, ask_extender, open_prometheus
+from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy_choice import NoInstalledPolicy, installed_policy
+from bayplan.tables import console
 from bayplan.terminal import echo
 from policies.model.fields import duration_text
-from policies.model.policy import Policy
-from policies.model.signals import Prometheus
+from policies.model.policy import Policy, with_prometheus
 from policies.values.cluster import Cluster
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import KubeApi
 from sources.kube.client import KubeClient
 from sources.kube.listing import LEAN_PODS, NODES, list_cluster
-from sources.prometheus.client import PrometheusSource
-from sources.prometheus.proxied import ProxiedPrometheus
-from sources.prometheus.responses import QueryError
 from sources.signals.probing import Probe, Report, Targets, probe_kubelets, probe_metrics_server, probe_prometheus
-from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import first_and_count
 
 
@@ -83,27 +79,6 @@ def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace:
             probe = replace(probe, warnings=(gap,)) if enough else replace(probe, trouble=gap)
         probes.append(probe)
     return Report(policy=policy, probes=tuple(probes), left_out=left_out)
-
-
-def open_prometheus(
-    settings: Prometheus, api: KubeApi, *, at: float, namespace: str, direct: bool
-) -> tuple[QuerySource, str]:
-    """Connect to Prometheus through the API server's Service proxy, or else directly.
-
-    Return the connection and the reason why the proxy could not be used, if any. A user who may not use the proxy can
-    sometimes still reach Prometheus directly, for example over a VPN.
-    """
-    why = ""
-    try:
-        proxied = None if direct or in_pod() else ProxiedPrometheus.find(api, settings, own_namespace=namespace)
-        if proxied and (settings.bearer_token_file or settings.basic_auth or settings.headers):
-            why = "the policy's credentials and headers are not sent through the API server"
-        elif proxied:
-            proxied.instant("vector(1)", at)
-            return proxied, ""
-    except (ApiError, QueryError) as problem:
-        why = str(problem)
-    return PrometheusSource(settings), why
 
 
 def probe_signals(

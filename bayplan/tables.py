@@ -1,8 +1,9 @@
 """A rich console whose output passes the terminal's filter for control characters."""
 
+import os
 import sys
 from collections.abc import Iterable
-from typing import IO, Any, cast
+from typing import IO, Any, Final, cast
 
 from rich.console import Console, ConsoleOptions, RenderableType
 from rich.segment import Segment
@@ -10,6 +11,8 @@ from rich.text import Text
 
 from bayplan.terminal import writing
 from policies.values.formatting import printable
+
+_UNLIMITED_WIDTH: Final = 10_000  # columns; enough that no row is wrapped or truncated
 
 
 class _StandardOutput:
@@ -55,3 +58,12 @@ def _as_one_line(value: object) -> object:
         return value
     escaped = text.replace(inner, printable(inner), 1)
     return Text(escaped, style=value.style) if isinstance(value, Text) else escaped
+
+
+def console() -> Console:
+    """Return a console for standard output.
+
+    Its width comes from `COLUMNS` or the terminal. If there is neither, the width is unlimited.
+    """
+    wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
+    return FilteredConsole(width=wide)

@@ -31,7 +31,7 @@ from policies.placement.prioritize import decide_prioritize
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
 from policies.scope import confining_nodes, owners, steered_nodes
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod

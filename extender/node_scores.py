@@ -19,25 +19,20 @@ from extender.packed_names import NodeTable
 from extender.state import CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
-from policies.node_scope import left_out_nodes, nodes_with_series
 from policies.placement.preempt import PreemptionOption, VictimRelief
-from policies.scoring.assumed_load import LoadEstimator, WorkloadPod
-from policies.scoring.estimating import estimate_use
-from policies.scoring.measured import Measured
+from policies.scope import left_out_nodes, nodes_with_series
+from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, estimate_use
 from policies.scoring.node_scores import (
     NO_SLACKS,
     NodeSlacks,
-    Ratings,
     Standings,
     aged,
     next_expiry,
-    rate_all,
-    rate_node,
     score_nodes,
     with_last_known,
 )
-from policies.scoring.ranking import RiskRanking
-from policies.scoring.resource_scores import compute_saturation
+from policies.scoring.ranking import Ratings, RiskRanking, rate_all, rate_node
+from policies.scoring.resource_scores import Measured, compute_saturation
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
 T = TypeVar("T")

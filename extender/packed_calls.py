@@ -19,7 +19,8 @@ from policies.placement.filter import (
     special_nodes,
 )
 from policies.placement.prioritize import unrated_score
-from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
+from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
+from policies.scoring.ranking import Ratings
 from policies.values.pods import Pod
 
 

@@ -14,8 +14,7 @@ from typing import Final, TypeAlias, overload
 import numpy as np
 from numpy.typing import NDArray
 
-from policies.scoring.node_scores import Ratings
-from policies.scoring.ranking import UNRANKED, RiskRanking
+from policies.scoring.ranking import UNRANKED, Ratings, RiskRanking
 from policies.values.pods import Pod
 
 Indexes: TypeAlias = NDArray[np.intp]

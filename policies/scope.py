@@ -1,16 +1,24 @@
-"""Decides which pods are in Bayplan's scope, and which nodes an evicted pod's replacement must avoid."""
+"""Decides which pods and nodes Bayplan acts on, and which nodes an evicted pod's replacement must avoid.
 
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+A pod is in scope by the policy, or because enrolment gives its replacement the second scheduler. Nodes that are left
+out are not scored, are never the source or destination of a move, and do not count in percentages of nodes. Only
+`signals.minCoverage` may count those that are left out for their kind.
+"""
+
+from collections.abc import Container, Iterable, Mapping
+from dataclasses import dataclass, field, replace
 from typing import Final
 
-from policies.enrolment import next_scheduler, opts_out, was_enrolled
+import numpy as np
+
+from policies.model.policy import Policy
 from policies.model.scope import Scope
-from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.enrolment import ENROLL
+from policies.values.cluster import Cluster, Node, WorkloadRef
+from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
 from policies.values.evictions import Action, EvictionRecord, RecordState
-from policies.values.pods import Owner, Pod
+from policies.values.pods import DEFAULT_SCHEDULER, Owner, Pod
 from policies.values.resources import LabelSelector
+from policies.values.signals import Freshness, SignalHistory
 
 SYSTEM_CRITICAL: Final = frozenset({"system-cluster-critical", "system-node-critical"})
 # Kubernetes' scheduling.SystemCriticalPriority; user-defined classes go up to one billion.
@@ -19,6 +27,14 @@ SYSTEM_PRIORITY: Final = 2_000_000_000
 # Refused and observed records evicted nothing. An Unknown one may have: the call can still arrive.
 STEERING_STATES: Final = frozenset({RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN, RecordState.DENIED})
 _HASH_LABEL: Final = "pod-template-hash"
+
+STOPPED: Final = "stopped by `bayplan enrolment stop`"
+EXCLUDED: Final = "matches scope.excludeNodes"
+_FARGATE: Final = "eks.amazonaws.com/compute-type", "fargate"
+_VIRTUAL: Final = "type", "virtual-kubelet"
+_WINDOWS: Final = "kubernetes.io/os", "windows"
+_VIRTUAL_TAINT: Final = "virtual-kubelet.io/provider"
+KIND_MARKS: Final = frozenset({*_FARGATE, *_VIRTUAL, *_WINDOWS, _VIRTUAL_TAINT})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -156,3 +172,148 @@ def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozens
         if record.surging and record.verification.node is None
         for node in record.alternatives
     )
+
+
+def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
+    """Return the namespaces that are never enrolled: protected namespaces and those outside the scope."""
+    signals = policy.signals
+    metrics = signals.prometheus.namespace if signals.source == "prometheus" else None
+    names = {own_namespace, "kube-system", *policy.eviction.protected_namespaces, *policy.scope.namespaces.exclude}
+    return tuple(sorted(names | {metrics} if metrics else names))
+
+
+def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace: str, live: bool) -> Enrolment:
+    """Return the desired Enrolment. `live` is whether the second scheduler is running.
+
+    Without a valid policy the protected namespaces are unknown, so enrolment can only be switched off.
+    """
+    gone = "" if live else f"{SECOND_SCHEDULER} does not renew its Lease"
+    if policy is None:
+        return replace(current, enabled=False, working=False, message=gone) if gone else current
+    if current.stopped:
+        why = STOPPED
+    elif not policy.scope.enrolment:
+        why = "scope.enrolment is not set in the policy"
+    elif SECOND_SCHEDULER not in policy.scope.scheduler_names:
+        why = f"scope.schedulerNames lacks {SECOND_SCHEDULER}"
+    else:
+        why = gone
+    return Enrolment(
+        enabled=not why,
+        stopped=current.stopped,
+        include=policy.scope.namespaces.include,
+        exclude=excluded_namespaces(policy, own_namespace),
+        message=why,
+    )
+
+
+def labelled_namespaces(cluster: Cluster) -> list[str]:
+    """Return the sorted names of the namespaces that are labelled for enrolment."""
+    return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
+
+
+def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
+    """Return the cluster with its enrolled namespaces filled in.
+
+    No namespace counts as enrolled unless the admission policy is known to work.
+    """
+    enrolled: frozenset[str] = frozenset()
+    if enrolment is not None and enrolment.admits and enrolment.working:
+        enrolled = frozenset(filter(enrolment.covers, labelled_namespaces(cluster)))
+    return cluster if enrolled == cluster.enrolled else replace(cluster, enrolled=enrolled)
+
+
+def was_enrolled(pod: Pod) -> bool:
+    """Return whether a pod was assigned to the second scheduler at admission rather than by its template."""
+    return ENROLLED in pod.labels and pod.scheduler_name == SECOND_SCHEDULER
+
+
+def opts_out(pod: Pod, cluster: Cluster) -> bool:
+    """Return whether a pod or its controller's template declines enrolment."""
+    template = None if pod.owner is None else cluster.templates.get(pod.owner.uid)
+    return "false" in (pod.labels.get(ENROLL), template and template.labels.get(ENROLL))
+
+
+def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
+    """Return the scheduler that a bound pod's replacement will get, or None if enrolment does not affect it.
+
+    After enrolment has ended, the replacement of an enrolled pod gets the default scheduler.
+    """
+    enrols = pod.namespace in cluster.enrolled
+    if pod.node is None or not (was_enrolled(pod) or (enrols and pod.scheduler_name == DEFAULT_SCHEDULER)):
+        return None
+    if pod.owner is None or pod.owner.kind not in ENROLLED_KINDS:
+        return None
+    template = cluster.templates.get(pod.owner.uid)
+    if template is not None and template.scheduler_name != DEFAULT_SCHEDULER:
+        return None
+    return SECOND_SCHEDULER if enrols and not opts_out(pod, cluster) else DEFAULT_SCHEDULER
+
+
+def next_scheduler(pod: Pod, cluster: Cluster) -> str:
+    """Return the scheduler name to check against the scope: the pod's, or its replacement's if enrolment changes it."""
+    return scheduler_by_enrolment(pod, cluster) or pod.scheduler_name
+
+
+def relies_on_enrolment(pod: Pod, policy: Policy) -> bool:
+    """Return whether a running pod is in scope only if its replacement is enrolled at admission."""
+    by_admission = pod.scheduler_name == DEFAULT_SCHEDULER or was_enrolled(pod)
+    return by_admission and policy.scope.enrolment and DEFAULT_SCHEDULER not in policy.scope.scheduler_names
+
+
+def is_stranded(pod: Pod) -> bool:
+    """Return whether an unbound pod was enrolled at admission and would be recreated if it were deleted."""
+    recreated = pod.owner is not None and pod.owner.kind in ENROLLED_KINDS
+    return pod.node is None and was_enrolled(pod) and recreated and not pod.terminating
+
+
+def unmeasurable_kind(node: Node) -> str | None:
+    """Return "Fargate", "virtual-kubelet" or "Windows" for a node of that kind, otherwise None.
+
+    The usual metrics exporters cannot run on these nodes.
+    """
+    labels = node.labels.items()
+    if _FARGATE in labels:
+        return "Fargate"
+    if _VIRTUAL in labels or (node.taints and any(one.key == _VIRTUAL_TAINT for one in node.taints)):
+        return "virtual-kubelet"
+    return "Windows" if _WINDOWS in labels else None
+
+
+def excluded_nodes(nodes: Mapping[str, Node], policy: Policy) -> dict[str, str]:
+    """Return the nodes that the policy leaves out by selector, each with the reason."""
+    selectors = [one.compiled() for one in policy.scope.exclude_nodes]
+    return {name: EXCLUDED for one in selectors for name, node in nodes.items() if one.matches(node.labels)}
+
+
+def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Container[str] = ()) -> dict[str, str]:
+    """Return the nodes that Bayplan ignores, each with the reason.
+
+    These are the nodes that the policy excludes, and Fargate, virtual-kubelet or Windows nodes that are not in
+    `measured`. Nodes of those three kinds are not ignored if the policy defines no resource signals. Nor are they
+    ignored if that would leave no Ready node, because this indicates a metrics outage, which must stay visible.
+    """
+    excluded = excluded_nodes(nodes, policy)
+    if not policy.signals.resources:
+        return excluded
+    unmeasured = {
+        name: f"{kind} node without series"
+        for name, node in nodes.items()
+        if (kind := unmeasurable_kind(node)) and name not in measured
+    }
+    left_out = unmeasured | excluded
+    return left_out if any(node.ready and name not in left_out for name, node in nodes.items()) else excluded
+
+
+def nodes_with_series(history: SignalHistory) -> frozenset[str]:
+    """Return the nodes that have a value, even a stale one, for every resource in the latest evaluation.
+
+    A resource with no value on any node is ignored: its query has failed, which says nothing about the nodes.
+    """
+    found = []
+    for readings in history.resources.values():
+        grid = readings.node
+        present = np.flatnonzero((grid.states[:, -1:] != Freshness.MISSING).any(axis=1)).tolist()
+        if present:
+            found.append(frozenset(map(grid.objects.__getitem__, present)))
+    return frozenset.intersection(*found) if found else frozenset()

@@ -10,7 +10,7 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from bayplan.assess.assessment import PRESET, Assessment
-from bayplan.common import DEFAULT_NAMESPACE
+from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus

@@ -12,15 +12,14 @@ from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.inputs import AssessInputs, Basis
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
 from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
-from bayplan.common import DEFAULT_NAMESPACE
-from bayplan.policy import with_prometheus
+from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy_choice import ChosenPolicy, Origin
 from bayplan.terminal import Task, progress
 from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
-from policies.model.policy import Policy
+from policies.model.policy import Policy, with_prometheus
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count

@@ -18,10 +18,11 @@ from bayplan.assess.inputs import AssessInputs, read_live, read_saved
 from bayplan.assess.installation import with_installation
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
-from bayplan.common import (
+from bayplan.exits import Exit
+from bayplan.live import ClusterAccess, cluster_connection
+from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
-    Exit,
     duration,
     html_option,
     in_writable_folder,
@@ -31,7 +32,6 @@ from bayplan.common import (
     output_option,
     refuse_overwriting,
 )
-from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.policy import checked_prometheus_url
 from bayplan.policy_choice import ChosenPolicy, given_policy, installed_or, with_installations
 from bayplan.terminal import echo, echo_document, progress

@@ -6,7 +6,7 @@ from typing import Final
 
 import numpy as np
 
-from bayplan.common import DEFAULT_NAMESPACE
+from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.consolidation.dry_run import consolidate_snapshot
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster

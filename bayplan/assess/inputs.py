@@ -7,9 +7,9 @@ from pathlib import Path
 from typing import Final, Literal
 
 from bayplan.assess.overload import Overload
-from bayplan.common import DEFAULT_NAMESPACE, MANDATORY_KINDS, BadSnapshot, ClusterUnreachable, in_pod
-from bayplan.live_signals import connect_prometheus
-from bayplan.policy_live import open_prometheus
+from bayplan.exits import MANDATORY_KINDS, BadSnapshot, ClusterUnreachable
+from bayplan.live_signals import connect_prometheus, open_prometheus
+from bayplan.options import DEFAULT_NAMESPACE, in_pod
 from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Cluster
 from policies.values.resources import CPU

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from bayplan.common import DEFAULT_NAMESPACE
+from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import pod as pod_rails

@@ -8,7 +8,6 @@ from typing import Final, TypeAlias
 
 import click
 
-from bayplan.common import kubeconfig_option, namespace_option, output_option
 from bayplan.doctor import (
     consolidation,
     crds,
@@ -28,6 +27,7 @@ from bayplan.doctor import (
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
 from bayplan.live import cluster_connection
+from bayplan.options import kubeconfig_option, namespace_option, output_option
 from bayplan.policy import checked_prometheus_url
 from bayplan.terminal import echo, echo_document
 from sources.kube.api import ApiError, Forbidden

@@ -6,7 +6,7 @@ from typing import Final
 
 from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import InstallationReader
-from policies.enrolment import excluded_namespaces, labelled_namespaces, opts_out
+from policies.scope import excluded_namespaces, labelled_namespaces, opts_out
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS, NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live

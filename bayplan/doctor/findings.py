@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
-from bayplan.common import Exit
+from bayplan.exits import Exit
 
 
 class Severity(StrEnum):

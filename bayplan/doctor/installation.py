@@ -9,9 +9,9 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 from typing import Any, Final, TypeAlias
 
-from bayplan.common import DEFAULT_POLICY
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_replicas
+from bayplan.options import DEFAULT_POLICY
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import NOT_WITH_ONCE, Policy

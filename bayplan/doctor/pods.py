@@ -8,7 +8,6 @@ from typing import Final
 from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
-from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import order
@@ -16,7 +15,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, SOURCE_NODE
-from policies.scope import PodScope, workload_of
+from policies.scope import PodScope, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod

@@ -9,8 +9,7 @@ from bayplan.doctor import scheduler
 from bayplan.doctor.enrolment import can_be_enrolled, enrolment_step
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import InstallationReader
-from policies.enrolment import next_scheduler
-from policies.scope import PodScope
+from policies.scope import PodScope, next_scheduler
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
 from sources.kube.api import ApiError

@@ -4,11 +4,11 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.common import Exit
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, InstallationReader, InstalledContainer, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.doctor.signals import about_signals, written_at
+from bayplan.exits import Exit
 from descheduler.reporting import reporter
 from policies.model.fields import duration_text, seconds
 from sources.kube.custom_resources import reports_path

@@ -9,10 +9,10 @@ from bayplan.doctor.findings import Finding, error, note, unchecked, warning
 from bayplan.doctor.history import check_history
 from bayplan.doctor.installation import EXTENDER, InstallationReader, Raw
 from bayplan.doctor.replicas import ReplicaStatus
-from bayplan.policy import with_prometheus
-from bayplan.policy_live import open_prometheus, probe_signals
-from policies.model.policy import Policy
-from policies.node_scope import left_out_nodes
+from bayplan.live_signals import open_prometheus
+from bayplan.policy_live import probe_signals
+from policies.model.policy import Policy, with_prometheus
+from policies.scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import printable
 from sources.kube.decode_fields import unix_seconds

@@ -7,12 +7,12 @@ from typing import Final
 
 import click
 
-from bayplan.common import ClusterUnreachable
+from bayplan.exits import ClusterUnreachable
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
-from descheduler.reporting.top_users import in_shares, top_users
+from descheduler.reporting.reporter import in_shares, top_users
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
 from policies.eviction.reservations import landed_on

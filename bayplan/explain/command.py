@@ -11,18 +11,12 @@ from typing import Final
 import click
 import orjson
 
-from bayplan.common import (
-    DEFAULT_NAMESPACE,
-    BadSnapshot,
-    namespace_option,
-    offline_kubeconfig_option,
-    output_option,
-    policy_option,
-)
+from bayplan.exits import BadSnapshot
 from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, LiveInputs, SavedInputs
 from bayplan.explain.printing import render
 from bayplan.live import cluster_connection
+from bayplan.options import DEFAULT_NAMESPACE, namespace_option, offline_kubeconfig_option, output_option, policy_option
 from bayplan.terminal import echo, echo_document, progress
 from sources.runtime import COLLECTOR
 

@@ -13,7 +13,7 @@ from typing import Any, TypeAlias
 
 import click
 
-from bayplan.common import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
+from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.live_signals import NoExtenderError, ask_extender, connect_prometheus
 from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
@@ -22,9 +22,7 @@ from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
-from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
-from policies.eviction.memory import memory_rules
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.failed_starts import overdue_records
 from policies.eviction.rules import violations
@@ -34,10 +32,10 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
 from policies.model.loading import LoadedPolicy
-from policies.model.policy import Policy, with_rate_windows
-from policies.node_scope import nodes_with_series
+from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
+from policies.scope import next_scheduler, nodes_with_series
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.evictions import EvictionRecord

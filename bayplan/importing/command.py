@@ -5,7 +5,7 @@ from typing import Final
 
 import click
 
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from bayplan.importing.finding import FoundPolicy, find_policies
 from bayplan.importing.settings import CannotImportError, Outcome
 from bayplan.importing.translation import Translation, translate

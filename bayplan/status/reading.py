@@ -21,10 +21,10 @@ from bayplan.status.moves import describe_moves, describe_plan
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
-from descheduler.reporting.top_users import in_shares, top_users
+from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies.model.policy import Policy
-from policies.node_scope import left_out_nodes
+from policies.scope import left_out_nodes
 from policies.scoring.resource_scores import above
 from policies.values.cluster import Cluster
 from policies.values.controls import Pause

@@ -11,23 +11,12 @@ from typing import TypeVar
 
 import click
 
-from bayplan.common import (
-    POLICY_NAME,
-    BadSnapshot,
-    Exit,
-    LogFormat,
-    LogLevel,
-    NotInstalled,
-    console,
-    exit_on_bad_policy,
-    html_option,
-    output_option,
-    refuse_overwriting,
-    set_up_logging,
-    stop_on_signals,
-)
-from bayplan.interrupts import interruptible
+from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
+from bayplan.interrupts import interruptible, stop_on_signals
+from bayplan.logs import LogFormat, LogLevel, set_up_logging
+from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting
 from bayplan.policy_choice import given_policy
+from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.loading import dump, load_preset

@@ -11,21 +11,18 @@ from typing import Final
 
 import click
 
-from bayplan.common import (
-    MANDATORY_KINDS,
+from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable, Exit
+from bayplan.explain.inputs import LiveInputs
+from bayplan.interrupts import interruptible, stop_on_signals
+from bayplan.live import check_destination, cluster_connection
+from bayplan.options import (
     POLICY_NAME,
-    ClusterUnreachable,
-    Exit,
     duration,
     kubeconfig_option,
     namespace_option,
     output_option,
     refuse_overwriting,
-    stop_on_signals,
 )
-from bayplan.explain.inputs import LiveInputs
-from bayplan.interrupts import interruptible
-from bayplan.live import check_destination, cluster_connection
 from bayplan.terminal import echo, echo_document, progress
 from policies.model.fields import duration_text
 from policies.model.policy import Policy

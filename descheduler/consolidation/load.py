@@ -11,7 +11,7 @@ from descheduler.plans.measurements import LoadMeasurements
 from policies.eviction.context import EvictionContext
 from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.node_scores import rate_node
+from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, amount, per_unit
 from policies.values.pods import Pod
 from policies.values.signals import Confidence

@@ -16,7 +16,6 @@ import numpy as np
 from descheduler.plans.constraints import spreads
 from descheduler.plans.layout import ProblemLayout, grouped
 from descheduler.solver.problem import PodAntiAffinity, Spread
-from policies.eviction.cost import is_stateful
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.feasibility import preferences
 from policies.feasibility.occupancy import Mask, term_matches_pod
@@ -26,7 +25,7 @@ from policies.model.rules import soft
 from policies.model.rules.base import RuleSettings
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import Constraints, Pod, PodTerm
+from policies.values.pods import Constraints, Pod, PodTerm, is_stateful
 from policies.values.resources import PODS
 
 Term = TypeVar("Term")

@@ -14,8 +14,8 @@ from typing import Final
 
 from descheduler import evictor
 from descheduler.evictor import AnswerKind
-from policies.enrolment import is_stranded, labelled_namespaces, wanted_enrolment, with_enrolment
 from policies.model.policy import Policy
+from policies.scope import is_stranded, labelled_namespaces, wanted_enrolment, with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.enrolment import NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod

@@ -1,22 +1,42 @@
-"""Reads the signals that a cycle needs, each only when a decision depends on it.
+"""Reads the signals that a cycle needs, each only when a decision or the verdict on an earlier move depends on it.
 
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
+from itertools import compress
 from typing import Any, Final
 
-from descheduler.cycle.state import CycleState, evaluate, history_scope, inventory_of, without_signals
+from descheduler.cycle.state import (
+    CycleState,
+    Landed,
+    evaluate,
+    history_scope,
+    inventory_of,
+    settling_time,
+    without_signals,
+)
 from descheduler.ledger.keeper import Ledger
-from descheduler.reporting.top_users import hottest_nodes, in_shares, top_users
-from policies.eviction.memory import GROWTH_SPAN, memory_rules, short_of_memory
-from policies.eviction.rules.analysis import pods_to_size, troubled_source_nodes, with_memory
+from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
+from policies.eviction import benefit
+from policies.eviction.memory import GROWTH_SPAN
+from policies.eviction.rules.analysis import (
+    arithmetic,
+    pod_scores,
+    pods_to_size,
+    short_of_memory,
+    troubled_source_nodes,
+    with_memory,
+)
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
+from policies.model.policy import memory_rules
+from policies.scoring.contention import without_departed
 from policies.values.cluster import Cluster
+from policies.values.evictions import Landing
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Grid, Traces
@@ -189,3 +209,41 @@ class CycleSignals:
             bound_pods = LiveBoundPods.of(cluster)
             known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods)
         return known[1:]
+
+
+def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -> Landed:
+    """Return each move whose next sample was due, with its updated `Verification`.
+
+    Only the replacements' use is queried, and only if a sample is due.
+    """
+    cluster, policy = replace(state.cluster, now=state.ledger.now), state.policy  # the time that records carry
+    moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
+    if not any(benefit.is_due(record, cluster.now) for record in moves):
+        return ()
+    uids = (one.verification.replacement_uid for one in moves if one.verification.landing is Landing.MOVED)
+    pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
+    reader = open_reader(Inventory(nodes=cluster.nodes, pods={str(pod) for pod in pods}))
+    use = {
+        name: _measured_use(state, name, reader, pods)
+        for name, signal in policy.signals.resources.items()
+        if signal.additive and policy.signals.measure_pods(name)
+    }
+    judged = benefit.judge_moves(moves, use, cluster=cluster, policy=policy)
+    return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
+
+
+def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: Collection[Pod]) -> benefit.MeasuredUse:
+    if state.analysis is None or not pods:
+        return benefit.MeasuredUse(nodes={}, pods={})
+    # Corrected for evictions only: other departures are read just for the nodes that may give a pod.
+    saturation = without_departed(
+        state.analysis.saturation, state.analysis.evictions.departures, arithmetic=arithmetic(state.policy.signals)
+    )
+    scores = pod_scores(state.analysis, reader.pods(resource, state.cluster.now), resource=resource)
+    layer = saturation.resources.index(resource)
+    usable = saturation.whole[layer, :, -1] & saturation.verified[layer]
+    used = saturation.scores[layer, :, -1] - saturation.pressure[layer, :, -1]
+    return benefit.MeasuredUse(
+        nodes=dict(compress(zip(saturation.nodes, used.tolist(), strict=True), usable.tolist())),
+        pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
+    )

@@ -22,8 +22,7 @@ from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.policy import Policy, with_rate_windows
-from policies.scoring.assumed_load import LoadEstimator, PodTransition, full_capacity
-from policies.scoring.estimating import estimate_use_of, recent_bindings
+from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate_use_of, full_capacity, recent_bindings
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import Anchors, coverage

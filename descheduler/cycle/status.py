@@ -23,12 +23,11 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
-from policies.values.handover import is_being_removed, is_closed
+from policies.values.handover import is_being_removed
 from policies.values.plans import CONSOLIDATION
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import State, Status
-from sources.kube import reviews
-from sources.kube.api import KubeApi
+from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
 
 _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
@@ -70,7 +69,7 @@ def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
     Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has handed over.
     """
     expected = {PAUSED, POLICY_REJECTED}
-    if any(is_closed(node) and is_being_removed(node) for node in context.cluster.nodes.values()):
+    if any(is_being_removed(context.cluster.nodes[name]) for name in context.view.closed):
         expected.add(UNUSABLE_NODES)
     return (stop for stop in cluster_halts(context) if stop.rail not in expected)
 
@@ -123,13 +122,13 @@ class EvictionRight:
 
     def check(self, context: EvictionContext) -> str | None:
         """Describe the missing permission. Return None if none is missing, if that is unknown, or in observe mode."""
-        if context.observing or reviews.may_evict(self._api, "") is not False:
+        if context.observing or may_evict(self._api, "") is not False:
             return None
         now = self._clock.monotonic()
         self._granted = {name: at for name, at in self._granted.items() if now - at < _GRANT_HOLDS}
         namespaces = _namespaces_in_scope(context)
         for namespace in sorted(namespaces - self._granted.keys()):
-            allowed = reviews.may_evict(self._api, namespace)
+            allowed = may_evict(self._api, namespace)
             if allowed is None:
                 return None
             if not allowed:

@@ -13,10 +13,10 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
-from descheduler.cycle import benefits, swapping
+from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
-from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.signals import CycleSignals, judge
 from descheduler.cycle.state import (
     CycleState,
     Landed,
@@ -51,7 +51,7 @@ from policies.eviction.swaps import Swap
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.plans.purposes.registry import enabled_purposes
-from policies.scoring.measured import Measured
+from policies.scoring.resource_scores import Measured
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
@@ -248,7 +248,7 @@ class Cycle:
         deps = self._deps
         if not deps.leads() or not deps.keeper.stores_benefits:
             return state, ()
-        news = benefits.judge(state, partial(deps.signals, loaded))
+        news = judge(state, partial(deps.signals, loaded))
         written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
         changed = tuple(replace(record, verification=seen) for record, seen in written)
         return state.with_records(changed) if changed else state, written

@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from policies.enrolment import relies_on_enrolment
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.order import first_halt
 from policies.eviction.rails.pod import SCOPE
 from policies.model.policy import Policy
+from policies.scope import relies_on_enrolment
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls
 from policies.values.enrolment import SECOND_SCHEDULER

@@ -8,8 +8,7 @@ from typing import Final
 from descheduler.moves import detaching
 from policies.eviction.rails.surge import why_adopted, why_selection_changes
 from policies.values.pods import Owner, Pod
-from sources.kube import reviews
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import ApiError, KubeApi, may_patch_pods
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.surroundings import read_surroundings
 from sources.runtime import Clock
@@ -50,7 +49,7 @@ class ObstacleFinder:
         Raises:
             ApiError, MalformedObject: something could not be read.
         """
-        if patching and reviews.may_patch_pods(self._api, pod.namespace) is False:
+        if patching and may_patch_pods(self._api, pod.namespace) is False:
             return f"the descheduler lacks permission to patch pods in {pod.namespace}; install the surge component"
         raw = detaching.read_pod(self._api, pod)
         if raw is None or not detaching.is_attached(raw):

@@ -18,9 +18,10 @@ from policies.values.plans import Plan
 from policies.values.pods import Pod
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
+from sources.kube.decode_controllers import PodController
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange
-from sources.kube.workloads import PodController, ScaleReader, assemble_cluster, controller_refs
+from sources.kube.workloads import ScaleReader, assemble_cluster, controller_refs
 from sources.runtime import Clock
 
 # Arbitrary: 50 ms of work at 37,000 pods, so one hundredth of a core.

@@ -32,13 +32,13 @@ from descheduler.plans.layout import (
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
-from policies.eviction.cost import move_cost
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
+from policies.model.policy import move_cost
 from policies.plans.reservations import kind_of
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.node_scores import rate_node
+from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal

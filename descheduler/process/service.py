@@ -36,7 +36,7 @@ from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
-from policies.scoring.measured import Measured
+from policies.scoring.resource_scores import Measured
 from policies.values import cluster
 from policies.values.handover import OpenCause
 from policies.values.status import State, Status

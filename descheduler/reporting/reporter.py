@@ -7,14 +7,21 @@ over fixed sets of keys.
 """
 
 import logging
+import math
 from collections import Counter
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final
 
+import numpy as np
+
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision
+from policies.model.policy import Policy
+from policies.scoring.resource_scores import Saturation, above, amount
 from policies.values.handover import ClosedNode, ConsolidationReport
 from policies.values.plans import Plan
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
 from policies.values.status import State, Status
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
@@ -33,6 +40,9 @@ _TRIES: Final = 3
 _MISSED_RUNS: Final = 3
 _SHORTEST_PERIOD: Final = 200.0
 _LONGEST_PERIOD: Final = 3600.0  # a longer gap is treated as an outage
+
+MOST_NODES: Final = 5
+MOST_USERS: Final = 3
 
 
 class Reporter:
@@ -245,9 +255,39 @@ def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, 
         new[f"outcomes/{record.rule}/{seen.landing}"] += 1
     for record, benefit in result.verdicts():
         new[f"verdicts/{record.rule}/{benefit.verdict}"] += 1
-    for _, resource, amount in result.overload_removed():
-        if round(amount):
-            new[f"overload-seconds/{resource}/{'removed' if amount > 0 else 'added'}"] += abs(round(amount))
+    for _, resource, seconds in result.overload_removed():
+        if round(seconds):
+            new[f"overload-seconds/{resource}/{'removed' if seconds > 0 else 'added'}"] += abs(round(seconds))
     for step in result.troubles:
         new[f"troubles/{step}"] += 1
     return dict(new)
+
+
+def hottest_nodes(saturation: Saturation, policy: Policy) -> dict[str, str]:
+    """Return the few most loaded nodes that take no new pods, the hottest first, each with its busiest resource."""
+    scores = np.nan_to_num(saturation.scores[:, :, -1])
+    highest = scores.max(axis=0, initial=0.0)
+    rows = np.flatnonzero(above(highest, 1 - policy.buoyancy.filter_below)).tolist()
+    rows.sort(key=lambda row: (-highest[row], saturation.nodes[row]))
+    return {saturation.nodes[row]: saturation.resources[scores[:, row].argmax()] for row in rows[:MOST_NODES]}
+
+
+def top_users(pods: Iterable[Pod], use: Mapping[str, float], resource: str, *, shares: bool) -> list[dict[str, Any]]:
+    """Return the pods that use most of a resource, with their usage and requests in cores or base units.
+
+    `use` is keyed by pod UID. With `shares`, it holds shares of the node, which cannot be compared with requests.
+    """
+    measured = [pod for pod in pods if math.isfinite(use.get(pod.uid, math.nan))]  # JSON has no infinity
+    measured.sort(key=lambda pod: (-use[pod.uid], str(pod)))
+    return [
+        {"pod": str(pod), "resource": resource}
+        | ({"share": use[pod.uid]} if shares else {"use": use[pod.uid], "requests": amount(pod.requests, resource)})
+        for pod in measured[:MOST_USERS]
+    ]
+
+
+def in_shares(policy: Policy, resource: str) -> bool:
+    """Return whether pods' usage of a resource is measured as a share of the node instead of in cores or bytes."""
+    if policy.signals.source == "prometheus":
+        return policy.signals.resources[resource].pod_per != "allocatable"
+    return resource not in {CPU, MEMORY}

@@ -6,12 +6,11 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import filterfalse
 
-from policies.enrolment import next_scheduler
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
-from policies.node_scope import left_out_nodes
+from policies.scope import left_out_nodes, next_scheduler
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls

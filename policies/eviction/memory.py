@@ -1,4 +1,4 @@
-"""What the rules know about memory: which nodes are short of it, how large pods will grow, and which pods leak.
+"""What the rules know about memory: how large pods will grow, and which pods leak.
 
 A new pod's working set starts small, so its present size says little. It is expected to grow to the size of its oldest
 siblings, or of the pod that it replaced.
@@ -13,11 +13,9 @@ from typing import Final
 
 import numpy as np
 
-from policies.model.policy import Policy
-from policies.model.rules.memory import MemoryRule
+from policies.model.policy import Policy, memory_rules
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.contention import NodeContention, evaluations_over
-from policies.scoring.resource_scores import Anchors, below, fresh_values, normalise
+from policies.scoring.resource_scores import Anchors, fresh_values
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
@@ -33,39 +31,6 @@ _LEAK_FACTOR: Final = 1.25  # times the size of its siblings; arbitrary: more th
 _YOUNG_FOR: Final = 1800.0  # seconds after its binding in which a pod is expected to grow
 _SIBLINGS: Final = 3
 _MOST_YOUNG: Final = 150  # with their siblings, few enough to be queried by name
-
-
-def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
-    """Return the enabled rules for memory by name. There are none unless pods' memory is measured in bytes."""
-    signal = policy.signals.resources.get(MEMORY)
-    if signal is None or not signal.additive or signal.pod_per != "allocatable":
-        return {}
-    return {name: one for name, one in policy.rules.items() if isinstance(one, MemoryRule) and one.enabled}
-
-
-def short_of_memory(contention: NodeContention, policy: Policy, *, after: float | None = None) -> dict[str, float]:
-    """Return the nodes that are short of memory, each with the score that it is expected to reach during a move.
-
-    Such a node has been over the limit for `after` seconds (by default, the shortest of any rule), or it is close to
-    the limit and has grown for that long at a rate that would exhaust its memory within `MOVE_TAKES`.
-    """
-    rules, saturation = memory_rules(policy), contention.saturation
-    if not rules:
-        return {}
-    needed = evaluations_over(min(one.after for one in rules.values()) if after is None else after, saturation.step)
-    layer, signal = saturation.resources.index(MEMORY), policy.signals.resources[MEMORY]
-    if len(saturation.times) < needed or not saturation.verified[layer]:
-        return {}
-    scores = np.where(saturation.whole[layer, :, -needed:], saturation.scores[layer, :, -needed:], np.nan)
-    steady = (np.diff(scores, axis=1) >= 0).all(axis=1)
-    rate = np.where(steady, scores[:, -1] - scores[:, 0], 0.0) / (max(1, needed - 1) * saturation.step)
-    expected = scores[:, -1] + rate * MOVE_TAKES
-    over = below(1.0 - scores, policy.buoyancy.deschedule_below).all(axis=1)
-    # The past of a node with more headroom than `clearAbove` is not read.
-    close = below(1.0 - scores[:, -1], policy.buoyancy.clear_above)
-    exhausted = normalise(np.ones(1), Anchors(signal.zero, signal.full))
-    short = over | (close & (rate > 0) & (expected >= exhausted))
-    return {saturation.nodes[row]: expected.item(row) for row in np.flatnonzero(short)}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

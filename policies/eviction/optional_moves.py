@@ -12,7 +12,6 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
-from policies.enrolment import next_scheduler
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
 from policies.eviction.packed_nodes import empty_packed_nodes
@@ -32,7 +31,7 @@ from policies.feasibility.violations.base import is_movable
 from policies.feasibility.violations.landing import possible_nodes
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.soft import DuplicatesRule
-from policies.scope import workload_of
+from policies.scope import next_scheduler, workload_of
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
 from policies.values.enrolment import SECOND_SCHEDULER

@@ -8,7 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.cost import move_cost
+from policies.model.policy import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
 from policies.scoring import overload

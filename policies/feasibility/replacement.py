@@ -10,9 +10,9 @@ from dataclasses import replace
 from functools import cached_property, lru_cache, reduce
 from typing import Final, TypeVar
 
-from policies.enrolment import scheduler_by_enrolment
 from policies.model.scheduler_profiles import SchedulerProfile
 from policies.model.scope import Scheduler
+from policies.scope import scheduler_by_enrolment
 from policies.values.cluster import BUILT_IN, Cluster
 from policies.values.pods import (
     DEFAULT_SCHEDULER,

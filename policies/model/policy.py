@@ -16,9 +16,12 @@ from policies.model.fields import Location, Remark, Section, duration_text, seco
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
+from policies.model.rules.memory import MemoryRule
 from policies.model.scope import Scheduler, Scope, Selector
-from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, window_text
-from policies.model.slos import Slo, samples_wanted
+from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, samples_wanted, window_text
+from policies.model.slos import Slo
+from policies.values.pods import Pod, asks_to_go_last, is_stateful
+from policies.values.resources import MEMORY
 
 # Prometheus rejects range queries with more points per series (see its web/api/v1).
 MOST_STEPS: Final = 11_000
@@ -384,3 +387,24 @@ def _uses_rate_window(query: str) -> bool:
 
 def _default(section: type[Signals | Buoyancy], field: str) -> object:
     return section.model_fields[field].default
+
+
+def with_prometheus(policy_: Policy, **changes: object) -> Policy:
+    """Return a policy with some fields of `signals.prometheus` replaced."""
+    prometheus = policy_.signals.prometheus.model_copy(update=changes)
+    return policy_.model_copy(update={"signals": policy_.signals.model_copy(update={"prometheus": prometheus})})
+
+
+def move_cost(pod: Pod, policy: Policy) -> int:
+    """Return the highest cost in `eviction.moveCost` that applies to a pod, or 1; plus 1 if it asks to go last."""
+    costs = policy.eviction.move_cost
+    cost = max(costs.stateful_set if is_stateful(pod) else 1, costs.claims if pod.claims or pod.disks else 1)
+    return cost + asks_to_go_last(pod)
+
+
+def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
+    """Return the enabled rules for memory by name. There are none unless pods' memory is measured in bytes."""
+    signal = policy.signals.resources.get(MEMORY)
+    if signal is None or not signal.additive or signal.pod_per != "allocatable":
+        return {}
+    return {name: one for name, one in policy.rules.items() if isinstance(one, MemoryRule) and one.enabled}

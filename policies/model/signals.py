@@ -435,3 +435,11 @@ def _missing_ages(resource: ResourceSignal) -> Iterator[Remark]:
         yield Remark(at=(), message="has no pod query: no pod is ever evicted for it")
     elif resource.pod_age is None:
         yield Remark(at=(), message="has no podAge query: no pod is ever evicted for it")
+
+
+def samples_wanted(window: float, step: float) -> int:
+    """Return the number of samples in an averaging window (`w` in the design).
+
+    Both arguments are in seconds. With a single sample nothing is averaged, so the limit is a hard limit.
+    """
+    return max(1, round(window / step))

@@ -11,14 +11,6 @@ from policies.model.scope import Selector
 HYSTERESIS: Final = 0.05  # default margin above the threshold at which a breach clears
 
 
-def samples_wanted(window: float, step: float) -> int:
-    """Return the number of samples in an averaging window (`w` in the design).
-
-    Both arguments are in seconds. With a single sample nothing is averaged, so the limit is a hard limit.
-    """
-    return max(1, round(window / step))
-
-
 def _above_threshold(data: dict[str, Any]) -> float:
     return float(data["evict_below"]) + HYSTERESIS
 

@@ -17,7 +17,7 @@ from policies.placement.gathering import Gathering
 from policies.placement.placeholders import ExpectedPreemption
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.pods import Pod
 
 # 0.29 * 100 is 28.999999999999996.

@@ -9,7 +9,8 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from policies.scoring.node_scores import HIGHEST_SCORE, Ratings
+from policies.scoring.node_scores import HIGHEST_SCORE
+from policies.scoring.ranking import Ratings
 from policies.values.pods import Pod
 
 # The other nodes score 1, or 0 if they are congested. The lead is then that of the best node over the worst by load:

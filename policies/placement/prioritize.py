@@ -11,8 +11,8 @@ from typing import Final
 
 from policies.placement.filter import PlacementView, special_nodes
 from policies.placement.gathering import CHOSEN_SCORE, choose_pinned_node
-from policies.scoring.node_scores import HIGHEST_SCORE, Ratings, median_of_counts
-from policies.scoring.ranking import UNRANKED
+from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
+from policies.scoring.ranking import UNRANKED, Ratings
 from policies.values.pods import Pod
 
 # An equal score for every node changes no ranking, and 0 adds nothing to the in-tree scores.

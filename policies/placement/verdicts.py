@@ -17,7 +17,7 @@ from policies.placement.gathering import Gathering
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
 from policies.scope import PodScope, confining_nodes, owners, steered_nodes
-from policies.scoring.node_scores import Ratings, rate_node
+from policies.scoring.ranking import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
 from policies.values.formatting import format_share
 from policies.values.pods import Pod

@@ -12,7 +12,6 @@ from enum import StrEnum
 from typing import Any, Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.cost import move_cost
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import (
     LimitKey,
@@ -26,6 +25,7 @@ from policies.eviction.rails.order import under_plan
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.model.plan import MOST_ENTRIES
+from policies.model.policy import move_cost
 from policies.values.cluster import ready_for
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_count

@@ -7,7 +7,7 @@ node, which `Standings.after` recomputes.
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final, Literal, NamedTuple, TypeAlias, TypedDict
+from typing import Final, Literal, NamedTuple, TypeAlias, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -16,9 +16,6 @@ from policies.scoring.assumed_load import with_load
 from policies.scoring.contention import headroom
 from policies.scoring.resource_scores import TOLERANCE, Flags, Saturation, below
 from policies.values.signals import Confidence, Floats, Freshness, Grid, NodeStanding, ResourceReadings, SignalHistory
-
-if TYPE_CHECKING:
-    from policies.scoring.ranking import RiskRanking
 
 IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
 
@@ -294,64 +291,6 @@ def _confidence(buoyancy: float | None, *, room: float | None, complete: bool) -
     if buoyancy is None:
         return Confidence.UNKNOWN
     return Confidence.FULL if complete and room is not None else Confidence.PARTIAL
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Ratings:
-    """Lookup tables by node name, precomputed so that a request can look up 5,000 nodes within a millisecond.
-
-    `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
-    and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
-    place, because a decision reads each only once. If `ranking` is set, it gives the scores of fully measured nodes.
-    """
-
-    below: dict[str, float] = field(default_factory=dict)
-    scores: dict[str, int] = field(default_factory=dict)
-    capped: dict[str, int] = field(default_factory=dict)
-    left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
-    ranking: "RiskRanking | None" = field(default=None, repr=False, compare=False)
-
-
-@dataclass(frozen=True, slots=True)
-class Rating:
-    """One node's entries in `Ratings`, None where it has none."""
-
-    below: float | None = None
-    score: int | None = None
-    capped: int | None = None
-
-
-def rate_node(standing: NodeStanding, *, filter_below: float) -> Rating:
-    """Compute a node's score and whether the filter may refuse it.
-
-    A value of unknown age can affect the score, but never causes a refusal.
-    """
-    buoyancy = standing.filter_buoyancy
-    low = buoyancy is not None and standing.refusable and below(buoyancy, filter_below)
-    score = None if standing.score_buoyancy is None else node_score(standing.score_buoyancy)
-    return Rating(
-        below=buoyancy if low else None,
-        score=score if standing.confidence is Confidence.FULL else None,
-        capped=score if standing.confidence is Confidence.PARTIAL else None,
-    )
-
-
-def rate_all(standings: Standings, *, filter_below: float) -> Ratings:
-    """Rate every node, as `rate_node` does for one."""
-    low = below(standings.filter_buoyancy, filter_below)
-    return Ratings(
-        below=dict(zip(_names(standings, low), standings.filter_buoyancy[low].tolist(), strict=True)),
-        scores=_scores(standings, standings.known & standings.full),
-        capped=_scores(standings, standings.known & ~standings.full),
-    )
-
-
-def _scores(standings: Standings, mask: Flags) -> dict[str, int]:
-    return dict(zip(_names(standings, mask), standings.scores[mask].tolist(), strict=True))
-
-
-def _names(standings: Standings, mask: Flags) -> list[str]:
-    return [standings.nodes[at] for at in np.flatnonzero(mask)]
 
 
 def aged(history: SignalHistory, *, at: float, stale_after: float) -> SignalHistory:

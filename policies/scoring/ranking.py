@@ -1,4 +1,4 @@
-"""Ranks nodes for a new pod by the overload that it is expected to add, over all additive resources.
+"""Rates nodes for a new pod: by buoyancy, and by the overload that it is expected to add in additive resources.
 
 Everything that does not depend on the pod is computed at each poll, and for one node when a pod comes or goes. A
 request then costs one product of a matrix and a vector.
@@ -6,7 +6,7 @@ request then costs one product of a matrix and a vector.
 
 import math
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import repeat
 from typing import Final, TypedDict
 
@@ -18,7 +18,7 @@ from policies.scope import workload_of
 from policies.scoring.assumed_load import LoadEstimator, with_load
 from policies.scoring.contention import headroom
 from policies.scoring.expected_use import HISTORY_POINTS, expected_use
-from policies.scoring.node_scores import Standings, node_scores, score_buoyancy
+from policies.scoring.node_scores import Standings, node_score, node_scores, score_buoyancy
 from policies.scoring.overload import (
     NodeLoads,
     exposure,
@@ -28,8 +28,9 @@ from policies.scoring.overload import (
     risk_model,
     time_over_limit,
 )
+from policies.scoring.resource_scores import Flags, below
 from policies.values.pods import Pod
-from policies.values.signals import Floats
+from policies.values.signals import Confidence, Floats, NodeStanding
 
 UNRANKED: Final = -1
 _UNRANKED_BYTE: Final = np.int8(UNRANKED).tobytes()
@@ -161,3 +162,61 @@ class RiskRanking:
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
         self._unknown_pod_scores[rows] = np.minimum(self._ceilings[rows], node_scores(headroom(raised)))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Ratings:
+    """Lookup tables by node name, precomputed so that a request can look up 5,000 nodes within a millisecond.
+
+    `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
+    and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
+    place, because a decision reads each only once. If `ranking` is set, it gives the scores of fully measured nodes.
+    """
+
+    below: dict[str, float] = field(default_factory=dict)
+    scores: dict[str, int] = field(default_factory=dict)
+    capped: dict[str, int] = field(default_factory=dict)
+    left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
+    ranking: RiskRanking | None = field(default=None, repr=False, compare=False)
+
+
+@dataclass(frozen=True, slots=True)
+class Rating:
+    """One node's entries in `Ratings`, None where it has none."""
+
+    below: float | None = None
+    score: int | None = None
+    capped: int | None = None
+
+
+def rate_node(standing: NodeStanding, *, filter_below: float) -> Rating:
+    """Compute a node's score and whether the filter may refuse it.
+
+    A value of unknown age can affect the score, but never causes a refusal.
+    """
+    buoyancy = standing.filter_buoyancy
+    low = buoyancy is not None and standing.refusable and below(buoyancy, filter_below)
+    score = None if standing.score_buoyancy is None else node_score(standing.score_buoyancy)
+    return Rating(
+        below=buoyancy if low else None,
+        score=score if standing.confidence is Confidence.FULL else None,
+        capped=score if standing.confidence is Confidence.PARTIAL else None,
+    )
+
+
+def rate_all(standings: Standings, *, filter_below: float) -> Ratings:
+    """Rate every node, as `rate_node` does for one."""
+    low = below(standings.filter_buoyancy, filter_below)
+    return Ratings(
+        below=dict(zip(_names(standings, low), standings.filter_buoyancy[low].tolist(), strict=True)),
+        scores=_scores(standings, standings.known & standings.full),
+        capped=_scores(standings, standings.known & ~standings.full),
+    )
+
+
+def _scores(standings: Standings, mask: Flags) -> dict[str, int]:
+    return dict(zip(_names(standings, mask), standings.scores[mask].tolist(), strict=True))
+
+
+def _names(standings: Standings, mask: Flags) -> list[str]:
+    return [standings.nodes[at] for at in np.flatnonzero(mask)]

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from policies.model.slos import samples_wanted
+from policies.model.signals import samples_wanted
 from policies.scoring.contention import Trigger, breaches_now, in_trouble
 from policies.scoring.resource_scores import TOLERANCE, Flags
 from policies.values.signals import Floats

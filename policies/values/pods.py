@@ -327,3 +327,13 @@ class Pod:
 def live_pods(pods: Iterable[Pod]) -> list[Pod]:
     """Return the pods that have not ended. This is faster than checking `Pod.ended` on each pod."""
     return [pod for pod in pods if pod.phase not in _TERMINAL]
+
+
+def is_stateful(pod: Pod) -> bool:
+    """Return whether the pod is controlled by a StatefulSet of any API group."""
+    return pod.owner is not None and pod.owner.kind.partition(".")[0] == "StatefulSet"
+
+
+def asks_to_go_last(pod: Pod) -> bool:
+    """Return whether the pod has the annotation `prefer-no-eviction`."""
+    return pod.annotations.get(PREFER_NO_EVICTION, "false") != "false"

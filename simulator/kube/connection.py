@@ -8,8 +8,7 @@ from simulator.kube.faults import ApiCallLog, Faults, RecordedCall
 from simulator.kube.objects import Failure, Raw, Target, copied, parse_path
 from simulator.kube.rbac import Rights
 from simulator.kube.watches import Stream, Watches
-from sources.kube.api import ApiResponse, status_error
-from sources.kube.reviews import ACCESS_PATH, IDENTITY_PATH
+from sources.kube.api import ACCESS_PATH, IDENTITY_PATH, ApiResponse, status_error
 
 
 class ApiBackend(Protocol):

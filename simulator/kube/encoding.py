@@ -22,7 +22,7 @@ from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, StorageClass, Volume
 from simulator.kube.objects import Raw, kind_named, timestamp
 from sources.kube.decode_fields import in_tree_source
-from sources.kube.decode_health import STATUS_LISTS
+from sources.kube.decode_pods import STATUS_LISTS
 
 _LWS: Final = "leaderworkerset.sigs.k8s.io"
 # The annotations for a group's name and size, by its kind.

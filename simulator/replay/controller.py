@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from policies.enrolment import with_enrolment
 from policies.feasibility.replacement import Replacements
+from policies.scope import with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
 from policies.values.surges import TEMPLATE_HASH

@@ -9,10 +9,9 @@ from itertools import chain
 
 import numpy as np
 
-from policies.enrolment import next_scheduler, with_enrolment
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
-from policies.scope import PodScope
+from policies.scope import PodScope, next_scheduler, with_enrolment
 from policies.values.enrolment import Enrolment
 from policies.values.formatting import format_count
 from policies.values.pods import Pod

@@ -1,4 +1,4 @@
-"""The `KubeApi` interface, its exceptions, and an estimate of the API server's clock.
+"""The `KubeApi` interface, its exceptions, and what any caller can learn: the server's time and its own rights.
 
 ApiError
 ├── Unreachable           no connection: the request never left
@@ -26,6 +26,10 @@ from sources.runtime import Clock, SystemClock
 
 _DATE_RESOLUTION: Final = 1.0  # the header's resolution
 _DRIFT: Final = 0.0005  # how fast bounds widen with age, in seconds per second: ten times what real clocks drift
+
+IDENTITY_PATH: Final = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
+ACCESS_PATH: Final = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
+_SECONDS: Final = 2.0
 
 
 class ApiError(Exception):
@@ -289,3 +293,43 @@ class TimedApi:
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
         """Open a watch and yield its events, as described in `KubeApi.stream`."""
         return self._api.stream(path, query=query, timeout=timeout)
+
+
+def who_am_i(api: KubeApi) -> str | None:
+    """Return the caller's user name, or None if that cannot be determined."""
+    review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
+    match _status_of(api, IDENTITY_PATH, review):
+        case {"userInfo": {"username": str(name)}} if name:
+            return name
+    return None
+
+
+def may_evict(api: KubeApi, namespace: str) -> bool | None:
+    """Return whether the caller may evict pods in a namespace ("" for all), or None if that cannot be determined."""
+    return _may(
+        api, {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
+    )
+
+
+def may_patch_pods(api: KubeApi, namespace: str) -> bool | None:
+    """Return whether the caller may patch pods in a namespace, or None if that cannot be determined."""
+    return _may(api, {"namespace": namespace, "verb": "patch", "group": "", "resource": "pods"})
+
+
+def _may(api: KubeApi, attributes: dict[str, str]) -> bool | None:
+    review = {
+        "apiVersion": "authorization.k8s.io/v1",
+        "kind": "SelfSubjectAccessReview",
+        "spec": {"resourceAttributes": attributes},
+    }
+    match _status_of(api, ACCESS_PATH, review):
+        case {"allowed": bool(allowed)}:
+            return allowed
+    return None
+
+
+def _status_of(api: KubeApi, path: str, review: dict[str, Any]) -> object:
+    try:
+        return api.request("POST", path, body=review, timeout=_SECONDS).body.get("status")
+    except ApiError:
+        return None

@@ -1,4 +1,4 @@
-"""Helpers shared by the decoders: error handling, caching, timestamps, quantities, selectors and in-tree volumes."""
+"""Parts that the decoders share: errors, caching, times, quantities, selectors, volumes and scheduling constraints."""
 
 import sys
 from collections.abc import Callable, Iterable, Mapping
@@ -8,6 +8,15 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 import orjson
 
+from policies.values.pods import (
+    UNCONSTRAINED,
+    Constraints,
+    HostPort,
+    PodTerm,
+    Preferences,
+    SpreadConstraint,
+    Toleration,
+)
 from policies.values.resources import (
     CPU,
     NOTHING,
@@ -31,6 +40,9 @@ _DECODE_CACHE_SIZE: Final = 50_000  # arbitrary: far above the number of templat
 _MAX_INT64: Final = 2**63 - 1  # the API's own limit; keeps amounts within what arrays of integers can hold
 
 _Raw = Mapping[str, Any]
+
+_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 
 
 class MalformedObject(Exception):  # noqa: N818  # it says what the object is
@@ -281,3 +293,170 @@ def disk_of(source: Mapping[str, Any]) -> Attachment | None:
 def in_tree_source(disk: Attachment) -> dict[str, Any]:
     """Encode a disk as an in-tree volume source, or return {} if its driver has no in-tree equivalent."""
     return {name: {one.identity: disk.volume} for name, one in IN_TREE_SOURCES.items() if one.driver == disk.driver}
+
+
+def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
+    """Return the pod's scheduling constraints. Identical pods share the result.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
+    """
+    affinity = spec.get("affinity")
+    spread = spec.get("topologySpreadConstraints")
+    return _CONSTRAINTS.of(
+        spec.get("nodeSelector"),
+        spec.get("tolerations"),
+        [affinity, namespace if affinity else None],
+        [spread, labels if spread and any("matchLabelKeys" in one for one in spread) else None],
+        _host_ports(spec),
+        _node_features(spec),
+    )
+
+
+def has_soft_spread(spec: _Raw) -> bool:
+    """Return whether a pod spec has a soft (`ScheduleAnyway`) topology spread constraint."""
+    spread = spec.get("topologySpreadConstraints")
+    return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
+
+
+def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
+    """Return only the constraints that exclude other pods: required anti-affinity and host ports.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
+    """
+    anti, ports = (spec.get("affinity") or {}).get("podAntiAffinity"), _host_ports(spec)
+    terms = anti and anti.get(_REQUIRED)
+    if not ports and not terms:
+        return UNCONSTRAINED
+    return _CONSTRAINTS.of(None, None, [{"podAntiAffinity": {_REQUIRED: terms}}, namespace], [None, None], ports, [])
+
+
+def _host_ports(spec: _Raw) -> list[_Raw]:
+    """Return the host ports used by a pod's containers and sidecars."""
+    running = spec["containers"]
+    if init := spec.get("initContainers"):
+        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+    return [port for container in running for port in container.get("ports") or () if port.get("hostPort")]
+
+
+def _node_features(spec: _Raw) -> list[str]:
+    """List the node features that a pod spec requires, as kube-scheduler 1.37 infers them.
+
+    See `nodedeclaredfeatures` in Kubernetes' component-helpers.
+
+    Ephemeral containers are left out: a replacement has none.
+    """
+    found = set()
+    if spec.get("hostNetwork") and spec.get("hostUsers") is False:
+        found.add("UserNamespacesHostNetworkSupport")
+    for container in (*spec["containers"], *(spec.get("initContainers") or ())):
+        for rule in container.get("restartPolicyRules") or ():
+            if rule.get("action") == "RestartAllContainers":
+                found.add("RestartAllContainersOnContainerExits")
+        for mount in container.get("volumeMounts") or ():
+            if mount.get("bindMountOptions"):
+                found.add("VolumeBindMountOptions")
+    return sorted(found)
+
+
+def _decode_constraints(
+    node_selector: _Raw | None,
+    tolerations: list[_Raw] | None,
+    affinity_in: list[Any],
+    spread_for: list[Any],
+    ports: list[_Raw],
+    features: list[str],
+) -> Constraints:
+    affinity, namespace = affinity_in[0] or {}, affinity_in[1]
+    return Constraints(
+        node_selector=tuple((intern_text(key), intern_text(value)) for key, value in (node_selector or {}).items()),
+        node_terms=node_terms((affinity.get("nodeAffinity") or {}).get(_REQUIRED)),
+        tolerations=tuple(_toleration(one) for one in tolerations or ()),
+        affinity=_pod_terms(affinity.get("podAffinity"), namespace),
+        anti_affinity=_pod_terms(affinity.get("podAntiAffinity"), namespace),
+        spread=tuple(
+            _spread(one, spread_for[1] or {})
+            for one in spread_for[0] or ()
+            if one.get("whenUnsatisfiable") == "DoNotSchedule"
+        ),
+        host_ports=tuple(_host_port(one) for one in ports),
+        node_features=tuple(features),
+        preferences=_preferences(affinity, namespace, spread_for[0] or (), spread_for[1] or {}),
+    )
+
+
+def _preferences(
+    affinity: _Raw, namespace: str, spread: Iterable[_Raw], labels: Mapping[str, str]
+) -> Preferences | None:
+    def preferred(kind: str) -> Iterable[_Raw]:
+        return (affinity.get(kind) or {}).get(_PREFERRED) or ()
+
+    nodes = tuple(
+        (int(one["weight"]), term)
+        for one in preferred("nodeAffinity")
+        for term in node_terms({"nodeSelectorTerms": [one.get("preference") or {}]}) or ()
+    )
+    pods = tuple(
+        (sign * int(one["weight"]), _pod_term(one["podAffinityTerm"], namespace))
+        for kind, sign in (("podAffinity", 1), ("podAntiAffinity", -1))
+        for one in preferred(kind)
+    )
+    soft = tuple(_spread(one, labels) for one in spread if one.get("whenUnsatisfiable") != "DoNotSchedule")
+    return Preferences(nodes=nodes, pods=pods, spread=soft) if nodes or pods or soft else None
+
+
+def _toleration(raw: _Raw) -> Toleration:
+    return Toleration(
+        key=raw.get("key") or "",
+        operator=raw.get("operator") or "Equal",
+        value=raw.get("value") or "",
+        effect=raw.get("effect") or "",
+    )
+
+
+def _pod_terms(raw: _Raw | None, namespace: str) -> tuple[PodTerm, ...]:
+    return tuple(_pod_term(one, namespace) for one in (raw or {}).get(_REQUIRED) or ())
+
+
+def _pod_term(raw: _Raw, namespace: str) -> PodTerm:
+    named, selected = raw.get("namespaces") or (), raw.get("namespaceSelector")
+    own = (namespace,) if not named and selected is None else ()
+    return PodTerm(
+        topology_key=raw["topologyKey"],
+        selector=label_selector(raw.get("labelSelector")),
+        namespaces=frozenset((*named, *own)),
+        namespace_selector=label_selector(selected),
+    )
+
+
+def _spread(raw: _Raw, labels: Mapping[str, str]) -> SpreadConstraint:
+    return SpreadConstraint(
+        topology_key=raw["topologyKey"],
+        max_skew=int(raw["maxSkew"]),
+        selector=_narrowed(label_selector(raw.get("labelSelector")), raw.get("matchLabelKeys") or (), labels),
+        min_domains=int(raw.get("minDomains") or 1),
+        honour_affinity=raw.get("nodeAffinityPolicy") != "Ignore",
+        honour_taints=raw.get("nodeTaintsPolicy") == "Honor",
+    )
+
+
+def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, str]) -> LabelSelector | None:  # noqa: ANN401
+    """Extend a selector with the pod's own values for the labels in `matchLabelKeys`.
+
+    Newer API servers add these requirements themselves, so any that the selector already has are skipped.
+    """
+    if selector is None:
+        return None
+    own = tuple(Requirement(key, Operator.IN, (labels[key],)) for key in keys if key in labels)
+    return LabelSelector(selector.requirements + tuple(one for one in own if one not in selector.requirements))
+
+
+def _host_port(raw: _Raw) -> HostPort:
+    address = raw.get("hostIP")
+    protocol = raw.get("protocol") or "TCP"
+    port = int(raw["hostPort"])
+    return HostPort(port, protocol, address) if address else HostPort(port, protocol)
+
+
+_CONSTRAINTS: Final = DecodeCache(_decode_constraints)

@@ -1,4 +1,4 @@
-"""Decode pods, including their effective resource requests and scheduling constraints.
+"""Decode pods, including their effective resource requests and their health.
 
 The descheduler decodes pods in full. The extender, which holds up to 150,000 pods, uses a lean form with fewer fields.
 
@@ -14,19 +14,13 @@ from functools import cache
 from typing import Any, Final
 
 from policies.values.cluster import LISTS_OF
+from policies.values.health import ContainerHealth, PodCondition, PodHealth, Role
 from policies.values.pods import (
     GATED,
-    UNCONSTRAINED,
-    Constraints,
-    HostPort,
     NodeVolume,
     Owner,
     Phase,
     Pod,
-    PodTerm,
-    Preferences,
-    SpreadConstraint,
-    Toleration,
     relevant_annotations,
 )
 from policies.values.resources import (
@@ -34,10 +28,7 @@ from policies.values.resources import (
     NOTHING,
     PODS,
     ContainerRequests,
-    LabelSelector,
-    Operator,
     RequestParts,
-    Requirement,
     Resources,
     total,
     whole,
@@ -48,22 +39,20 @@ from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
     DecodeCache,
     disk_of,
+    has_soft_spread,
     intern_or_none,
     intern_text,
-    label_selector,
     labels_of,
-    node_terms,
+    pod_constraints,
+    repelling_constraints,
     resources,
     unix_seconds,
     unix_seconds_or_none,
 )
-from sources.kube.decode_health import decode_health
 
 _ONE_SLOT: Final = Resources({PODS: 1})
 _POD_LEVEL: Final = ("cpu", "memory", "hugepages-")  # the resources that pod-level requests may name
 _Raw = Mapping[str, Any]
-_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
-_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
@@ -79,6 +68,12 @@ _phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
 _PodDraft: Final = make_dataclass(
     "_PodDraft", [(one.name, one.type, copy(one)) for one in fields(Pod)], slots=True, eq=False, repr=False
 )
+
+STATUS_LISTS: Final[Mapping[Role, str]] = {
+    "main": "containerStatuses",
+    "init": "initContainerStatuses",
+    "ephemeral": "ephemeralContainerStatuses",
+}
 
 
 def pod_requests(spec: _Raw, status: _Raw) -> Resources:
@@ -190,173 +185,6 @@ def _pod_level(whole: list[Any], overhead: Resources, *, infeasible: bool) -> di
 
 
 _REQUESTS: Final = DecodeCache(_total_requests)
-
-
-def pod_constraints(spec: _Raw, *, namespace: str, labels: Mapping[str, str]) -> Constraints:
-    """Return the pod's scheduling constraints. Identical pods share the result.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
-    """
-    affinity = spec.get("affinity")
-    spread = spec.get("topologySpreadConstraints")
-    return _CONSTRAINTS.of(
-        spec.get("nodeSelector"),
-        spec.get("tolerations"),
-        [affinity, namespace if affinity else None],
-        [spread, labels if spread and any("matchLabelKeys" in one for one in spread) else None],
-        _host_ports(spec),
-        _node_features(spec),
-    )
-
-
-def has_soft_spread(spec: _Raw) -> bool:
-    """Return whether a pod spec has a soft (`ScheduleAnyway`) topology spread constraint."""
-    spread = spec.get("topologySpreadConstraints")
-    return spread is not None and any(one.get("whenUnsatisfiable") != "DoNotSchedule" for one in spread)
-
-
-def repelling_constraints(spec: _Raw, *, namespace: str) -> Constraints:
-    """Return only the constraints that exclude other pods: required anti-affinity and host ports.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
-    """
-    anti, ports = (spec.get("affinity") or {}).get("podAntiAffinity"), _host_ports(spec)
-    terms = anti and anti.get(_REQUIRED)
-    if not ports and not terms:
-        return UNCONSTRAINED
-    return _CONSTRAINTS.of(None, None, [{"podAntiAffinity": {_REQUIRED: terms}}, namespace], [None, None], ports, [])
-
-
-def _host_ports(spec: _Raw) -> list[_Raw]:
-    """Return the host ports used by a pod's containers and sidecars."""
-    running = spec["containers"]
-    if init := spec.get("initContainers"):
-        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
-    return [port for container in running for port in container.get("ports") or () if port.get("hostPort")]
-
-
-def _node_features(spec: _Raw) -> list[str]:
-    """List the node features that a pod spec requires, as kube-scheduler 1.37 infers them.
-
-    See `nodedeclaredfeatures` in Kubernetes' component-helpers.
-
-    Ephemeral containers are left out: a replacement has none.
-    """
-    found = set()
-    if spec.get("hostNetwork") and spec.get("hostUsers") is False:
-        found.add("UserNamespacesHostNetworkSupport")
-    for container in (*spec["containers"], *(spec.get("initContainers") or ())):
-        for rule in container.get("restartPolicyRules") or ():
-            if rule.get("action") == "RestartAllContainers":
-                found.add("RestartAllContainersOnContainerExits")
-        for mount in container.get("volumeMounts") or ():
-            if mount.get("bindMountOptions"):
-                found.add("VolumeBindMountOptions")
-    return sorted(found)
-
-
-def _decode_constraints(
-    node_selector: _Raw | None,
-    tolerations: list[_Raw] | None,
-    affinity_in: list[Any],
-    spread_for: list[Any],
-    ports: list[_Raw],
-    features: list[str],
-) -> Constraints:
-    affinity, namespace = affinity_in[0] or {}, affinity_in[1]
-    return Constraints(
-        node_selector=tuple((intern_text(key), intern_text(value)) for key, value in (node_selector or {}).items()),
-        node_terms=node_terms((affinity.get("nodeAffinity") or {}).get(_REQUIRED)),
-        tolerations=tuple(_toleration(one) for one in tolerations or ()),
-        affinity=_pod_terms(affinity.get("podAffinity"), namespace),
-        anti_affinity=_pod_terms(affinity.get("podAntiAffinity"), namespace),
-        spread=tuple(
-            _spread(one, spread_for[1] or {})
-            for one in spread_for[0] or ()
-            if one.get("whenUnsatisfiable") == "DoNotSchedule"
-        ),
-        host_ports=tuple(_host_port(one) for one in ports),
-        node_features=tuple(features),
-        preferences=_preferences(affinity, namespace, spread_for[0] or (), spread_for[1] or {}),
-    )
-
-
-def _preferences(
-    affinity: _Raw, namespace: str, spread: Iterable[_Raw], labels: Mapping[str, str]
-) -> Preferences | None:
-    def preferred(kind: str) -> Iterable[_Raw]:
-        return (affinity.get(kind) or {}).get(_PREFERRED) or ()
-
-    nodes = tuple(
-        (int(one["weight"]), term)
-        for one in preferred("nodeAffinity")
-        for term in node_terms({"nodeSelectorTerms": [one.get("preference") or {}]}) or ()
-    )
-    pods = tuple(
-        (sign * int(one["weight"]), _pod_term(one["podAffinityTerm"], namespace))
-        for kind, sign in (("podAffinity", 1), ("podAntiAffinity", -1))
-        for one in preferred(kind)
-    )
-    soft = tuple(_spread(one, labels) for one in spread if one.get("whenUnsatisfiable") != "DoNotSchedule")
-    return Preferences(nodes=nodes, pods=pods, spread=soft) if nodes or pods or soft else None
-
-
-def _toleration(raw: _Raw) -> Toleration:
-    return Toleration(
-        key=raw.get("key") or "",
-        operator=raw.get("operator") or "Equal",
-        value=raw.get("value") or "",
-        effect=raw.get("effect") or "",
-    )
-
-
-def _pod_terms(raw: _Raw | None, namespace: str) -> tuple[PodTerm, ...]:
-    return tuple(_pod_term(one, namespace) for one in (raw or {}).get(_REQUIRED) or ())
-
-
-def _pod_term(raw: _Raw, namespace: str) -> PodTerm:
-    named, selected = raw.get("namespaces") or (), raw.get("namespaceSelector")
-    own = (namespace,) if not named and selected is None else ()
-    return PodTerm(
-        topology_key=raw["topologyKey"],
-        selector=label_selector(raw.get("labelSelector")),
-        namespaces=frozenset((*named, *own)),
-        namespace_selector=label_selector(selected),
-    )
-
-
-def _spread(raw: _Raw, labels: Mapping[str, str]) -> SpreadConstraint:
-    return SpreadConstraint(
-        topology_key=raw["topologyKey"],
-        max_skew=int(raw["maxSkew"]),
-        selector=_narrowed(label_selector(raw.get("labelSelector")), raw.get("matchLabelKeys") or (), labels),
-        min_domains=int(raw.get("minDomains") or 1),
-        honour_affinity=raw.get("nodeAffinityPolicy") != "Ignore",
-        honour_taints=raw.get("nodeTaintsPolicy") == "Honor",
-    )
-
-
-def _narrowed(selector: LabelSelector | None, keys: Any, labels: Mapping[str, str]) -> LabelSelector | None:  # noqa: ANN401
-    """Extend a selector with the pod's own values for the labels in `matchLabelKeys`.
-
-    Newer API servers add these requirements themselves, so any that the selector already has are skipped.
-    """
-    if selector is None:
-        return None
-    own = tuple(Requirement(key, Operator.IN, (labels[key],)) for key in keys if key in labels)
-    return LabelSelector(selector.requirements + tuple(one for one in own if one not in selector.requirements))
-
-
-def _host_port(raw: _Raw) -> HostPort:
-    address = raw.get("hostIP")
-    protocol = raw.get("protocol") or "TCP"
-    port = int(raw["hostPort"])
-    return HostPort(port, protocol, address) if address else HostPort(port, protocol)
-
-
-_CONSTRAINTS: Final = DecodeCache(_decode_constraints)
 
 
 def decode_pod(raw: _Raw) -> Pod:
@@ -576,3 +404,65 @@ def _claim(volume: _Raw, pod: str) -> str | None:
     if "persistentVolumeClaim" in volume:
         return str(volume["persistentVolumeClaim"]["claimName"])
     return f"{pod}-{volume['name']}" if "ephemeral" in volume else None
+
+
+def decode_health(status: _Raw, *, ready: bool) -> PodHealth | None:
+    """Return the details of a bound pod, or None if it is Ready and has never restarted.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: a part is malformed.
+    """
+    ready = ready and status.get("phase") == "Running"  # the condition can outlive a pod that has failed
+    if ready and not _has_restarted(status):
+        return None
+    containers = [
+        state
+        for role, key in STATUS_LISTS.items()
+        for one in status.get(key) or ()
+        if (state := _container_state(role, one)) is not None
+    ]
+    if ready:
+        return _WHILE_READY.of(containers)
+    return PodHealth(
+        state=intern_text(status.get("reason") or ""),
+        containers=_containers(containers),
+        conditions=tuple(map(_condition, status.get("conditions") or ())),
+    )
+
+
+def _has_restarted(status: _Raw) -> bool:
+    # Plain loops, because this runs for every pod.
+    for one in status.get("containerStatuses") or ():
+        if one.get("restartCount"):
+            return True
+    for one in status.get("initContainerStatuses") or ():  # noqa: SIM110
+        if one.get("restartCount"):
+            return True
+    return False
+
+
+def _container_state(role: Role, raw: _Raw) -> list[Any] | None:
+    state, restarts = raw.get("state") or {}, int(raw.get("restartCount") or 0)
+    if (ended := state.get("terminated")) is not None:
+        return [role, restarts, ended.get("reason") or "", int(ended.get("exitCode") or 0)]
+    waiting = (state.get("waiting") or {}).get("reason") or ""
+    return [role, restarts, waiting, None] if restarts or waiting else None
+
+
+def _containers(states: list[list[Any]]) -> tuple[ContainerHealth, ...]:
+    return tuple(
+        ContainerHealth(role=role, restarts=restarts, state=intern_text(state), exit_code=exit_code)
+        for role, restarts, state, exit_code in states
+    )
+
+
+_WHILE_READY: Final = DecodeCache(lambda states: PodHealth(containers=_containers(states)))
+
+
+def _condition(raw: _Raw) -> PodCondition:
+    return PodCondition(
+        type=intern_text(raw["type"]),
+        status=intern_text(raw.get("status") or ""),
+        cause=intern_text(raw.get("reason") or ""),
+        since=unix_seconds_or_none(raw.get("lastTransitionTime")),
+    )

@@ -12,8 +12,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
 
-from policies.enrolment import is_stranded, with_enrolment
 from policies.model.policy import Policy
+from policies.scope import is_stranded, with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod

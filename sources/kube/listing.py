@@ -45,16 +45,16 @@ from sources.kube.decode import (
     decode_volume,
     decode_volume_attachment,
 )
-from sources.kube.decode_fields import MalformedObject, decode_checked, labels_of, name_of
-from sources.kube.decode_pods import decode_lean_pod, decode_pod
-from sources.kube.workloads import (
-    assemble_cluster,
+from sources.kube.decode_controllers import (
     decode_daemon_set,
     decode_deployment,
     decode_job,
     decode_replica_set,
     decode_stateful_set,
 )
+from sources.kube.decode_fields import MalformedObject, decode_checked, labels_of, name_of
+from sources.kube.decode_pods import decode_lean_pod, decode_pod
+from sources.kube.workloads import assemble_cluster
 from sources.runtime import COLLECTOR
 
 _LOG = logging.getLogger(__name__)

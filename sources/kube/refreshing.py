@@ -16,6 +16,7 @@ from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.volumes import ATTACHMENTS, Claim, CsiDriver, CsiNode, VolumeAttachment
 from sources.kube.api import KubeApi
+from sources.kube.decode_controllers import PodController
 from sources.kube.listing import (
     CLAIMS,
     CSI_DRIVERS,
@@ -30,7 +31,7 @@ from sources.kube.listing import (
     WatchedKind,
     list_kind,
 )
-from sources.kube.workloads import PodController, Stores
+from sources.kube.workloads import Stores
 
 _BY_KIND: Final[Mapping[str, WatchedKind[PodController]]] = {
     "Deployment": DEPLOYMENTS,

@@ -10,11 +10,12 @@ from policies.values.evictions import CLOCKS_APART, EvictionRecord
 from policies.values.resources import LabelSelector
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
+from sources.kube.decode_controllers import PodController
 from sources.kube.decode_fields import decode_checked, label_selector
 from sources.kube.quotas import quota_shortfall
 from sources.kube.refreshing import selector_query
 from sources.kube.related import ObjectQuery, named
-from sources.kube.workloads import PodController, assemble_cluster
+from sources.kube.workloads import assemble_cluster
 
 _Raw = Mapping[str, Any]
 

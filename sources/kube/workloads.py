@@ -1,10 +1,9 @@
-"""Decode controllers, resolve pods to their workloads, and assemble decoded objects into a `Cluster`.
+"""Resolve pods to their workloads, read other owners' Scale, and assemble decoded objects into a `Cluster`.
 
-A ReplicaSet's pods belong to its Deployment, a Job's to its CronJob. Rollouts are detected from the controller's
-status; a status for an older generation counts as a rollout.
+A ReplicaSet's pods belong to its Deployment, a Job's to its CronJob. Anyone who creates a pod can set its owner
+reference, so a pod is a replica only if its controller would recreate it.
 """
 
-import math
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -15,22 +14,16 @@ from policies.model.eviction import ScalableOwner
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
-from policies.values.pods import Owner, Pod, relevant_annotations
-from policies.values.resources import LabelSelector
-from policies.values.surges import Strategy
-from policies.values.templates import PodTemplate
+from policies.values.pods import Owner, Pod
 from sources.kube import api
 from sources.kube.api import KubeApi
-from sources.kube.decode_fields import MalformedObject, decode_checked, intern_text, label_selector
-from sources.kube.decode_pods import controller_of
-from sources.kube.decode_templates import decode_template
-from sources.kube.replicas import replica_test, speaks_for_siblings
+from sources.kube.decode_controllers import REVISION_LABEL, PodController
+from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
 
 _TEMPLATE_HASH: Final = "pod-template-hash"
-_DEFAULT_MAX_SURGE: Final = "25%"
 _OWNED_CONTROLLERS: Final = {"ReplicaSet": cluster.REPLICA_SETS, "Job": cluster.JOBS}  # may have owners
 _CONTROLLERS: Final = (
     cluster.DEPLOYMENTS,
@@ -50,160 +43,9 @@ _CACHED_FOR: Final = 60.0
 _RETRY_AFTER: Final = 1.0  # for an owner that was unreadable or being scaled
 _FORGET_AFTER: Final = 600.0
 _SCALE_TIMEOUT: Final = 5.0
-_REVISION: Final = "controller-revision-hash"
 _OUTAGES: Final = (api.Unreachable, api.Unanswered, api.TooManyRequests, api.Unauthorized)
 
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class PodController:
-    """An object that creates pods, with its own controller if it has one (a ReplicaSet under a Deployment).
-
-    `selector` matches its pods whatever labels they acquire later; it is None if it was not read. `template` is
-    kept only for a controller that creates pods directly and is still active. `failure` is the error of a ReplicaSet
-    that cannot create pods.
-    """
-
-    workload: Workload
-    owner: Owner | None = None
-    selector: LabelSelector | None = None
-    template: PodTemplate | None = None
-    terminating: bool = False
-    failure: str | None = None
-
-
-def decode_deployment(raw: _Raw) -> PodController:
-    """Read a Deployment.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
-    rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
-    return _controller("Deployment", raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
-
-
-def _strategy(raw: _Raw) -> Strategy:
-    spec = raw["spec"]
-    strategy = spec.get("strategy") or {}
-    recreate = strategy.get("type") == "Recreate"
-    extra = (strategy.get("rollingUpdate") or {}).get("maxSurge", _DEFAULT_MAX_SURGE)
-    if isinstance(extra, str):
-        extra = math.ceil(int(extra.removesuffix("%")) * _wanted(raw) / 100)
-    return Strategy(
-        recreate=recreate,
-        max_surge=0 if recreate else int(extra),
-        paused=bool(spec.get("paused")),
-        min_ready_seconds=float(spec.get("minReadySeconds") or 0),
-        generation=int(raw["metadata"].get("generation") or 0),
-    )
-
-
-def decode_replica_set(raw: _Raw) -> PodController:
-    """Decode a ReplicaSet. If only its metadata is given, only its owner is known.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
-    if "spec" not in raw:
-        return _controller("ReplicaSet", raw)
-    controller = _controller("ReplicaSet", raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
-    for condition in (raw.get("status") or {}).get("conditions") or ():
-        if condition.get("type") == "ReplicaFailure" and condition.get("status") == "True":
-            return replace(controller, failure=condition.get("message") or "ReplicaFailure")
-    return controller
-
-
-def decode_stateful_set(raw: _Raw) -> PodController:
-    """Read a StatefulSet.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
-    rollout = _stale(raw) or _rolling_stateful_set(raw) or _scaling(raw)
-    revision = (raw.get("status") or {}).get("updateRevision")
-    return _controller("StatefulSet", raw, wanted=_wanted(raw), rollout=rollout, update_revision=revision or None)
-
-
-def decode_daemon_set(raw: _Raw) -> PodController:
-    """Read a DaemonSet.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
-    return _controller("DaemonSet", raw, rollout=_stale(raw))
-
-
-def decode_job(raw: _Raw) -> PodController:
-    """Read a Job.
-
-    Raises:
-        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
-    """
-    return _controller("Job", raw)
-
-
-def _controller(kind: str, raw: _Raw, **known: Any) -> PodController:  # noqa: ANN401  # fields of Workload
-    metadata = raw["metadata"]
-    ref = WorkloadRef(kind, intern_text(metadata["namespace"]), metadata["name"])
-    annotations = relevant_annotations(metadata.get("annotations"))
-    workload = Workload(ref=ref, uid=metadata["uid"], annotations=annotations, **known)
-    selector = label_selector((raw.get("spec") or {}).get("selector"))
-    owner = controller_of(metadata)
-    template = _template(raw, workload, selector, owner)
-    terminating = metadata.get("deletionTimestamp") is not None
-    return PodController(workload=workload, owner=owner, selector=selector, template=template, terminating=terminating)
-
-
-def _template(raw: _Raw, workload: Workload, selector: LabelSelector | None, owner: Owner | None) -> PodTemplate | None:
-    match workload.ref.kind:
-        case "ReplicaSet" if workload.wanted:  # most are old revisions without replicas
-            # A Deployment makes a new ReplicaSet for each template.
-            edited = raw["metadata"].get("generation") != 1 and (owner is None or owner.kind != "Deployment")
-            return decode_template(raw, selector=selector, edited=edited)
-        case "StatefulSet" if workload.wanted:
-            revision = {_REVISION: workload.update_revision} if workload.update_revision else {}
-            return decode_template(raw, selector=selector, added_labels=revision)
-        case "Job" if not (raw.get("status") or {}).get("completionTime"):
-            return decode_template(raw, selector=selector)
-    return None
-
-
-def _wanted(raw: _Raw) -> int:
-    replicas = raw["spec"].get("replicas")
-    return 1 if replicas is None else int(replicas)
-
-
-def _stale(raw: _Raw) -> str | None:
-    generation = raw["metadata"].get("generation", 0)
-    seen = (raw.get("status") or {}).get("observedGeneration", 0)
-    return (
-        None if seen >= generation else f"its controller has not yet observed generation {generation} (it is at {seen})"
-    )
-
-
-def _replacing(raw: _Raw) -> str | None:
-    status = raw.get("status") or {}
-    updated, existing = int(status.get("updatedReplicas") or 0), int(status.get("replicas") or 0)
-    if existing > updated:
-        return f"{existing - updated} of {existing} pods use an older template"
-    return None
-
-
-def _scaling(raw: _Raw) -> str | None:
-    wanted, existing = _wanted(raw), int((raw.get("status") or {}).get("replicas") or 0)
-    return None if wanted == existing else f"being scaled: {existing} of {wanted} pods exist"
-
-
-def _rolling_stateful_set(raw: _Raw) -> str | None:
-    """Describe a StatefulSet's rolling update, or return None if there is none.
-
-    Old pods below the partition or under the OnDelete strategy do not count: the controller will not replace them.
-    """
-    strategy, status = raw["spec"].get("updateStrategy") or {}, raw.get("status") or {}
-    if strategy.get("type") == "OnDelete" or status.get("currentRevision") == status.get("updateRevision"):
-        return None
-    partition = int((strategy.get("rollingUpdate") or {}).get("partition") or 0)
-    due, updated = max(0, _wanted(raw) - partition), int(status.get("updatedReplicas") or 0)
-    return None if updated >= due else f"{updated} of {due} pods are at the new revision"
+_CREATE_NO_PODS: Final = frozenset({"Deployment", "CronJob"})
 
 
 def assemble_cluster(
@@ -470,7 +312,7 @@ def _with_revisions(workload: Workload, pods: Sequence[Pod]) -> Workload:
 
     The `scale` subresource shows neither condition.
     """
-    revisions = {pod.labels.get(_REVISION) for pod in pods}
+    revisions = {pod.labels.get(REVISION_LABEL) for pod in pods}
     owned = sum(not pod.terminating for pod in pods)
     if workload.rollout is None and workload.wanted is not None and owned > workload.wanted:
         return replace(workload, rollout=f"it owns {owned} pods but wants {workload.wanted} replicas")
@@ -482,3 +324,65 @@ def _with_revisions(workload: Workload, pods: Sequence[Pod]) -> Workload:
 def controller_refs(pod: Pod) -> tuple[WorkloadRef, ...]:
     """Return a pod's controller for the `only` argument of `ScaleReader.add_to`; empty for a bare pod."""
     return () if pod.owner is None else (WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name),)
+
+
+def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]) -> Callable[[Pod], bool]:
+    """Return a predicate that checks whether a pod owned by `owner` is a replica of the workload `ref`.
+
+    `find` looks up a controller by kind and key.
+    """
+    if owner.kind in _CREATE_NO_PODS:
+        return _never
+    if owner.kind not in cluster.LISTS_OF:
+        return _always
+    controller: PodController | None = find(cluster.LISTS_OF[owner.kind], f"{ref.namespace}/{owner.name}")
+    above: PodController | None = None
+    if ref.kind == "Deployment":
+        above = find(cluster.DEPLOYMENTS, f"{ref.namespace}/{ref.name}")
+    if controller is None:
+        # The watch may not show a new ReplicaSet yet; by the time its pods are Ready, it has been deleted instead.
+        return _always if above is None else lambda pod: not pod.ready
+    if not _is_live(controller, owner) or (above is not None and not _is_live(above, controller.owner)):
+        return _never
+    return _selected_by(controller)
+
+
+def speaks_for_siblings(replica: Pod) -> bool:
+    """Return whether it follows from one replica that all pods with the same owner and labels are replicas.
+
+    It does not if the test could have depended on the pod's name, or on its not being Ready.
+    """
+    return replica.ready and replica.owner is not None and replica.owner.kind != "StatefulSet"
+
+
+def _is_live(controller: PodController, reference: Owner | None) -> bool:
+    """Return whether a controller is the object that a reference points to, and still creates pods."""
+    uids = {controller.workload.uid, reference.uid if reference else ""} - {""}
+    return len(uids) <= 1 and not controller.terminating
+
+
+def _selected_by(controller: PodController) -> Callable[[Pod], bool]:
+    selector, ref = controller.selector, controller.workload.ref
+    numbered = ref.kind == "StatefulSet"
+    matched: object = None  # pods of one template share their labels as one object
+
+    def test(pod: Pod) -> bool:
+        nonlocal matched
+        if pod.labels is not matched:
+            if selector is not None and not selector.matches(pod.labels):
+                return False
+            matched = pod.labels
+        if not numbered:
+            return True
+        name, _, ordinal = pod.name.rpartition("-")
+        return name == ref.name and ordinal.isdecimal()
+
+    return test
+
+
+def _always(_pod: Pod) -> bool:
+    return True
+
+
+def _never(_pod: Pod) -> bool:
+    return False

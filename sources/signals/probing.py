@@ -17,8 +17,7 @@ from policies.model.fields import duration_text, seconds
 from policies.model.policy import INTERVALS_PER_WINDOW, Policy, rate_window, with_rate_windows
 from policies.model.queries import fixed_ranges
 from policies.model.workload_names import measured_name
-from policies.node_scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series
-from policies.scope import workload_of
+from policies.scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series, workload_of
 from policies.values.cluster import Node
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory

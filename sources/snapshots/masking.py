@@ -21,8 +21,8 @@ from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.model.loading import load_preset
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scratch import MountMatch
-from policies.node_scope import KIND_MARKS
 from policies.plans.purposes.registry import PURPOSES
+from policies.scope import KIND_MARKS
 from policies.values.cluster import SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.handover import CLOSED_TAINT

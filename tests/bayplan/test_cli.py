@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import COMMANDS, main
-from bayplan.common import BadPolicy, ClusterUnreachable, Exit, NoLease
+from bayplan.exits import BadPolicy, ClusterUnreachable, Exit, NoLease
 from policies.model.document import PolicyProblem
 from tests.sources.kube.connections import kubeconfig
 

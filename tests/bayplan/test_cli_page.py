@@ -7,7 +7,8 @@ import click
 import pytest
 
 from bayplan.cli import COMMANDS, main
-from bayplan.common import Exit, common_options
+from bayplan.exits import Exit
+from bayplan.options import common_options
 from bayplan.policy import policy
 
 PAGE = (Path(__file__).parents[2] / "docs" / "reference" / "cli.md").read_text()

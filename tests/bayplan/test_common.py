@@ -15,21 +15,17 @@ import click
 import pytest
 from click.testing import CliRunner, Result
 
-from bayplan.common import (
-    JsonLines,
-    LogFormat,
-    LogLevel,
+from bayplan.interrupts import stop_on_signals
+from bayplan.logs import JsonLines, LogFormat, LogLevel, TextLines, set_up_logging
+from bayplan.options import (
     ProcessSettings,
-    TextLines,
     common_options,
-    console,
     kubeconfig_option,
     namespace_option,
     output_option,
     port_option,
-    set_up_logging,
-    stop_on_signals,
 )
+from bayplan.tables import console
 
 SEEN: list[tuple[ProcessSettings, int]] = []
 

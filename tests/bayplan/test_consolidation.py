@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from policies.scoring.expected_use import HISTORY_POINTS
 from policies.values.handover import CLOSED_TAINT
 from policies.values.pods import SCALE_DOWN_DISABLED

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from bayplan.policy import preset_text
 from simulator.story import scenario
 from simulator.story.run import ScenarioRun

@@ -9,7 +9,8 @@ from click.testing import CliRunner, Result
 
 from bayplan import descheduler
 from bayplan.cli import main
-from bayplan.common import ClusterUnreachable, Exit, NoLease, ProcessSettings
+from bayplan.exits import ClusterUnreachable, Exit, NoLease
+from bayplan.options import ProcessSettings
 from descheduler.process.service import Process
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail

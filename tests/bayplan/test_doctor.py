@@ -16,7 +16,7 @@ from bayplan.doctor.installation import InstallationReader, InstalledContainer
 from bayplan.policy import preset_text
 from controlplane.objects import collection
 from policies.model.loading import load
-from policies.scoring.measured import Measured
+from policies.scoring.resource_scores import Measured
 from simulator.kube.rbac import rights_of
 from sources.kube.api import ApiResponse, Forbidden, NotFound, Unreachable
 from sources.kube.decode_fields import rfc3339

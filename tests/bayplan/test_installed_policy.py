@@ -7,10 +7,10 @@ from unittest import mock
 
 import pytest
 
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from policies.model.loading import load, load_preset
 from policies.placement.verdicts import describe_nodes
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.signals import Confidence, NodeStanding
 from sources.kube.decode_fields import rfc3339
 from sources.prometheus.client import PrometheusSource

@@ -8,7 +8,7 @@ from click.testing import CliRunner
 
 from bayplan.assess import advice
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
 from sources.recordings.format import query_digests

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bayplan.common import EXPIRED_HINT, ClusterUnreachable
+from bayplan.exits import EXPIRED_HINT, ClusterUnreachable
 from bayplan.live import cluster_connection
 from sources.kube.api import ApiError, Forbidden, NotFound, TimedOut, Unauthorized
 

@@ -9,7 +9,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from sources.kube.custom_resources import records_path
 from sources.kube.listing import DESCHEDULER_KINDS
 from sources.snapshots.reading import read_snapshot

@@ -3,9 +3,11 @@
 import importlib.metadata
 import re
 import tomllib
+from graphlib import TopologicalSorter
 from pathlib import Path
 from typing import Any
 
+import grimp
 import pytest
 
 ROOT = Path(__file__).parents[2]
@@ -66,3 +68,9 @@ def test_wheel_has_what_may_not_import_the_rest_and_nothing_else() -> None:
 
     assert set(shipped["source_modules"]) == PACKAGES
     assert set(shipped["forbidden_modules"]) == OURS - PACKAGES
+
+
+def test_no_modules_import_each_other_in_a_circle() -> None:
+    graph = grimp.build_graph(*PACKAGES, cache_dir=None)  # with imports in functions and for type checking
+
+    TopologicalSorter({name: graph.find_modules_directly_imported_by(name) for name in graph.modules}).prepare()

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan import page
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from sources.kube.api import Forbidden, Unreachable
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
 

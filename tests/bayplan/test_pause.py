@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from simulator.kube.faults import Before, Fail
 from simulator.kube.objects import Failure, merged, timestamp
 from tests.released.running import INPUTS, Cluster

@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from bayplan.plan_abort import request_plan_abort
 from bayplan.plan_show import find_plans, output_plans
 from descheduler.plans.store import PlanStore, SlotKeeper, closed

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.descheduler.plans.problems.paper import paper_cluster

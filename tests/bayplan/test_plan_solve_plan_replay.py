@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner, Result
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from descheduler.solver import protocol
 from descheduler.solver.opening import GuardedSolver, replay
 from descheduler.solver.solution import Options

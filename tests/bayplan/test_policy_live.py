@@ -6,9 +6,9 @@ from datetime import UTC, datetime
 import pytest
 from click.testing import CliRunner
 
-from bayplan import policy_live
+from bayplan import live_signals, policy_live
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from sources.prometheus.client import PrometheusSource
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from tests.raw import raw_node
@@ -110,9 +110,9 @@ def test_without_live_a_stale_kubeconfig_does_not_matter(tmp_path):
 def service(server, monkeypatch):
     """Return settings that name a Service; direct queries go to the fake server too."""
     server.script(f"{SERVICES}/metrics", Reply(body={}))
-    monkeypatch.setattr(policy_live, "in_pod", lambda: False)
+    monkeypatch.setattr(live_signals, "in_pod", lambda: False)
     monkeypatch.setattr(
-        policy_live, "PrometheusSource", lambda one: PrometheusSource(one.model_copy(update={"url": server.url}))
+        live_signals, "PrometheusSource", lambda one: PrometheusSource(one.model_copy(update={"url": server.url}))
     )
     return {"url": "http://metrics.invalid:9090"}
 

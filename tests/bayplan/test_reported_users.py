@@ -8,7 +8,7 @@ from bayplan.explain.inputs import LiveInputs
 from descheduler.cycle.signals import CycleSignals
 from descheduler.ledger.keeper import Ledger
 from descheduler.reporting import reporter
-from descheduler.reporting.top_users import MOST_NODES
+from descheduler.reporting.reporter import MOST_NODES
 from policies.model.loading import load
 from sources.kube.api import NotFound
 from sources.kube.decode_fields import rfc3339

@@ -8,7 +8,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from bayplan.explain.inputs import LiveInputs
 from bayplan.explain.load import LoadReader
 from bayplan.status.printing import MOST_LINES

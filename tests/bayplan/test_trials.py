@@ -11,7 +11,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from sources.recordings import reading
 from tests.bayplan.test_live_snapshot import api_server, kubeconfig  # noqa: F401  # fixtures
 from tests.recordings import PODS, SLO, VALUES, cluster, policy_text, record

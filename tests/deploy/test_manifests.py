@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from bayplan.cli import main
-from bayplan.common import DEFAULT_NAMESPACE, DEFAULT_POLICY
+from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
 from bayplan.policy import preset_text
 from policies.model.loading import load
 from tests.manifests import (

@@ -12,7 +12,7 @@ from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache
 from policies.model.buoyancy import Buoyancy
 from policies.model.policy import Policy
 from policies.placement.preempt import PreemptionOption, VictimRelief
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.signals import NodeStanding
 from simulator.clock import ManualClock
 from tests.policies.placement.cases import OWN_NAMESPACE, make_ratings

@@ -6,8 +6,9 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
-from bayplan.common import Exit, ProcessSettings
+from bayplan.exits import Exit
 from bayplan.extender import AdminAddress, _service, extender
+from bayplan.options import ProcessSettings
 from extender.server import ListenerConfig
 from sources.policy_file import PolicyFile
 

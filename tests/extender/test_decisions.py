@@ -17,7 +17,7 @@ from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
 from policies.placement.filter import Reason
 from policies.placement.preempt import EMPTIED, PLAN_FIRST, PLANNED
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.evictions import RecordState
 from policies.values.plans import PlanSlot
 from policies.values.pods import Owner

@@ -14,7 +14,7 @@ from policies.placement.gathering import Gathering, choose_pinned_node
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
 from policies.placement.verdicts import ask_filter, describe_placement, view_of_snapshot
 from policies.plans.consolidation.immovable import ImmovablePods
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from policies.values.cluster import Taint
 from policies.values.handover import CLOSED_TAINT
 from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED

@@ -8,7 +8,7 @@ from extender.memory import ReplicaState
 from extender.state import CompiledPolicy
 from policies.model.loading import load
 from policies.placement.filter import PlacementView, decide_filter
-from policies.scoring.node_scores import Ratings
+from policies.scoring.ranking import Ratings
 from tests.builders import NOW, make_node, make_pod
 
 SMALL = make_pod(node=None, cpu=1500)

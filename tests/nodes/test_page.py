@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import expect
 
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from controlplane.nodes.node import RealNodeShape, from_pods
 from launching.browser import chromium
 from tests.e2e.charts import CHART, helm

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from policies.enrolment import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import check_extender
 from policies.eviction.rails.pod import check_scope
 from policies.eviction.rails.workload import check_template
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
+from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment
 from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL, ENROLLED, Enrolment
 from policies.values.evictions import Candidate

@@ -9,7 +9,7 @@ from policies.eviction.rails.cluster import check_unusable_nodes
 from policies.eviction.rails.workload import check_source_node
 from policies.model.policy import Policy
 from policies.model.scope import Scope, Selector
-from policies.node_scope import left_out_nodes, nodes_with_series
+from policies.scope import left_out_nodes, nodes_with_series
 from policies.values.cluster import Taint
 from policies.values.evictions import Candidate
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory

@@ -3,9 +3,9 @@
 from collections.abc import Iterator
 from typing import Final
 
-from policies.enrolment import next_scheduler
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
+from policies.scope import next_scheduler
 from policies.values import cluster
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, Refusal, Scope

@@ -19,7 +19,7 @@ from typing import Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import cluster, failed_starts, history, limits, pod, storage, surge, workload
 from policies.model.policy import Policy
-from policies.node_scope import EXCLUDED
+from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.formatting import format_duration

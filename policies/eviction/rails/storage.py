@@ -4,10 +4,9 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.cost import is_stateful
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.plans import RELIEF
-from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, volume_names
+from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, is_stateful, volume_names
 from policies.values.volumes import Volume
 
 LOCAL_STORAGE: Final = "local-storage"

@@ -2,9 +2,9 @@
 
 from typing import Final
 
-from policies.enrolment import scheduler_by_enrolment
 from policies.eviction.context import EvictionContext
 from policies.feasibility.replacement import replacement_scheduler
+from policies.scope import scheduler_by_enrolment
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, Refusal, Scope

@@ -11,21 +11,12 @@ from typing import Literal
 
 import numpy as np
 
-from policies.eviction.memory import (
-    WORKING_SET,
-    MemoryOutlook,
-    PodsToSize,
-    bytes_at_limit,
-    memory_outlook,
-    memory_rules,
-    short_of_memory,
-)
+from policies.eviction.memory import MOVE_TAKES, WORKING_SET, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
 from policies.eviction.rules.departures import PastEvictions, departed_loads, evidence, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
-from policies.model.policy import Policy, with_rate_windows
+from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
-from policies.node_scope import left_out_nodes, nodes_with_series
-from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY
+from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, left_out_nodes, nodes_with_series
 from policies.scoring.contention import (
     NOTABLE_SHARE,
     DepartedLoad,
@@ -40,6 +31,7 @@ from policies.scoring.contention import (
 from policies.scoring.resource_scores import (
     Anchors,
     Saturation,
+    below,
     capacity,
     compute_saturation,
     fresh_values,
@@ -345,3 +337,28 @@ def is_evictable_kind(pod: Pod) -> bool:
         and pod.priority_class not in SYSTEM_CRITICAL
         and pod.priority < SYSTEM_PRIORITY
     )
+
+
+def short_of_memory(contention: NodeContention, policy: Policy, *, after: float | None = None) -> dict[str, float]:
+    """Return the nodes that are short of memory, each with the score that it is expected to reach during a move.
+
+    Such a node has been over the limit for `after` seconds (by default, the shortest of any rule), or it is close to
+    the limit and has grown for that long at a rate that would exhaust its memory within `MOVE_TAKES`.
+    """
+    rules, saturation = memory_rules(policy), contention.saturation
+    if not rules:
+        return {}
+    needed = evaluations_over(min(one.after for one in rules.values()) if after is None else after, saturation.step)
+    layer, signal = saturation.resources.index(MEMORY), policy.signals.resources[MEMORY]
+    if len(saturation.times) < needed or not saturation.verified[layer]:
+        return {}
+    scores = np.where(saturation.whole[layer, :, -needed:], saturation.scores[layer, :, -needed:], np.nan)
+    steady = (np.diff(scores, axis=1) >= 0).all(axis=1)
+    rate = np.where(steady, scores[:, -1] - scores[:, 0], 0.0) / (max(1, needed - 1) * saturation.step)
+    expected = scores[:, -1] + rate * MOVE_TAKES
+    over = below(1.0 - scores, policy.buoyancy.deschedule_below).all(axis=1)
+    # The past of a node with more headroom than `clearAbove` is not read.
+    close = below(1.0 - scores[:, -1], policy.buoyancy.clear_above)
+    exhausted = normalise(np.ones(1), Anchors(signal.zero, signal.full))
+    short = over | (close & (rate > 0) & (expected >= exhausted))
+    return {saturation.nodes[row]: expected.item(row) for row in np.flatnonzero(short)}

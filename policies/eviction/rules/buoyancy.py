@@ -11,15 +11,13 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-from policies.eviction.cost import move_cost
-from policies.eviction.memory import memory_rules
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import slack_by_pod
-from policies.model.policy import Policy
+from policies.model.policy import Policy, memory_rules, move_cost
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.signals import ResourceSignal
-from policies.node_scope import excluded_nodes, unmeasurable_kind
+from policies.scope import excluded_nodes, unmeasurable_kind
 from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share

@@ -11,7 +11,6 @@ from typing import Final
 
 import numpy as np
 
-from policies.eviction.cost import move_cost
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate
 from policies.eviction.packed_nodes import packed_nodes
@@ -20,6 +19,7 @@ from policies.eviction.verdict.intents import NO_USEFUL_MOVE
 from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
+from policies.model.policy import move_cost
 from policies.model.rules.soft import LowNodeUtilizationRule
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_share

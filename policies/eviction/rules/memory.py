@@ -9,9 +9,9 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit, short_of_memory
+from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit
 from policies.eviction.rules import buoyancy
-from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.rules.analysis import SignalAnalysis, short_of_memory
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.rules.memory import MemoryRule
 from policies.scoring.resource_scores import below

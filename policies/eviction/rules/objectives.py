@@ -13,7 +13,8 @@ import numpy as np
 
 from policies.eviction.rules.departures import PastEvictions
 from policies.model.policy import Policy
-from policies.model.slos import Slo, samples_wanted
+from policies.model.signals import samples_wanted
+from policies.model.slos import Slo
 from policies.scoring.contention import Trigger
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values

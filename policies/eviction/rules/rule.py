@@ -4,7 +4,6 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.cost import asks_to_go_last
 from policies.eviction.rails.history import ATTEMPT, next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
@@ -14,7 +13,7 @@ from policies.model.rules.base import RuleSettings
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Gain, Proposal
-from policies.values.pods import Pod
+from policies.values.pods import Pod, asks_to_go_last
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,13 +11,13 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
-from policies.eviction.cost import move_cost
 from policies.eviction.optional_moves import gain_in, may_propose, optional_candidate
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.feasibility import preferences
 from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
 from policies.feasibility.preferences import Aim
 from policies.feasibility.violations.base import domain_of, remains
+from policies.model.policy import move_cost
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.soft import (
     DuplicatesRule,

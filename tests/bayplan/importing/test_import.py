@@ -8,7 +8,7 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from bayplan.common import Exit
+from bayplan.exits import Exit
 from policies.model.document import parse_yaml_document
 from policies.model.loading import load
 from simulator.cluster import SimulatedCluster, deployment, node

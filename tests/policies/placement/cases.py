@@ -9,7 +9,7 @@ from policies.model.buoyancy import Buoyancy
 from policies.model.scope import Scope
 from policies.placement.filter import PlacementView
 from policies.scope import PodScope
-from policies.scoring.node_scores import Rating, Ratings, rate_node
+from policies.scoring.ranking import Rating, Ratings, rate_node
 from policies.values.signals import Confidence, NodeStanding
 
 OWN_NAMESPACE = "bayplan-system"

@@ -3,8 +3,7 @@
 import numpy as np
 import pytest
 
-from policies.scoring.assumed_load import PodTransition
-from policies.scoring.estimating import estimate_use
+from policies.scoring.assumed_load import PodTransition, estimate_use
 from policies.scoring.expected_use import HISTORY_POINTS, history_times
 from policies.values.signals import Grid, ResourceReadings, SignalHistory, UseHistory
 from tests import recordings

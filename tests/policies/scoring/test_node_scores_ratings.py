@@ -5,7 +5,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
-from policies.scoring.node_scores import NodeSlacks, Rating, rate_all, rate_node, score_nodes
+from policies.scoring.node_scores import NodeSlacks, score_nodes
+from policies.scoring.ranking import Rating, rate_all, rate_node
 from policies.scoring.resource_scores import Saturation
 from policies.values.signals import Confidence, Floats, Freshness
 from tests.policies.placement.cases import make_standing

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from hypothesis.extra.numpy import arrays
 
-from policies.model.slos import samples_wanted
+from policies.model.signals import samples_wanted
 from policies.scoring.contention import Trigger
 from policies.scoring.slack import (
     IndicatorSamples,

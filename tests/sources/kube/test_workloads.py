@@ -8,16 +8,14 @@ import pytest
 from policies.values import cluster
 from policies.values.cluster import PODS, WorkloadRef
 from policies.values.pods import Owner
-from sources.kube.workloads import (
-    assemble_cluster,
+from sources.kube.decode_controllers import (
     decode_daemon_set,
     decode_deployment,
     decode_job,
     decode_replica_set,
     decode_stateful_set,
-    workload_of,
-    workloads_of,
 )
+from sources.kube.workloads import assemble_cluster, workload_of, workloads_of
 from tests.builders import make_pod
 from tests.sources.kube.raw import raw_owned
 

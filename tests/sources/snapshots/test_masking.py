@@ -8,7 +8,7 @@ from hypothesis import given
 
 from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
-from policies.node_scope import unmeasurable_kind
+from policies.scope import unmeasurable_kind
 from policies.values.cluster import Cluster, NodeCondition, Taint, WorkloadRef
 from policies.values.pods import Constraints, Group, HostPort, Pod, PodTerm, Toleration
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement

@@ -9,7 +9,7 @@ import policies.presets
 from policies.eviction.rules import soft_slo
 from policies.model.loading import load
 from policies.model.policy import Policy
-from policies.model.slos import samples_wanted
+from policies.model.signals import samples_wanted
 from tests.builders import make_pod
 from tests.policies.eviction.rules.worlds import COLUMNS, Given, make_slo, rails, steady, victims
 

@@ -1,59 +1,25 @@
-"""Code shared by the subcommands: options, console, logging, exit codes and signal handling."""
+"""The options that several subcommands share, and their validation."""
 
 import functools
-import json
-import logging
 import os
 import re
-import signal
-import sys
-import threading
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import UTC, datetime
-from enum import IntEnum, StrEnum
 from importlib import resources
 from pathlib import Path
-from types import FrameType
-from typing import Any, Final, TextIO, TypeVar
+from typing import Any, Final, TypeVar
 
 import click
-from rich.console import Console
 
-from bayplan import interrupts
-from bayplan.tables import FilteredConsole
-from bayplan.terminal import LogHandler, echo, escape_document
-from policies.model.document import PolicyErrors, PolicyProblem
+from bayplan.logs import LogFormat, LogLevel
 from policies.model.fields import seconds
 from policies.model.presets import preset_names
-from policies.values.formatting import printable
 
 DEFAULT_NAMESPACE: Final = "bayplan-system"
 DEFAULT_POLICY: Final = Path("/etc/bayplan/policy.yaml")
 Command = TypeVar("Command", bound=Callable[..., Any])
 _OBJECT_NAME: Final = re.compile(r"[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?")
 _CONTEXT: Final = "bayplan.context"
-_UNLIMITED_WIDTH: Final = 10_000  # columns; enough that no row is wrapped or truncated
-_LOG_RECORD_FIELDS: Final = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
-# These loggers report every connection and request, so they are limited to warnings.
-_NOISY_LOGGERS: Final = ("urllib3", "kubernetes", "gunicorn.access", "werkzeug")
-
-
-class LogLevel(StrEnum):
-    """How much is logged."""
-
-    DEBUG = "debug"
-    INFO = "info"
-    WARNING = "warning"
-    ERROR = "error"
-
-
-class LogFormat(StrEnum):
-    """The format of log lines."""
-
-    TEXT = "text"
-    JSON = "json"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -343,155 +309,3 @@ html_option = click.option(
     callback=in_writable_folder,
     help="Also write an interactive, self-contained HTML report to this file.",
 )
-
-
-def console() -> Console:
-    """Return a console for standard output.
-
-    Its width comes from `COLUMNS` or the terminal. If there is neither, the width is unlimited.
-    """
-    wide = None if sys.stdout.isatty() or os.environ.get("COLUMNS") else _UNLIMITED_WIDTH
-    return FilteredConsole(width=wide)
-
-
-def set_up_logging(level: LogLevel, log_format: LogFormat, *, stream: TextIO | None = None) -> None:
-    """Send messages at `level` and above to `stream` (default: standard error), replacing existing handlers."""
-    handler = LogHandler(stream or sys.stderr)
-    handler.setFormatter(JsonLines() if log_format is LogFormat.JSON else TextLines())
-    root = logging.getLogger()
-    for old in tuple(root.handlers):
-        root.removeHandler(old)
-    root.addHandler(handler)
-    root.setLevel(level.upper())
-    for name in _NOISY_LOGGERS:
-        logging.getLogger(name).setLevel(max(logging.WARNING, root.level))
-    logging.captureWarnings(capture=True)
-
-
-def _log_timestamp(record: logging.LogRecord) -> str:
-    return datetime.fromtimestamp(record.created, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-
-
-def _extras(record: logging.LogRecord) -> dict[str, Any]:
-    """Return the fields that the caller passed in `extra=`."""
-    return {name: value for name, value in vars(record).items() if name not in _LOG_RECORD_FIELDS}
-
-
-class TextLines(logging.Formatter):
-    """Formats log records as text: `2026-01-02T03:04:05.678Z INFO  sources.kube: message key=value`."""
-
-    def format(self, record: logging.LogRecord) -> str:
-        """Return the record as one line, followed by its traceback if it has one."""
-        extras = "".join(f" {name}={value}" for name, value in _extras(record).items())
-        line = f"{_log_timestamp(record)} {record.levelname:<7} {record.name}: {record.getMessage()}{extras}"
-        traceback = self.formatException(record.exc_info).split("\n") if record.exc_info else ()
-        return "\n".join(map(printable, (line, *traceback)))
-
-
-class JsonLines(logging.Formatter):
-    """One JSON object per line, with `time`, `level`, `logger`, `message`, any extra fields, and `exception`."""
-
-    def format(self, record: logging.LogRecord) -> str:
-        """Return the record as one line; values that JSON cannot encode become strings."""
-        fields = _extras(record) | {
-            "time": _log_timestamp(record),
-            "level": record.levelname.lower(),
-            "logger": record.name,
-            "message": record.getMessage(),
-        }
-        if record.exc_info:
-            fields["exception"] = self.formatException(record.exc_info)
-        return escape_document(json.dumps(fields, default=str, ensure_ascii=False))
-
-
-class Exit(IntEnum):
-    """The exit codes of `bayplan`, documented in docs/reference/cli.md.
-
-    An unexpected exception is a bug, and exits with a traceback and status 1.
-    """
-
-    OK = 0
-    INTERNAL = 1
-    USAGE = 2
-    BAD_POLICY = 3
-    NO_LEASE = 4
-    UNREACHABLE = 5
-    BAD_SNAPSHOT = 6
-    NO_SIGNALS = 7
-    BAD_SIGNALS = 8
-    UNHEALTHY = 9
-    UNCHECKED = 10
-    INTERRUPTED = interrupts.INTERRUPTED
-
-
-class BadPolicy(click.ClickException):
-    """An error for an invalid policy, printed with one problem per line."""
-
-    exit_code = Exit.BAD_POLICY
-
-    def __init__(self, problems: Sequence[PolicyProblem]) -> None:
-        super().__init__("\n".join(str(problem) for problem in problems))
-
-    def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
-        """Print the errors without click's prefix, so that editors can parse file and line."""
-        echo(*self.format_message().split("\n"), err=True)
-
-
-@contextmanager
-def exit_on_bad_policy() -> Iterator[None]:
-    """Turn `PolicyErrors` raised in the block into `BadPolicy`."""
-    try:
-        yield
-    except PolicyErrors as errors:
-        raise BadPolicy(errors.problems) from errors
-
-
-class NoLease(click.ClickException):
-    """A `--once` run did nothing because another process holds the leader Lease."""
-
-    exit_code = Exit.NO_LEASE
-
-
-class ClusterUnreachable(click.ClickException):
-    """The Kubernetes API is unreachable or rejects the request."""
-
-    exit_code = Exit.UNREACHABLE
-
-
-class BadSnapshot(click.ClickException):
-    """An error for an invalid snapshot or solver problem file, printed with one problem per line."""
-
-    exit_code = Exit.BAD_SNAPSHOT
-
-    def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
-        """Print the errors without click's prefix."""
-        echo(*self.format_message().split("\n"), err=True)
-
-
-class NotInstalled(click.ClickException):
-    """The command needs an optional dependency that is not installed."""
-
-    exit_code = Exit.USAGE
-
-
-def stop_on_signals(stop: threading.Event | None = None) -> threading.Event:
-    """Return an event that is set on SIGTERM or SIGINT. Repeating the signal ends the process.
-
-    Must be called in the main thread, as Python delivers signals there.
-    """
-    event = stop or threading.Event()
-
-    def on_signal(number: int, _frame: FrameType | None) -> None:
-        signal.signal(number, signal.SIG_DFL if number == signal.SIGTERM else signal.default_int_handler)
-        # The interrupted thread may hold the event's lock, inside `wait`, and would then wait for itself.
-        setter = threading.Thread(target=event.set, name="stop", daemon=True)
-        setter.start()
-        setter.join(timeout=1)
-
-    for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, on_signal)
-    return event
-
-
-EXPIRED_HINT: Final = "the credentials were rejected and may have expired: log in again"
-MANDATORY_KINDS: Final = ("nodes", "pods")  # any other unreadable kind only makes rails refuse
