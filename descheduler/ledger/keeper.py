@@ -13,6 +13,7 @@ from typing import Any, Final, TypeAlias
 
 from descheduler.evictor import AnswerKind, EvictionAnswer
 from descheduler.ledger.archive import PERIOD_LABEL, LedgerArchive, period_at, period_of
+from descheduler.ledger.streaks import in_streaks
 from policies.eviction.benefit import unjudged
 from policies.eviction.rails.failed_starts import LandingTimes, can_judge, has_failed
 from policies.eviction.rails.history import RECORDED, REMEMBER_FOR
@@ -107,45 +108,37 @@ def _rule_limits(policy: Policy) -> Iterator[Limit]:
     return (limit for settings in policy.rules.values() for limit in settings.limits)
 
 
-def expired_records(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> tuple[EvictionRecord, ...]:
-    """Return the records that are no longer needed, oldest first.
-
-    All records for the same workload and node are kept until the newest of them expires. The cool-down's back-off needs
-    them to count how many moves in a row did not help.
-    """
+def expired_records(
+    records: Iterable[EvictionRecord], policy: Policy, *, now: float, besides: Iterable[str] = ()
+) -> tuple[EvictionRecord, ...]:
+    """Return the records that are no longer needed, oldest first. Those named in `besides` are kept."""
     horizon = now - retention(policy)
     # Only the limits need the record of a clean-up, and there can be thousands.
     cleaned = now - max(
         [_KEEP_CLEAN_UPS, *(limit.window for limit in (*policy.eviction.limits, *_rule_limits(policy)))]
     )
-    newest: dict[object, float] = {}
-    by_age = sorted(records, key=lambda record: record.at)
-    for record in by_age:
-        if record.state is not RecordState.REFUSED and record.action is not Action.CLEAN_UP:
-            newest[_series(record)] = record.at
+    view = ClusterIndex(Cluster(now=now), tuple(records))
     old = [
         record
-        for record in by_age
-        if (record.at < horizon and newest.get(_series(record), -math.inf) < horizon and not is_open(record))
-        or (record.at < cleaned and record.action is Action.CLEAN_UP)
+        for record in view.ledger
+        if (record.at < horizon and not is_open(record)) or (record.at < cleaned and record.action is Action.CLEAN_UP)
     ]
-    awaiting_verdict = {record.name for record in unjudged(old, now=now, settled_after=0.0)}
-    return tuple(record for record in old if record.name not in awaiting_verdict)
+    kept = {*besides, *(record.name for record in unjudged(old, now=now, settled_after=0.0))}
+    for workload in {record.workload for record in old}:
+        kept = in_streaks(view.records_of[workload][::-1], policy, horizon=horizon, kept=kept)
+    return tuple(record for record in old if record.name not in kept)
 
 
 def deletable_records(
     records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
 ) -> tuple[EvictionRecord, ...]:
     """Return the expired records, except those that block further evictions because a replacement pod failed."""
-    expired = expired_records(records, policy, now=cluster.now)
-    view, times = ClusterIndex(cluster, records), LandingTimes.of(policy)
-    broken = {record.workload for record in expired if not can_judge(record, view) or has_failed(record, view, times)}
-    # Keep the workload's other records too: they show which new pods replaced other victims.
-    return tuple(record for record in expired if record.workload not in broken or not record.counts)
-
-
-def _series(record: EvictionRecord) -> object:
-    return record.workload, record.node, record.state is RecordState.OBSERVED
+    view, times, horizon = ClusterIndex(cluster, records), LandingTimes.of(policy), cluster.now - retention(policy)
+    old = [record for record in view.ledger if record.at < horizon and record.counts]
+    failed = {one.workload: one.at for one in old if not can_judge(one, view) or has_failed(one, view, times)}
+    # Keep the workload's records up to then too: they show which new pods replaced other victims.
+    needed = (one.name for one in old if one.at <= failed.get(one.workload, -math.inf) + times.timeout)
+    return expired_records(records, policy, now=cluster.now, besides=needed)
 
 
 def is_open(record: EvictionRecord) -> bool:

@@ -40,7 +40,7 @@ def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 
 REFUSED_LATELY: Final = "refused-lately"
-_INITIAL_BACKOFF: Final = 60.0  # seconds; arbitrary: longer than the usual wait for a PDB or a busy server
+FIRST_RETRY: Final = 60.0  # seconds; arbitrary: longer than the usual wait for a PDB or a busy server
 _DOUBLINGS: Final = 30  # caps the exponent; the longest cool-down is reached much earlier
 
 
@@ -54,7 +54,7 @@ def check_refused_lately(candidate: Candidate, context: EvictionContext) -> Refu
     if not refused:
         return None
     longest = context.policy.eviction.cool_down.max
-    rest = min(longest, _INITIAL_BACKOFF * 2.0 ** min(len(refused) - 1, _DOUBLINGS))
+    rest = min(longest, FIRST_RETRY * 2.0 ** min(len(refused) - 1, _DOUBLINGS))
     left = refused[-1].at + rest - context.now
     if left <= 0:
         return None
