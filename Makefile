@@ -43,6 +43,10 @@ test-deep: $(INSTALLED) ## run the property tests with many more examples and fr
 test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the descheduler while it surges (12 minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.crashes $(ARGS)
 
+.PHONY: record-behaviour
+record-behaviour: $(INSTALLED) ## record what the services do in 200 simulated runs, for `diff -r` (TO=FOLDER; ARGS=--help)
+	$(BIN)/python -m evaluation.behaviour $(or $(TO),build/behaviour) $(ARGS)
+
 .PHONY: test-versions
 test-versions: build/oldest build/newest ## run the unit tests with the oldest and the newest of every dependency (10 minutes)
 	for each in $^; do $$each/bin/pytest -n auto --dist worksteal -W ignore::DeprecationWarning $(ARGS); done

@@ -1,0 +1,134 @@
+"""One run as text: API writes, refusals and solver problems as they occur, then the records and plans."""
+
+import dataclasses
+import json
+import random
+import re
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, contextmanager
+from typing import Any, Final
+from unittest import mock
+
+from evaluation.behaviour.scenes import scene_of
+from evaluation.stage import Stage, app_of
+from simulator.kube.faults import RecordedCall, Serve
+from simulator.kube.objects import Raw
+from simulator.kube.store import StoreChange
+from simulator.services import PacedSolver
+from sources.kube.api import ApiResponse
+
+# What real time, an unrelated write or a new setting would change.
+_UNSTABLE: Final = frozenset({"resourceVersion", "renewTime", "timings", "policyHash"})
+_GENERATION: Final = re.compile(r'"generation": \d+')
+_POLICY_HASH: Final = re.compile(r"\(policy [0-9a-f]+\)")
+
+
+def _plain(value: Any) -> Any:  # noqa: ANN401  # anything that is recorded
+    """Return a value as JSON data, without class names and in an order that no hash seed affects."""
+    if dataclasses.is_dataclass(value):
+        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if isinstance(value, Mapping):
+        return {str(key): _plain(one) for key, one in value.items() if key not in _UNSTABLE}
+    if isinstance(value, set | frozenset):
+        return sorted(map(_plain, value))
+    if isinstance(value, list | tuple):
+        return [*map(_plain, value)]
+    return float(f"{value:.13g}") if isinstance(value, float) else value  # a sum's order changes its last digits
+
+
+def _text(value: object) -> str:
+    return _POLICY_HASH.sub("(policy)", json.dumps(_plain(value), sort_keys=True, default=str))
+
+
+class Recording:
+    """The `lines` of a run, and the kinds of things that `occurred` in it."""
+
+    def __init__(self, stage: Stage) -> None:
+        self.lines: list[str] = []
+        self.occurred: set[str] = set()
+        self._stage = stage
+        self._last_write: dict[str, str] = {}  # by path
+        self._last_cycle: list[str] = []
+        stage.on_call = self._note_call
+        stage.on_start = lambda descheduler: descheduler.on_cycle(self._note_cycle)
+        stage.server.join(self)
+
+    def react(self, change: StoreChange, writer: object) -> None:  # noqa: ARG002  # the controller protocol
+        """Note where a pod is bound, which is what the extender decides."""
+        if change.kind.plural == "pods" and change.before and app_of(change.now):
+            node = change.now["spec"].get("nodeName")
+            if node != change.before["spec"].get("nodeName"):
+                self._note(f"bound {change.now['metadata']['name']} to {node}")
+
+    @contextmanager
+    def hearing_solvers(self) -> Iterator[None]:
+        """Note every problem that is given to a solver."""
+
+        def heard(method: Callable[..., object]) -> Callable[..., object]:
+            def solve(solver: PacedSolver, problem: object, options: object, stop: object) -> object:
+                self._note(f"{method.__name__} {_text(problem)} {_text(options)}")
+                self.occurred.add(f"solver: {method.__name__}")
+                return method(solver, problem, options, stop)
+
+            return solve
+
+        with mock.patch.multiple(
+            PacedSolver, solve=heard(PacedSolver.solve), consolidate=heard(PacedSolver.consolidate)
+        ):
+            yield
+
+    def note_stored(self) -> None:
+        """Note the records and plans as they are at the end."""
+        for plural, kinds in (("evictionrecords", _kinds_of_record), ("placementplans", _kinds_of_plan)):
+            for raw in self._stage.server.all(plural):
+                self._note(f"stored {_text(raw)}")
+                self.occurred.update(kinds(raw))
+
+    def _note(self, line: str) -> None:
+        self.lines.append(f"{self._stage.clock.monotonic():7.2f} {line}")
+
+    def _note_call(self, call: RecordedCall, serve: Serve) -> ApiResponse:
+        if call.method == "GET":
+            return serve()
+        line = f"{call.method} {call.path} {_text(call.query)} {_text(call.body)}"
+        gist = _GENERATION.sub("", line)
+        if call.resource != "leases" or self._last_write.get(call.path) != gist:  # not a mere renewal
+            self._note(line)
+        self._last_write[call.path] = gist
+        try:
+            return serve()
+        except Exception as error:
+            self._note(f"failed: {error}")
+            raise
+
+    def _note_cycle(self, result: Any) -> None:  # noqa: ANN401  # naming its class would tie this to a module
+        lines = [f"state {result.status}"]
+        for one in result.decisions:
+            subject = f"{one.kind} [{one.rule}] {one.pod or one.workload} {one.node} -> {one.destination}"
+            lines.append(f"{subject} ({one.reason or one.trouble}) {one.rail}: {one.message}")
+            self.occurred.update([f"refusal: {one.rail}"] if one.rail else [])
+        for line in ["cycle as before"] if lines == self._last_cycle else lines:
+            self._note(line)
+        self._last_cycle = lines
+
+
+def _kinds_of_record(raw: Raw) -> Iterator[str]:
+    status = raw.get("status") or {}
+    yield f"record by rule: {raw['spec']['rule']}"
+    yield f"record in state: {status.get('state')}"
+    if surge := status.get("surge"):
+        yield f"surge: {surge.get('phase')} {surge.get('cause', '')}".strip()
+
+
+def _kinds_of_plan(raw: Raw) -> Iterator[str]:
+    yield f"plan: {raw['spec'].get('trigger')}, {(raw.get('status') or {}).get('phase')}"
+
+
+def record(seed: int) -> Recording:
+    """Play the scene of a seed, and return its recording."""
+    with closing(Stage(seed)) as stage:
+        recording = Recording(stage)
+        with recording.hearing_solvers():
+            scene_of(seed)(stage, random.Random(seed))  # noqa: S311  # repeatable by design
+        recording.note_stored()
+    return recording
