@@ -54,7 +54,7 @@ class SurgeReplay:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
             if evicted and surge is not None:
                 self._check_gap(before, "evicted", least=min(surge.wanted, self._least(workload)))
-            elif not reason and controller(before) and is_healthy(before):
+            elif not reason and controller(before) and is_healthy(before) and after["status"].get("phase") != "Failed":
                 self._check_surplus(before, workload)
         elif surge is None and _HASH in _labels(before) and _HASH not in _labels(after):
             wanted = self._deployment(workload).get("spec", {}).get("replicas", 0)

@@ -1,0 +1,303 @@
+"""The audit of a soak: each rule both respected and violated."""
+
+import pytest
+
+from controlplane.observer import ObjectRevision
+from controlplane.soak.audit import SoakRules, audit_soak
+from controlplane.soak.leftovers import CLOSED_TAINT
+from controlplane.soak.moves import CONSOLIDATION, PLAN, SINGLE, Limit
+from tests.controlplane.test_judge import EVICTED, LATER, MADE, OURS, READY, call, owned, pod
+
+CLOSED = {"taints": [{"key": CLOSED_TAINT, "effect": "NoSchedule"}]}
+NO_LIMITS = {SINGLE: (), PLAN: (), CONSOLIDATION: ()}
+
+
+class Cluster:
+    """Writes down what watches and the audit log would see of three nodes of 4 cores. Pods request one."""
+
+    def __init__(self):
+        self.at, self.changes, self.calls, self.pods = 0.0, [], [], {}
+        for name, zone in (("n1", "a"), ("n2", "a"), ("n3", "b")):
+            self.node(name, zone=zone)
+
+    def tell(self, kind, body, *, gone=False):
+        """Tell of one change of an object."""
+        body = body | {"metadata": body["metadata"] | ({} if kind == "Node" else {"namespace": "t"})}
+        self.changes.append(ObjectRevision(len(self.changes), kind, body, gone, self.at))
+        if kind == "Pod":
+            self.pods[body["metadata"]["name"]] = body
+
+    def node(self, name, spec=None, *, zone="a", ready="True"):
+        """Add or change a node."""
+        status = {"allocatable": {"cpu": "4", "pods": "110"}, "conditions": [{"type": "Ready", "status": ready}]}
+        metadata = {"name": name, "labels": {"host": name, "zone": zone}}
+        self.tell("Node", {"metadata": metadata, "spec": spec or {}, "status": status})
+
+    def deploy(self, app, *nodes, cpu="1", **spec):
+        """Add a Deployment with pods named `<app>-0` and so on. One without a node is Pending."""
+        size = {"spec": {"replicas": len(nodes)}}
+        self.tell("Deployment", {"metadata": {"name": app}} | size)
+        self.tell("ReplicaSet", owned(f"{app}-set", {"kind": "Deployment", "name": app}) | size)
+        for number, node in enumerate(nodes):
+            self.start(f"{app}-{number}", node, cpu=cpu, **spec)
+
+    def start(self, name, node, *, cpu="1", **spec):
+        """Add or bind a pod, which is Ready at once."""
+        app = name.split("-")[0]
+        made = pod(name, {"kind": "ReplicaSet", "name": f"{app}-set", "uid": app}, app=app, node=node)
+        made["metadata"]["labels"]["pod-template-hash"] = "abc"
+        made["spec"] |= spec | {"containers": [{"resources": {"requests": {"cpu": cpu}}}]}
+        self.tell("Pod", made if node else made | {"status": {"phase": "Pending"}})
+
+    def evict(self, name, *, user=OURS):
+        """Evict a pod."""
+        old = self.pods[name]
+        self.calls.append(call(name, uid=old["metadata"]["uid"], at=self.at, user=user))
+        marked = old | {"status": {"phase": "Running", "conditions": [READY, EVICTED]}}
+        self.tell("Pod", marked)
+        self.tell("Pod", marked | {"metadata": marked["metadata"] | {"deletionTimestamp": LATER}}, gone=True)
+
+    def detach(self, name):
+        """Take a pod out of its ReplicaSet."""
+        metadata = self.pods[name]["metadata"]
+        owners = [owner | {"controller": False} for owner in metadata["ownerReferences"]]
+        labels = {"app": metadata["labels"]["app"]}
+        self.tell("Pod", self.pods[name] | {"metadata": metadata | {"ownerReferences": owners, "labels": labels}})
+
+    def move(self, name, to, *, after=0, rule="some rule", surge=False, user=OURS):
+        """Replace a pod by one with a `+` after its name."""
+        self.at += after
+        self.tell("EvictionRecord", {"metadata": {"name": name}, "spec": {"pod": self.uid(name), "rule": rule}})
+        self.detach(name) if surge else self.evict(name, user=user)
+        self.start(f"{name}+", to)
+        if surge:
+            self.evict(name)
+
+    def uid(self, name):
+        """Return a reference to a pod."""
+        return {"uid": self.pods[name]["metadata"]["uid"]}
+
+    def plan(self, phase, trigger="periodic", **spec):
+        """Add or change the plan."""
+        metadata = {"name": "plan", "creationTimestamp": MADE}
+        body = {"metadata": metadata, "spec": {"trigger": trigger} | spec, "status": {"phase": phase}}
+        self.tell("PlacementPlan", body)
+
+    def findings(self, **limits):
+        """Return what is found wrong."""
+        rules = SoakRules(limits=NO_LIMITS | limits, users=frozenset({OURS}), outsiders=frozenset({"drain"}))
+        return audit_soak(self.changes, self.calls, rules, until=self.at).findings
+
+    def waits(self, seconds=60):
+        """Return the findings about Pending pods after some time."""
+        self.at += seconds
+        return [one for one in self.findings() if "was Pending" in one]
+
+
+@pytest.fixture
+def cluster():
+    return Cluster()
+
+
+either_way = pytest.mark.parametrize("surge", [False, True], ids=["eviction", "surge"])
+
+
+def test_eviction_of_the_only_ready_pod_is_a_gap(cluster):
+    cluster.deploy("web", "n1")
+    cluster.move("web-0", "n2")
+
+    assert cluster.findings() == ("web-0 was evicted with 0 Ready pods of Deployment web left; the floor is 1",)
+
+
+def test_pod_that_the_kubelet_evicts_after_a_surge_is_no_gap(cluster):
+    cluster.deploy("web", "n1")
+    cluster.move("web-0", "n2", surge=True)
+    cluster.tell("Pod", cluster.pods["web-0+"] | {"status": {"phase": "Failed", "reason": "Evicted"}})
+    cluster.start("web-1", "n3")
+
+    assert cluster.findings() == ()
+
+
+@either_way
+@pytest.mark.parametrize(
+    ("scope", "place"),
+    [("workload", "workload t/web"), ("namespace", "namespace t"), ("node", "node n1"), ("cluster", "cluster")],
+)
+def test_move_beyond_a_limit_is_found(cluster, surge, scope, place):
+    cluster.deploy("web", "n1", "n1", "n1")
+    cluster.move("web-0", "n2", surge=surge)
+    cluster.move("web-1", "n2", surge=surge, after=600)
+    cluster.move("web-2", "n2", surge=surge, after=590)
+
+    assert cluster.findings(single=[Limit(scope, 1, 600)]) == (
+        f"some rule moved web-2 from n1 to n2 at 00:19:50: 2 moves within 600 s in the {place}; the limit is 1",
+    )
+
+
+@pytest.mark.parametrize(("trigger", "found"), [("periodic", 0), ("swap", 1)])
+def test_plans_have_limits_of_their_own_but_swaps_have_not(cluster, trigger, found):
+    cluster.deploy("web", "n1", "n1")
+    cluster.move("web-0", "n2")
+    cluster.plan("Evicting", trigger, entries=[cluster.uid("web-1")])
+    cluster.move("web-1", "n2")
+    cluster.plan("Completed")
+
+    assert len(cluster.findings(single=[Limit("node", 1, 180)])) == found
+    assert len(cluster.findings(plan=[Limit("node", 1, 180)])) == 1 - found
+
+
+def test_consolidation_is_counted_apart(cluster):
+    cluster.deploy("web", "n1", "n1", "n1")
+    for name, rule in (("web-0", CONSOLIDATION), ("web-1", CONSOLIDATION), ("web-2", "memory")):
+        cluster.move(name, "n2", rule=rule)
+
+    (found,) = cluster.findings(single=[Limit("node", 1, 180)], consolidation=[Limit("node", 1, 180)])
+
+    assert found.startswith("consolidation moved web-1")
+
+
+@either_way
+@pytest.mark.parametrize(("after", "found"), [(1790, True), (1810, False)])
+def test_pod_that_is_sent_back_within_the_hour_is_found(cluster, surge, after, found):
+    cluster.deploy("web", "n1", "n3")
+    cluster.move("web-0", "n2", rule="first", surge=surge)
+    cluster.move("web-0+", "n3", after=after, surge=surge)
+    cluster.move("web-0++", "n1", after=after, rule="last", surge=surge)
+
+    told = "last moved web-0++ from n3 to n1 at 00:59:40, although first moved web-0 from n1 to n2 at 00:00:00"
+    assert cluster.findings() == (told,) * found
+
+
+def test_replacement_that_lands_where_its_predecessor_was_is_found(cluster):
+    cluster.deploy("web", "n1", "n3")
+    cluster.move("web-0", "n1")
+
+    assert cluster.findings() == ("some rule moved web-0 from n1 to n1 at 00:00:00, where it was",)
+
+
+def test_sibling_may_go_where_a_pod_has_left_and_a_drained_pod_may_return(cluster):
+    cluster.deploy("web", "n1", "n3")
+    cluster.move("web-0", "n2")
+    cluster.move("web-1", "n1")
+    cluster.move("web-0+", "n3", user="drain")
+    cluster.move("web-0++", "n2")
+
+    assert cluster.findings() == ()
+
+
+@pytest.fixture
+def crowded(cluster):
+    """Only n3, in zone b, has room: for one core."""
+    cluster.deploy("big", "n1", "n2", cpu="4")
+    cluster.deploy("other", "n3", cpu="3000m")
+    return cluster
+
+
+@pytest.mark.parametrize(("seconds", "found"), [(59, False), (60, True)])
+def test_pod_that_is_pending_for_a_minute_beside_room_is_found(crowded, seconds, found):
+    crowded.deploy("web", None)
+    crowded.at += seconds
+    crowded.start("web-0", "n3")
+
+    assert crowded.findings() == ("web-0 was Pending for 60 s from 00:00:00, although n3 had room",) * found
+
+
+def test_wait_counts_from_when_there_is_room(crowded):
+    crowded.deploy("web", None, cpu="2")
+    assert crowded.waits(300) == []
+
+    crowded.node("n4")
+
+    assert crowded.waits() == ["web-0 was Pending for 60 s from 00:05:00, although n4 had room"]
+
+
+@pytest.mark.parametrize(
+    ("node", "room"),
+    [
+        ({"spec": CLOSED}, True),
+        ({"spec": {"taints": [{"key": "spot", "effect": "PreferNoSchedule"}]}}, True),
+        ({"spec": {"taints": [{"key": "tolerated", "effect": "NoSchedule"}]}}, True),
+        ({"spec": {"taints": [{"key": "other", "effect": "NoSchedule"}]}}, False),
+        ({"spec": {"unschedulable": True}}, False),
+        ({"ready": "Unknown"}, False),
+    ],
+)
+def test_closed_node_is_room_but_one_out_of_service_is_not(crowded, node, room):
+    crowded.node("n3", **node)
+    crowded.deploy("web", None, tolerations=[{"key": "tolerated", "operator": "Exists"}])
+
+    assert len(crowded.waits()) == room
+
+
+def term(app):
+    return {"labelSelector": {"matchLabels": {"app": app}}, "topologyKey": "zone"}
+
+
+def required(kind, app):
+    return {"affinity": {kind: {"requiredDuringSchedulingIgnoredDuringExecution": [term(app)]}}}
+
+
+def spread(app):
+    return {"topologySpreadConstraints": [term(app) | {"maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}]}
+
+
+@pytest.mark.parametrize(
+    ("spec", "room"),
+    [
+        ({"nodeSelector": {"zone": "b"}}, True),
+        ({"nodeSelector": {"zone": "a"}}, False),
+        (required("podAffinity", "other"), True),
+        (required("podAffinity", "big"), False),
+        (required("podAntiAffinity", "big"), True),
+        (required("podAntiAffinity", "other"), False),
+        (spread("big"), True),
+        (spread("other"), False),
+    ],
+)
+def test_room_must_suit_the_constraints_of_the_pod(crowded, spec, room):
+    crowded.deploy("web", None, **spec)
+
+    assert len(crowded.waits()) == room
+
+
+@pytest.mark.parametrize(("owner", "room"), [("web-set", True), ("big-set", False)])
+def test_what_a_plan_reserves_for_others_is_no_room(crowded, owner, room):
+    quota = {"controller": {"name": owner}, "node": "n3", "wanted": 1, "requests": {"cpu": "1"}}
+    crowded.plan("Evicting", quotas=[quota])
+    crowded.deploy("web", None)
+
+    assert len(crowded.waits()) == room
+
+
+def test_replacement_has_no_room_beside_the_pod_that_it_replaces(crowded):
+    crowded.detach("other-0")
+    crowded.start("other-0+", None)
+
+    assert crowded.waits() == []
+
+
+def test_whatever_is_left_behind_is_found(cluster):
+    cluster.deploy("web", "n1")
+    cluster.detach("web-0")
+    cluster.node("n2", CLOSED)
+    cluster.plan("Evicting")
+    spec = {"pod": cluster.uid("web-0"), "rule": "memory"}
+    cluster.tell(
+        "EvictionRecord", {"metadata": {"name": "r"}, "spec": spec, "status": {"surge": {"phase": "Detached"}}}
+    )
+
+    assert cluster.findings() == (
+        "web-0 is still detached",
+        "Node n2 is still closed",
+        "PlacementPlan plan is still unfinished",
+        "EvictionRecord r is still unfinished",
+    )
+
+
+@pytest.mark.parametrize(("seconds", "found"), [(2100, False), (2101, True)])
+def test_node_that_stays_closed_too_long_is_found(cluster, seconds, found):
+    cluster.node("n2", CLOSED)
+    cluster.at += seconds
+    cluster.node("n2")
+
+    assert cluster.findings() == ("Node n2 was closed for 2101 s; the limit is 2100 s",) * found

@@ -1,0 +1,165 @@
+"""Follows each pod through its moves, to check the rolling limits and that no move undoes another.
+
+Moves are read from what happens to pods. Bayplan's records and plans only say which limits a move claims.
+"""
+
+import math
+from collections.abc import Container, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from typing import Final, Literal
+
+from controlplane.objects import Object
+from controlplane.observer import Key, ObjectRevision, ReplayedState, controller, is_active_pod
+from controlplane.soak.leftovers import is_open
+
+SINGLE: Final = "single"
+PLAN: Final = "plan"
+CONSOLIDATION: Final = "consolidation"
+_REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
+_ROUNDING: Final = 1.0  # records have whole seconds
+
+
+@dataclass(frozen=True, slots=True)
+class Limit:
+    """At most `most` moves may begin within `window` seconds in one workload, namespace, node or the cluster."""
+
+    scope: Literal["workload", "namespace", "node", "cluster"]
+    most: int
+    window: float
+
+
+@dataclass(slots=True, kw_only=True, eq=False)
+class AuditedMove:
+    """An eviction by Bayplan, or a surge. `ended` is infinite while it lasts, and `done` says that the pod was evicted.
+
+    `budget` is `SINGLE`, `PLAN` or `CONSOLIDATION`. `earlier` is the move of which this pod was the replacement.
+    """
+
+    pod: str
+    workload: Key
+    source: str
+    began: float
+    rule: str
+    budget: str
+    earlier: "AuditedMove | None"
+    ended: float = math.inf
+    done: bool = False
+    target: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.rule} moved {self.pod} from {self.source} to {self.target or 'no node'} at {clock(self.began)}"
+
+    def counted_in(self, scope: str) -> str:
+        """Return the name under which a limit of this scope counts the move."""
+        _, namespace, name = self.workload
+        return {"workload": f"{namespace}/{name}", "namespace": namespace, "node": self.source}.get(scope, "")
+
+
+def clock(at: float) -> str:
+    """Return the time of day of Unix seconds."""
+    return f"{datetime.fromtimestamp(at, UTC):%H:%M:%S}"
+
+
+@dataclass
+class _Tracer:
+    evicted: Container[str]
+    state: ReplayedState = field(default_factory=ReplayedState)
+    moves: list[AuditedMove] = field(default_factory=list)
+    rules: dict[str, str] = field(default_factory=dict)  # by pod UID, like the next two
+    surging: dict[str, AuditedMove] = field(default_factory=dict)
+    origins: dict[str, AuditedMove] = field(default_factory=dict)
+    unreplaced: dict[AuditedMove, str] = field(default_factory=dict)  # with the `_seat` that is empty
+
+    def step(self, change: ObjectRevision) -> None:
+        body = change.body
+        if change.kind == "EvictionRecord":
+            self.rules[body["spec"]["pod"]["uid"]] = body["spec"]["rule"]
+        elif change.kind == "Pod":
+            before = self.state.find("Pod", body["metadata"]["namespace"], body["metadata"]["name"])
+            if before is None:
+                self._created(body, change.at)
+            elif is_active_pod(before):
+                self._changed(before, change)
+            if origin := self.origins.get(body["metadata"]["uid"]):
+                origin.target = body["spec"].get("nodeName", "")
+        self.state.apply(change)
+
+    def _created(self, pod: Object, at: float) -> None:
+        for move, seat in self.unreplaced.items():
+            if seat == _seat(pod) and at <= move.ended + _REPLACED_WITHIN * move.done:
+                self.origins[pod["metadata"]["uid"]] = move
+                del self.unreplaced[move]
+                return
+
+    def _changed(self, before: Object, change: ObjectRevision) -> None:
+        uid, after = before["metadata"]["uid"], change.body
+        if change.gone or not is_active_pod(after):
+            move = self.surging.pop(uid, None)
+            if move is None and uid in self.evicted:
+                move = self._begin(before, change.at)
+            if move is not None:
+                move.ended, move.done = change.at, uid in self.evicted
+        elif controller(before) and not controller(after):
+            self.surging[uid] = self._begin(before, change.at)
+        elif controller(after) and uid in self.surging:
+            self.surging.pop(uid).ended = change.at
+
+    def _begin(self, pod: Object, at: float) -> AuditedMove:
+        metadata = pod["metadata"]
+        rule = self.rules.get(metadata["uid"], "no rule")
+        move = AuditedMove(
+            pod=metadata["name"],
+            workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),
+            source=pod["spec"].get("nodeName", ""),
+            began=at,
+            rule=rule,
+            budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if self._is_planned(metadata["uid"]) else SINGLE,
+            earlier=self.origins.get(metadata["uid"]),
+        )
+        self.moves.append(move)
+        self.unreplaced[move] = _seat(pod)
+        return move
+
+    def _is_planned(self, uid: str) -> bool:
+        """Return whether an open plan lists the pod. A swap counts as two single moves."""
+        plans = (body for (kind, _, _), body in self.state.objects.items() if kind == "PlacementPlan")
+        specs = (plan["spec"] for plan in plans if is_open("PlacementPlan", plan) and plan["spec"]["trigger"] != "swap")
+        return any(entry.get("uid") == uid for spec in specs for entry in spec.get("entries") or ())
+
+
+def _seat(pod: Object) -> str:
+    """Return what a pod shares with its replacement: its ReplicaSet, or in a StatefulSet its name."""
+    owner, metadata = controller(pod) or {}, pod["metadata"]
+    return f"{metadata['namespace']}/{owner['name'] if owner.get('kind') == 'ReplicaSet' else metadata['name']}"
+
+
+def trace_moves(changes: Sequence[ObjectRevision], *, evicted: Container[str]) -> list[AuditedMove]:
+    """Return the moves in the order of their start. `evicted` has the UIDs of the pods that Bayplan evicted."""
+    tracer = _Tracer(evicted)
+    for change in changes:
+        tracer.step(change)
+    return tracer.moves
+
+
+def over_limits(moves: Sequence[AuditedMove], limits: Mapping[str, Sequence[Limit]]) -> Iterator[str]:
+    """Yield each move that began although one of its limits was used up. Consolidation is counted apart."""
+    for at, move in enumerate(moves):
+        peers = [one for one in moves[: at + 1] if (one.budget == CONSOLIDATION) == (move.budget == CONSOLIDATION)]
+        for limit in limits[move.budget]:
+            where, since = move.counted_in(limit.scope), move.began - limit.window + _ROUNDING
+            count = sum(one.began > since and one.counted_in(limit.scope) == where for one in peers)
+            if count > limit.most:
+                place = f"{limit.scope} {where}".strip()
+                yield f"{move}: {count} moves within {limit.window:g} s in the {place}; the limit is {limit.most}"
+
+
+def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[str]:
+    """Yield each move whose replacement landed on a node that the pod, or a predecessor, was moved off lately."""
+    for move in moves:
+        earlier = move if move.done else None
+        while earlier is not None and move.began - earlier.ended < within:
+            if earlier.done and earlier.source == move.target:
+                yield f"{move}, " + ("where it was" if earlier is move else f"although {earlier}")
+                break
+            earlier = earlier.earlier
