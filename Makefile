@@ -43,6 +43,10 @@ test-deep: $(INSTALLED) ## run the property tests with many more examples and fr
 test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the descheduler while it surges (12 minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.crashes $(ARGS)
 
+.PHONY: test-soak
+test-soak: $(INSTALLED) ## 100 audited runs of three simulated hours with every feature on (hours; ARGS=--help)
+	$(BIN)/python -m evaluation.soak $(ARGS)
+
 .PHONY: record-behaviour
 record-behaviour: $(INSTALLED) ## record what the services do in 200 simulated runs, for `diff -r` (TO=FOLDER; ARGS=--help)
 	$(BIN)/python -m evaluation.behaviour $(or $(TO),build/behaviour) $(ARGS)

@@ -1,0 +1,1 @@
+"""Hours of a disturbed simulated cluster with every feature on, judged by `controlplane.soak`."""

@@ -1,0 +1,46 @@
+"""Soak a disturbed cluster with every feature on, and with `recommended` alone. Exits with 1 if anything is found."""
+
+import argparse
+import logging
+import sys
+from collections import Counter
+from collections.abc import Sequence
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
+
+from evaluation.soak.runs import Soak, run, run_and_compare
+
+
+def _play(given: argparse.Namespace, seed: int) -> Soak:
+    logging.basicConfig(level=logging.INFO if given.log else logging.CRITICAL)
+    return (run if given.no_comparison else run_and_compare)(seed, minutes=given.minutes)
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Run the seeds, and print each finding and the totals."""
+    parser = argparse.ArgumentParser(prog="python -m evaluation.soak", description=__doc__)
+    parser.add_argument("--runs", type=int, default=100, help="number of seeds (default: 100)")
+    parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
+    parser.add_argument("--minutes", type=float, default=180, help="how long disturbances begin (default: 180)")
+    parser.add_argument("--no-comparison", action="store_true", help="skip the runs under `recommended` alone")
+    parser.add_argument("--story", action="store_true", help="print the disturbances, moves, plans and nodes")
+    parser.add_argument("--log", action="store_true", help="print the services' logs")
+    parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
+    given = parser.parse_args(arguments)
+    seeds = range(given.seed, given.seed + given.runs)
+    counts: Counter[str] = Counter()
+    failed = 0
+    with ProcessPoolExecutor(given.jobs) as pool:
+        for seed, soak in zip(seeds, pool.map(partial(_play, given), seeds), strict=True):
+            counts += soak.counts
+            failed += bool(soak.findings)
+            for line in (*(soak.story if given.story else ()), *soak.findings):
+                print(f"seed {seed}: {line}", flush=True)
+    for name, count in sorted(counts.items()):
+        print(f"{count:7,} {name}")
+    print(f"{failed:,} of {given.runs:,} seeds had findings")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

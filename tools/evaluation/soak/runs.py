@@ -1,0 +1,175 @@
+"""One seeded soak, its audit, and the comparison of two soaks that differ only in their policy."""
+
+import math
+import random
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Any, Final
+
+from controlplane.observer import ObjectRevision
+from controlplane.soak.audit import AUDITED_KINDS, SoakRules, audit_soak
+from controlplane.soak.leftovers import is_open
+from controlplane.soak.moves import AuditedMove, clock
+from evaluation.crashes.processes import RequestLog
+from evaluation.soak.disturbances import DRAIN, Disturbances, Emergency
+from evaluation.soak.setting import LIMITS, autoscale, policy, populate
+from evaluation.stage import Stage, app_of
+from simulator.clock import START
+from simulator.kube.store import StoreChange
+from simulator.kube.writes import is_ready
+from simulator.memory import MemoryEnforcer
+
+CYCLE: Final = 15.0  # the preset's `signals.step`
+_AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move and nodes may close
+_HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it meets optional work
+_ROUNDING: Final = 1.0  # cycles of two runs drift apart by fractions of a second
+_NOISE: Final = 0.01  # of samples; with more, a stray one restarts a rule's wait in one run and not in the other
+_SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
+_LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
+_URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Relief:
+    """For how many seconds a node was over its limit until an urgent move began, or it was relieved otherwise.
+
+    Only a move that ended in an eviction counts. How long its replacement took to start is left out. Relief is
+    `regular` unless luck brought it early: a pod left for another reason, or a jump in use hurried the rule.
+    """
+
+    waited: float
+    regular: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Soak:
+    """What the auditor found in a run, and what happened in it.
+
+    `reliefs` is keyed by emergency. `lost` has the pods that the kubelet evicted or the kernel killed for memory.
+    """
+
+    findings: tuple[str, ...]
+    reliefs: dict[str, Relief]
+    lost: tuple[str, ...]
+    counts: Counter[str]
+    story: tuple[str, ...]
+
+
+class _History:
+    """Keeps what a watch would see, and tells of nodes, plans and refused relief."""
+
+    def __init__(self, stage: Stage) -> None:
+        self.changes: list[ObjectRevision] = []
+        self.story: list[tuple[float, str]] = []
+        self.unfinished: set[tuple[str, str]] = set()
+        self._clock = stage.clock
+        self._refused: set[tuple[str, str, str]] = set()
+        stage.server.join(self)
+        stage.on_start = lambda descheduler: descheduler.on_cycle(self._note_refusals)
+
+    def _note_refusals(self, result: Any) -> None:  # noqa: ANN401  # naming its class would tie this to a module
+        urgent = (one for one in result.decisions if one.rule in _URGENT_RULES and one.rail not in {"", "veto"})
+        refused = {(one.rule, str(one.node), one.rail): f"{one.pod or 'any pod'}: {one.message}" for one in urgent}
+        for rule, node, rail in refused.keys() - self._refused:
+            self.story.append(
+                (self._clock.now(), f"{rule} on {node} is refused by {rail} for {refused[rule, node, rail]}")
+            )
+        self._refused = set(refused)
+
+    def react(self, change: StoreChange, writer: object) -> None:  # noqa: ARG002  # the controller protocol
+        kind, raw, gone = change.kind.name, change.now, change.type == "DELETED"
+        if kind not in AUDITED_KINDS or (kind == "Pod" and not app_of(raw)):
+            return
+        self.changes.append(ObjectRevision(change.version, kind, raw, gone, self._clock.now()))
+        key, begun = (kind, raw["metadata"]["name"]), not gone and is_open(kind, raw)
+        changed = begun != (key in self.unfinished)
+        self.unfinished = self.unfinished | {key} if begun else self.unfinished - {key}
+        if kind == "Node" and (changed or change.type != "MODIFIED"):
+            why = (raw["metadata"].get("annotations") or {}).get("bayplan.dev/opened-because")
+            what = {"ADDED": "added", "DELETED": "removed"}.get(change.type, "closed" if begun else f"opened: {why}")
+            self.story.append((self._clock.now(), f"{key[1]} is {what}"))
+        elif kind == "PlacementPlan" and changed:
+            what = "begins" if begun else f"ends: {raw['status'].get('reason')}"
+            self.story.append((self._clock.now(), f"a plan ({raw['spec']['trigger']}) {what}"))
+
+
+def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
+    """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened."""
+    dice, log = random.Random(seed), RequestLog()  # noqa: S311  # repeatable by design
+    with closing(Stage(seed)) as stage:
+        stage.cluster.scraper.noise = _NOISE
+        history = _History(stage)
+        stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
+        stage.server.faults.add(log, user=DRAIN, times=math.inf)
+        disturbances = Disturbances(stage, populate(stage, dice))
+        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
+        kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
+        stage.install(policy(optional=optional), after=_AGE)
+        autoscale(stage)
+        stage.run(60 * minutes)
+        while not disturbances.passed:
+            stage.run(CYCLE)
+        ends = stage.clock.now() + _LONGEST_CALM
+        while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
+            stage.run(CYCLE)
+        rules = SoakRules(limits=LIMITS, users=frozenset(stage.users), outsiders=frozenset({DRAIN}))
+        audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
+    acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
+    story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
+    return Soak(
+        findings=audit.findings,
+        reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
+        lost=(*kubelets.evicted, *kubelets.killed),
+        counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves),
+        story=tuple(f"{clock(at)} {text}" for at, text in story if at > START),
+    )
+
+
+def run_and_compare(seed: int, *, minutes: float) -> Soak:
+    """Run a seed with every feature on. Add what is found under `recommended` alone, and by comparing the two."""
+    together, alone = run(seed, minutes=minutes), run(seed, minutes=minutes, optional=False)
+    return replace(
+        together,
+        findings=(*together.findings, *(f"alone: {one}" for one in alone.findings), *compare(together, alone)),
+        counts=together.counts + Counter({"emergencies compared": len(_comparable(together, alone))}),
+        story=(*together.story, *(f"alone: {line}" for line in alone.story)),
+    )
+
+
+def _is_at_rest(stage: Stage) -> bool:
+    """Return whether every workload has its pods, and all are Ready."""
+    workloads = (one for kind in ("deployments", "statefulsets") for one in stage.server.peek(kind))
+    wanted, pods = Counter({one["metadata"]["name"]: one["spec"]["replicas"] for one in workloads}), stage.pods()
+    return all(map(is_ready, pods)) and Counter(map(app_of, pods)) == wanted
+
+
+def _tell(move: AuditedMove) -> str:
+    if math.isinf(move.ended):
+        return f"{move}, unfinished"
+    return f"{move}, {'evicted' if move.done else 'undone'} after {move.ended - move.began:.0f} s"
+
+
+def _relief(emergency: Emergency, moves: Sequence[AuditedMove]) -> Relief:
+    since, until = emergency.since, emergency.until
+    urgent = (one for one in moves if one.rule in _URGENT_RULES and one.done and one.source == emergency.node)
+    began = min((one.began for one in urgent if since <= one.ended and one.began < emergency.ends), default=math.inf)
+    return Relief(waited=min(began, until) - since, regular=since + _SUSTAINED[emergency.kind] - CYCLE <= began < until)
+
+
+def _comparable(together: Soak, alone: Soak) -> list[str]:
+    """Return the emergencies that arose in both runs, and that `recommended` alone relieved regularly."""
+    return [name for name, relief in alone.reliefs.items() if relief.regular and name in together.reliefs]
+
+
+def compare(together: Soak, alone: Soak) -> Iterator[str]:
+    """Yield what the optional features made worse than it is under `recommended` alone."""
+    for name in _comparable(together, alone):
+        waited, soonest = together.reliefs[name].waited, alone.reliefs[name].waited
+        if waited > soonest + CYCLE + _ROUNDING:
+            came = "never came" if math.isinf(waited) else f"took {waited:.0f} s"
+            yield f"relief for {name} {came}; without the optional features it took {soonest:.0f} s"
+    if len(together.lost) > len(alone.lost):
+        yield f"lost for memory: {', '.join(together.lost)}; without the optional features only {len(alone.lost)} pods"

@@ -1,0 +1,112 @@
+"""The soak's cluster and policies."""
+
+import random
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+import yaml
+
+from controlplane.soak.moves import CONSOLIDATION, PLAN, SINGLE, Limit
+from evaluation.stage import FURTHER_RULES, HOST, ZONE, Stage, make_node
+from simulator.autoscaling.nodes import NodeGroup
+from simulator.cluster import budget
+from simulator.kube.objects import Raw, merged
+
+# Each has a pinned pod, so it exists under every policy and can host the same emergency.
+FIXED_NODES: Final = ("node-1", "node-2", "node-3")
+NAMESPACES: Final = ("shop", "search", "billing")
+_NODES: Final = 10
+_APPS: Final = 18
+_SCAN_INTERVAL: Final = 10
+_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
+_PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
+
+_ALONE: Final[Raw] = {"preset": "recommended", "eviction": {"mode": "enforce"}}
+_OPTIONAL: Final[Raw] = {
+    # The policy refuses to even out and to empty the same nodes.
+    "rules": FURTHER_RULES | {"lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}}},
+    "plan": {
+        "mode": "enforce",
+        "trigger": "scheduling-failure",
+        "relief": True,
+        "violations": True,
+        "keepRoom": [{"requests": {"cpu": "5", "memory": "5Gi"}}],
+        "consolidation": {"mode": "enforce", "nodeSelector": {"matchLabels": {"pool": "elastic"}}},
+    },
+}
+# Restated from the preset and the defaults, so that the auditor does not take Bayplan's word for them.
+LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
+    SINGLE: (Limit("workload", 1, 600), Limit("namespace", 5, 600), Limit("node", 1, 180), Limit("cluster", 10, 600)),
+    PLAN: (Limit("workload", 1, 600), Limit("node", 5, 600), Limit("cluster", 40, 600)),
+    CONSOLIDATION: (Limit("workload", 3, 600), Limit("cluster", 60, 600)),
+}
+
+
+def policy(*, optional: bool) -> str:
+    """Return `recommended` as it is shipped but enforcing, with or without every optional feature."""
+    return yaml.safe_dump(merged(_ALONE, _OPTIONAL) if optional else _ALONE)
+
+
+def _node(name: str, kind: int) -> Raw:
+    pool = "fixed" if name in FIXED_NODES else "elastic"
+    return make_node(name, {ZONE: "abc"[kind % 3], "disk": ("ssd", "hdd")[kind % 2], "pool": pool})
+
+
+def autoscale(stage: Stage) -> None:
+    """Start an autoscaler that removes only empty nodes, as docs/consolidation.md advises.
+
+    It has one group, so each scan offers another zone and disk, lest a constrained pod wait forever.
+    """
+    kinds: dict[str, int] = {}
+
+    def template(name: str) -> Raw:
+        if int(name.removeprefix("node-")) > _NODES + len(autoscaler.log.ordered):
+            kinds[name] = int(stage.clock.monotonic() // _SCAN_INTERVAL)
+        return _node(name, kinds[name])
+
+    autoscaler = stage.autoscale(NodeGroup(template=template, threshold=0.01, max_size=2 * _NODES))
+
+
+def populate(stage: Stage, dice: random.Random) -> list[str]:
+    """Let kube-scheduler place workloads that request about half of the nodes, and return the Deployments' names."""
+    stage.server.put(*(_node(f"node-{number}", number) for number in range(1, _NODES + 1)))
+    for namespace in NAMESPACES:
+        stage.cluster.enrol(namespace)
+    stage.deploy("db", FIXED_NODES, cores=1, pinned=True, kind="StatefulSet", spec={"nodeSelector": {"pool": "fixed"}})
+    for app in ("queue", "index"):
+        stage.deploy(app, [None] * 3, cores=1, starts_in=30, namespace="search", kind="StatefulSet")
+    apps = [f"app{number}" for number in range(_APPS)]
+    for number, app in enumerate(apps):
+        namespace, cores = NAMESPACES[number % len(NAMESPACES)], dice.choice((0.25, 0.5, 1, 1, 2))
+        stage.deploy(
+            app,
+            [None] * dice.choice((1, 1, 2, 3, 4)),
+            cores=cores,
+            uses=cores * dice.uniform(0.2, 0.8),
+            gib=cores * dice.uniform(0.5, 2),
+            starts_in=dice.choice((5, 5, 10, 20, 60, 180, 480)),
+            namespace=namespace,
+            spec={"terminationGracePeriodSeconds": 30} | _constraint(dice, app, apps[number % len(NAMESPACES)]),
+        )
+        stage.server.put(*[budget(app, namespace=namespace)] * dice.randint(0, 1))
+    return apps
+
+
+def _constraint(dice: random.Random, app: str, friend: str) -> Raw:
+    own, theirs = ({"labelSelector": {"matchLabels": {"app": name}}} for name in (app, friend))
+    fast = {"matchExpressions": [{"key": "disk", "operator": "In", "values": ["ssd"]}]}
+    spread = own | {"topologyKey": ZONE, "maxSkew": 1}
+    kinds: Sequence[Raw] = (
+        {"topologySpreadConstraints": [spread | {"whenUnsatisfiable": "DoNotSchedule"}]},
+        {"topologySpreadConstraints": [spread | {"whenUnsatisfiable": "ScheduleAnyway"}]},
+        {"affinity": {"podAntiAffinity": {_REQUIRED: [own | {"topologyKey": HOST}]}}},
+        {"affinity": {"podAffinity": {_REQUIRED: [theirs | {"topologyKey": ZONE}]}}},
+        {
+            "affinity": {
+                "podAffinity": {_PREFERRED: [{"weight": 50, "podAffinityTerm": theirs | {"topologyKey": ZONE}}]}
+            }
+        },
+        {"affinity": {"nodeAffinity": {_PREFERRED: [{"weight": 50, "preference": fast}]}}},
+        {"nodeSelector": {"disk": "ssd"}},
+    )
+    return dice.choice(kinds) if app != friend and dice.randrange(2) else {}
