@@ -113,12 +113,13 @@ bench: $(INSTALLED) chromium build-control-plane ## benchmark speed and memory, 
 	$(BIN)/python -m bench $(ROW)
 
 .PHONY: evaluate
-evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time (ARGS=--help)
+evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time, then their tests (ARGS=--help)
 	$(BIN)/python -m evaluation $(ARGS)
+	$(if $(ARGS),,$(BIN)/pytest -n auto --dist worksteal tests/evaluation)
 
 .PHONY: unit
-unit: $(INSTALLED) ## run the unit tests
-	$(BIN)/pytest -n auto --dist worksteal
+unit: $(INSTALLED) ## run the unit tests, except those of `make evaluate`
+	$(BIN)/pytest -n auto --dist worksteal --ignore tests/evaluation
 
 .PHONY: lint
 lint: $(INSTALLED) ## check style and formatting with ruff
