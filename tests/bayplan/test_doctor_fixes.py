@@ -236,7 +236,9 @@ FAULTS = {
     "suspended": lambda it: it.named("CronJob", "bayplan-descheduler")["spec"].update(suspend=True),
     "scaled to 0": lambda it: it.named("Deployment", "bayplan-scheduler")["spec"].update(replicas=0),
     "single replica": lambda it: it.scale(1),
-    "closed budget": lambda it: it.objects.append(raw_pdb(allowed=0)),
+    "closed budget": lambda it: it.objects.append(
+        raw_pdb(allowed=0, spec={"minAvailable": 3}, status={"currentHealthy": 3, "desiredHealthy": 3})
+    ),
     "very slow": lambda it: setattr(it, "metrics", FRESH + QUICK_CALL.replace('"+Inf"} 1', '"+Inf"} 9')),
 }
 

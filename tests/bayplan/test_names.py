@@ -72,5 +72,6 @@ def test_wheel_has_what_may_not_import_the_rest_and_nothing_else() -> None:
 
 def test_no_modules_import_each_other_in_a_circle() -> None:
     graph = grimp.build_graph(*PACKAGES, cache_dir=None)  # with imports in functions and for type checking
+    imports = {name: graph.find_modules_directly_imported_by(name) for name in graph.modules}
 
-    TopologicalSorter({name: graph.find_modules_directly_imported_by(name) for name in graph.modules}).prepare()
+    assert set(TopologicalSorter(imports).static_order()) == graph.modules  # a CycleError names the circle

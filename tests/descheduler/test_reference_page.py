@@ -85,6 +85,6 @@ def test_every_refusal_of_the_act_stands_there() -> None:
 
 
 def test_every_timed_step_stands_there() -> None:
-    text = "".join(path.read_text() for path in (Path(__file__).parents[2] / "descheduler").glob("cycle*.py"))
+    text = "".join(path.read_text() for path in (Path(__file__).parents[2] / "descheduler").glob("cycle/*.py"))
 
     assert names("One cycle") == set(re.findall(r'_timed\("(\w+)"\)', text))

@@ -33,5 +33,5 @@ def test_directions_of_imports_are_those_that_are_checked() -> None:
     checked = re.findall(r"^layers = \[(.+)\]$", (ROOT / "pyproject.toml").read_text(), flags=re.MULTILINE)
     told = re.findall(r"^`(\w[\w |]* → .+?)`:", PAGE, flags=re.MULTILINE)
 
-    assert len(told) == 3
+    assert len(told) == 4
     assert [chain.split(" → ") for chain in told] == [re.findall(r'"([^"]+)"', layers) for layers in checked]

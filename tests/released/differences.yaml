@@ -42,3 +42,28 @@
   old: any
   new: object
   why: The schema is the same. What may also be null was recorded without its type.
+
+- item: reports > * > fields > mobility.holds[].rail
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
+
+- item: reports > * > fields > mobility.holds[].reason
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
+
+- item: reports > * > fields > mobility.holds[].pods
+  old: number
+  new: nothing
+  why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
+
+- item: reports > * > fields > mobility.holds[].example
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
+
+- item: reports > * > fields > mobility.holds[].remedy
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
