@@ -24,6 +24,7 @@ from bayplan.options import (
     common_options,
     diagnostics_access_option,
     duration,
+    host_option,
     output_option,
     port_option,
 )
@@ -64,14 +65,7 @@ def descheduler() -> None:
     show_envvar=True,
     help="Time between cycles. Default: the policy's `signals.step`.",
 )
-@click.option(
-    "--host",
-    envvar="BAYPLAN_HOST",
-    default="127.0.0.1",
-    show_envvar=True,
-    show_default=True,
-    help="Address to listen on for probes and metrics.",
-)
+@host_option("--host", meaning="Address to listen on for probes and metrics.")
 @port_option("--port", default=8889, meaning="Port for /healthz, /readyz and /metrics. Ignored with --once.")
 @diagnostics_access_option("the details of /readyz")
 @click.option(

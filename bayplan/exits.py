@@ -1,6 +1,6 @@
 """The exit codes of `bayplan`, and the errors that end a command with them."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from enum import IntEnum
 from typing import Final
@@ -32,17 +32,19 @@ class Exit(IntEnum):
     INTERRUPTED = interrupts.INTERRUPTED
 
 
-class BadPolicy(click.ClickException):
+class _ErrorLines(click.ClickException):
+    def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
+        """Print the errors without click's prefix, so that editors can parse file and line."""
+        echo(*self.format_message().split("\n"), err=True)
+
+
+class BadPolicy(_ErrorLines):
     """An error for an invalid policy, printed with one problem per line."""
 
     exit_code = Exit.BAD_POLICY
 
     def __init__(self, problems: Sequence[PolicyProblem]) -> None:
         super().__init__("\n".join(str(problem) for problem in problems))
-
-    def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
-        """Print the errors without click's prefix, so that editors can parse file and line."""
-        echo(*self.format_message().split("\n"), err=True)
 
 
 @contextmanager
@@ -66,14 +68,10 @@ class ClusterUnreachable(click.ClickException):
     exit_code = Exit.UNREACHABLE
 
 
-class BadSnapshot(click.ClickException):
+class BadSnapshot(_ErrorLines):
     """An error for an invalid snapshot or solver problem file, printed with one problem per line."""
 
     exit_code = Exit.BAD_SNAPSHOT
-
-    def show(self, file: object = None) -> None:  # noqa: ARG002  # click's signature
-        """Print the errors without click's prefix."""
-        echo(*self.format_message().split("\n"), err=True)
 
 
 class NotInstalled(click.ClickException):
@@ -84,3 +82,10 @@ class NotInstalled(click.ClickException):
 
 EXPIRED_HINT: Final = "the credentials were rejected and may have expired: log in again"
 MANDATORY_KINDS: Final = ("nodes", "pods")  # any other unreadable kind only makes rails refuse
+
+
+def require_listed(unreadable: Mapping[str, str]) -> None:
+    """Raise `ClusterUnreachable` if a kind that every command needs could not be listed."""
+    for kind in MANDATORY_KINDS:
+        if kind in unreadable:
+            raise ClusterUnreachable(f"the {kind} cannot be listed: {unreadable[kind]}")

@@ -9,7 +9,7 @@ import click
 
 from bayplan.exits import ClusterUnreachable, exit_on_bad_policy
 from bayplan.logs import set_up_logging
-from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, port_option
+from bayplan.options import ProcessSettings, common_options, diagnostics_access_option, host_option, port_option
 from extender.polling import signal_source_opener
 from extender.server import ExtenderServer, ListenerConfig
 from extender.service import ExtenderDependencies, ExtenderService
@@ -38,23 +38,9 @@ def extender() -> None:
 
 @extender.command()
 @common_options
-@click.option(
-    "--host",
-    envvar="BAYPLAN_HOST",
-    default="127.0.0.1",
-    show_envvar=True,
-    show_default=True,
-    help="Address to listen on for kube-scheduler's calls. A non-loopback address requires TLS.",
-)
+@host_option("--host", meaning="Address to listen on for kube-scheduler's calls. A non-loopback address requires TLS.")
 @port_option("--port", default=8888, meaning="Port for kube-scheduler's calls.")
-@click.option(
-    "--admin-host",
-    envvar="BAYPLAN_ADMIN_HOST",
-    default="127.0.0.1",
-    show_envvar=True,
-    show_default=True,
-    help="Address for probes, metrics and explanations.",
-)
+@host_option("--admin-host", meaning="Address for probes, metrics and explanations.")
 @port_option("--admin-port", default=8889, meaning="Port for probes, metrics and explanations.")
 @diagnostics_access_option("/explain, /nodes and the details of /readyz")
 @click.option(

@@ -16,8 +16,8 @@ from descheduler.consolidation import closing
 from descheduler.ledger.keeper import LedgerKeeper
 from descheduler.moves import detaching
 from descheduler.moves.undoing import Undoer
-from policies.values.cluster import Node
-from policies.values.handover import closed_by, is_closed
+from policies.values.cluster import Node, is_closed
+from policies.values.handover import closed_by
 from policies.values.pods import Pod
 from policies.values.status import State
 from sources.kube.api import ApiError, Forbidden, KubeApi

@@ -11,11 +11,13 @@ from typing import Any, Final, TypeAlias
 
 from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.reporting import reporter
+from policies._compat.reports import earlier_cause_kind
+from policies.values.status import CauseKind
 from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
 from sources.runtime import Clock, SystemClock
 
-Raw: TypeAlias = Mapping[str, Any]
+_Raw: TypeAlias = Mapping[str, Any]
 _SECONDS: Final = 3.0
 _RENEWAL_POLLS, _POLL_SECONDS = 8, 0.5  # a leader renews its Lease each 2 s
 _DESCHEDULER: Final = "bayplan-descheduler"
@@ -115,7 +117,7 @@ def has_leader(api: KubeApi, namespace: str, clock: Clock) -> bool:
     return False
 
 
-def _list(api: KubeApi, trace: _Trace) -> dict[str, Raw] | None:
+def _list(api: KubeApi, trace: _Trace) -> dict[str, _Raw] | None:
     """Return the objects by namespace, or None if the user may not list them."""
     path, query = f"{trace.group}/{trace.plural}", {"fieldSelector": f"metadata.name={trace.name}"}
     try:
@@ -160,20 +162,23 @@ class Activity:
     """What a descheduler is doing.
 
     `leader` is the process that holds the Lease, or "" if none does. `state` and `cause` are from the report, and are
-    "" if there is none. Each is None if it could not be read, and `trouble` then says why.
+    "" if there is none. Each is None if it could not be read, and `trouble` then says why. `kind` and `pause`
+    are as in `Status`; earlier releases report no `pause`.
     """
 
     leader: str | None
     state: str | None
     cause: str = ""
     trouble: str = ""
+    kind: CauseKind = CauseKind.OTHER
+    pause: str = ""
 
 
 def read_activity(api: KubeApi, namespace: str) -> Activity:
     """Read the leader's Lease and the report."""
     troubles: list[str] = []
 
-    def read(trace: _Trace) -> tuple[Raw | None, float | None]:
+    def read(trace: _Trace) -> tuple[_Raw | None, float | None]:
         try:
             response = api.request("GET", trace.path(namespace), timeout=_SECONDS)
         except NotFound:
@@ -191,10 +196,19 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
         state=None if report is None else str(status.get("state") or ""),
         cause=str(status.get("cause") or ""),
         trouble=next(iter(troubles), ""),
+        kind=cause_kind(status),
+        pause=str(status.get("pauseChecksum") or ""),
     )
 
 
-def _live_holder(lease: Raw, *, now: float) -> str:
+def cause_kind(status: _Raw) -> CauseKind:
+    """Return the kind of the cause in a report's status."""
+    if "causeKind" not in status:
+        return earlier_cause_kind(str(status.get("cause") or ""))
+    return next((kind for kind in CauseKind if kind == status["causeKind"]), CauseKind.OTHER)
+
+
+def _live_holder(lease: _Raw, *, now: float) -> str:
     with suppress(AttributeError, TypeError):  # the response is no Lease
         if leases.is_live(lease, now):
             return str(lease["spec"].get("holderIdentity") or "")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import click
 
-from bayplan.exits import EXPIRED_HINT, MANDATORY_KINDS, ClusterUnreachable
+from bayplan.exits import EXPIRED_HINT, ClusterUnreachable, require_listed
 from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, connect_prometheus, open_prometheus, read_measurements
 from bayplan.options import (
     default_kubeconfig_path,
@@ -97,9 +97,7 @@ def live_snapshot(whence: ClusterAccess, policy: Policy, *, installed: bool = Fa
         )
         if policy.signals.source != "none" and policy.signals.resources and not _is_measured(snapshot):
             snapshot = _as_the_services_measure(snapshot, api, policy, namespace=whence.namespace)
-    for kind in MANDATORY_KINDS:
-        if kind in snapshot.cluster.unreadable:
-            raise ClusterUnreachable(f"the {kind} cannot be listed: {snapshot.cluster.unreadable[kind]}")
+    require_listed(snapshot.cluster.unreadable)
     for step, text in troubles.items():
         if not step.startswith("signal"):  # signal errors are already logged
             echo(f"warning: incomplete data ({step}): {text}", err=True)

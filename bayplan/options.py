@@ -250,10 +250,20 @@ def common_options(command: Command) -> Callable[..., Any]:
     return wrapped
 
 
+def host_option(flag: str, *, meaning: str) -> Callable[[Command], Command]:
+    """Return an option for a listening address, which a matching `BAYPLAN_*` variable can also set."""
+    return _listening_option(flag, str, default="127.0.0.1", meaning=meaning)
+
+
 def port_option(flag: str, *, default: int, meaning: str) -> Callable[[Command], Command]:
     """Return an option for a listening port, which a matching `BAYPLAN_*` variable can also set."""
+    return _listening_option(flag, click.IntRange(0, 65535), default=default, meaning=meaning)
+
+
+def _listening_option(
+    flag: str, kind: type[str] | click.IntRange, *, default: object, meaning: str
+) -> Callable[[Command], Command]:
     variable = "BAYPLAN_" + flag.removeprefix("--").replace("-", "_").upper()
-    kind = click.IntRange(0, 65535)
     return click.option(
         flag, type=kind, envvar=variable, default=default, show_envvar=True, show_default=True, help=meaning
     )

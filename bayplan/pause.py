@@ -18,14 +18,13 @@ from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo, progress
 from policies.values.controls import Pause
-from policies.values.status import State
+from policies.values.status import CauseKind, State
 from sources.kube import leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable, who_am_i
 
 _WAIT: Final = 20.0  # seconds; a little more than the default interval between cycles
 _POLL_SECONDS: Final = 0.5
 _READ_SECONDS: Final = 3.0
-_COMPARED: Final = 200  # characters of a pause that are sought in the report, which shortens long texts
 _UNDECODED_BYTE: Final = re.compile("[\udc80-\udcff]")
 
 _wait_option = click.option(
@@ -215,7 +214,7 @@ def _await(api: KubeApi, namespace: str, confirms: Callable[[Activity], bool], *
 def _confirm_pause(api: KubeApi, namespace: str, current: Pause | None, *, wait: float) -> None:
     def confirms(seen: Activity) -> bool:
         # The report may still show an earlier pause.
-        return _shows_lease(seen) and seen.cause.startswith(str(current or "")[:_COMPARED])
+        return _shows_lease(seen) and (current is None or seen.pause in {"", current.checksum})
 
     seen = _await(api, namespace, confirms, wait=wait)
     if seen.leader == "":
@@ -245,4 +244,4 @@ def _confirm_resume(api: KubeApi, namespace: str, *, wait: float) -> None:
 
 def _shows_lease(seen: Activity) -> bool:
     """Return whether the report shows a pause by the Lease, rather than one by the policy."""
-    return seen.state == State.PAUSED and seen.cause.startswith("paused by ")
+    return seen.state == State.PAUSED and seen.kind is CauseKind.PAUSE_COMMAND

@@ -9,7 +9,7 @@ from typing import Any
 
 from rich.table import Column, Table
 
-from bayplan.exits import MANDATORY_KINDS, BadPolicy, ClusterUnreachable, Exit
+from bayplan.exits import BadPolicy, Exit, require_listed
 from bayplan.explain.load import measured_scores
 from bayplan.live import cluster_connection
 from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, ask_extender, open_prometheus
@@ -41,9 +41,7 @@ def probe_cluster(
     """
     with cluster_connection(kubeconfig) as api:
         listed = list_cluster(api, kinds=(NODES, LEAN_PODS))
-        for kind in MANDATORY_KINDS:
-            if kind in listed.unreadable:
-                raise ClusterUnreachable(f"the {kind} cannot be listed: {listed.unreadable[kind]}")
+        require_listed(listed.unreadable)
         local = with_prometheus(policy, **NO_CREDENTIALS) if installed else policy
         report = probe_signals(local, api, listed, namespace=namespace, direct=direct)
         if report.lost and not direct:

@@ -9,8 +9,7 @@ from typing import Any, Final
 
 from policies.eviction.rules import soft_slo
 from policies.eviction.rules.registry import Rule, rules_for
-from policies.eviction.swaps import swapping_rules
-from policies.model.policy import Policy
+from policies.model.policy import Policy, swapping_rules
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
 
@@ -37,12 +36,12 @@ class Right:
         return {"right": self.words, "verb": self.verb, "resource": self.resource, "namespaces": where}
 
 
-EVICT: Final = Right("evict pods", "create", "pods/eviction")
-DETACH: Final = Right("patch pods", "patch", "pods")
-UNSTRAND: Final = Right("delete pods", "delete", "pods")
-NOMINATE: Final = Right("patch pods/status", "patch", "pods/status")
-CLOSE: Final = Right("patch nodes", "patch", "nodes")
-RIGHTS: Final = (EVICT, DETACH, UNSTRAND, NOMINATE, CLOSE)
+_EVICT: Final = Right("evict pods", "create", "pods/eviction")
+_DETACH: Final = Right("patch pods", "patch", "pods")
+_UNSTRAND: Final = Right("delete pods", "delete", "pods")
+_NOMINATE: Final = Right("patch pods/status", "patch", "pods/status")
+_CLOSE: Final = Right("patch nodes", "patch", "nodes")
+RIGHTS: Final = (_EVICT, _DETACH, _UNSTRAND, _NOMINATE, _CLOSE)
 
 
 def powers_of(policy: Policy) -> dict[str, Any]:
@@ -119,11 +118,11 @@ def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, An
 
 def _needed(policy: Policy) -> list[Right]:
     needs = {
-        EVICT: policy.eviction.mode == "enforce",
-        DETACH: policy.eviction.surge.enabled,  # also while observing, to give pods back
-        UNSTRAND: policy.scope.enrolment,
-        NOMINATE: policy.plan.nominate,
-        CLOSE: policy.consolidates,
+        _EVICT: policy.eviction.mode == "enforce",
+        _DETACH: policy.eviction.surge.enabled,  # also while observing, to give pods back
+        _UNSTRAND: policy.scope.enrolment,
+        _NOMINATE: policy.plan.nominate,
+        _CLOSE: policy.consolidates,
     }
     return [right for right, needed in needs.items() if needed]
 

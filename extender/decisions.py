@@ -80,7 +80,7 @@ class HandlerState:
 
     Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
     unschedulable; it is used if the pod's PodScheduled condition has no timestamp. `kept_room` returns the nodes where
-    a pod would use room reserved by `plan.keepRoom`.
+    a pod would use room reserved by `plan.keepRoom`. `congests` returns whether a pod's load would congest a node.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -92,6 +92,7 @@ class HandlerState:
     nudged: threading.Event = field(default_factory=threading.Event)
     refused_at: Callable[[str], float | None] = lambda _uid: None
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
+    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
 
@@ -233,6 +234,7 @@ class ExtenderHandler:
             preemption=expected_preemption(pod, records, now=state.clock.now()) if records else None,
             confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
             reserved=reserved,
+            congests=state.congests,
         )
 
     def _plan_first(self, pod: Pod) -> bool:

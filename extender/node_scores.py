@@ -20,8 +20,9 @@ from extender.state import CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
-from policies.scope import left_out_nodes, nodes_with_series
+from policies.scope import left_out_nodes, nodes_with_series, sick_nodes, workload_of
 from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, estimate_use
+from policies.scoring.moves import headroom_with
 from policies.scoring.node_scores import (
     NO_SLACKS,
     NodeSlacks,
@@ -32,7 +33,8 @@ from policies.scoring.node_scores import (
     with_last_known,
 )
 from policies.scoring.ranking import Ratings, RiskRanking, rate_all, rate_node
-from policies.scoring.resource_scores import Measured, compute_saturation
+from policies.scoring.resource_scores import Measured, below, compute_saturation
+from policies.values.pods import Pod
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
 T = TypeVar("T")
@@ -152,6 +154,17 @@ class NodeScoreCache:
         # Do not overwrite: a pod event may have stored a newer value meanwhile.
         return computed.by_name.setdefault(node, computed.standings[node])
 
+    def congests(self, pod: Pod, node: str) -> bool:
+        """Return whether a pod's expected load would take a measured node below `buoyancy.filterBelow`."""
+        computed, standing = self._computed, self.standing(node)
+        if computed is None or standing is None or not standing.refusable:
+            return False
+        added = computed.expected.shares(pod, workload_of(pod), node)
+        scores = {name: np.array([score]) for name, score in standing.scores.items()}
+        return bool(
+            below(headroom_with(scores, added), self._compiled_policies.current.policy.buoyancy.filter_below).any()
+        )
+
     def least_buoyant(self, most: int) -> list[NodeStanding]:
         """Return the scores of up to `most` nodes with the lowest known buoyancy."""
         computed = self._computed
@@ -252,7 +265,9 @@ class NodeScoreCache:
             self._computed = _Computed(standings, expected, {})
             ratings = rate_all(standings, filter_below=policy.buoyancy.filter_below)
             ranking = self._rank(standings, expected, policy)
-            self._rated(replace(ratings, left_out=left_out, ranking=ranking), tuple(nodes))
+            self._rated(
+                replace(ratings, left_out=left_out, sick=sick_nodes(nodes, policy), ranking=ranking), tuple(nodes)
+            )
 
     def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy) -> RiskRanking | None:
         """Rank the nodes by risk if the policy reads a history of use."""

@@ -154,7 +154,8 @@ class PlanTracker:
             return
         if plan_view is not None:
             self._claiming.put(pod.uid, plan_view.claim({*decision.passed}, now=now))
-        if plan_view is not None and decision.kept_waiting:
+        # A planned pod that was refused the other nodes for their load still waits for its planned one.
+        if plan_view is not None and (decision.kept_waiting or (plan_view.planned and not decision.passed)):
             kept = plan_view.kept_by_claims(decision.refused.get(Reason.RESERVED, ()))
             held = Reason.HELD in decision.refused
             self.waiting.put(pod.uid, PlanWait.of(now, held=held, claimed=kept, pod=pod, kind=plan_view.kind))

@@ -325,6 +325,7 @@ class ExtenderService:
             HandlerState(
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.board,
+                congests=memory.board.congests,
                 ledger=memory.ledger,
                 holding=memory.holding,
                 plans=memory.plans,

@@ -12,6 +12,7 @@ from typing import Final
 import numpy as np
 
 from policies.model.policy import Policy
+from policies.model.rules.violations import NodeConditionsRule
 from policies.model.scope import Scope
 from policies.values.cluster import Cluster, Node, WorkloadRef
 from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
@@ -64,12 +65,13 @@ class PodScope:
         With `any_scheduler`, the pod's scheduler does not matter.
         """
         scheduler = self.scope.scheduler_names[0] if any_scheduler else self._scheduler(pod)
-        return self._always_exempt(pod) or self._outside(pod, scheduler)
+        return self.always_exempt(pod) or self._outside(pod, scheduler)
 
     def _scheduler(self, pod: Pod) -> str:
         return pod.scheduler_name if self.cluster is None else next_scheduler(pod, self.cluster)
 
-    def _always_exempt(self, pod: Pod) -> str | None:
+    def always_exempt(self, pod: Pod) -> str | None:
+        """Return why a pod is exempt whatever the policy says, or None."""
         if pod.owner is not None and pod.owner.kind == "DaemonSet":
             return "DaemonSet pod"
         if pod.priority_class in SYSTEM_CRITICAL or pod.priority >= SYSTEM_PRIORITY:
@@ -81,7 +83,7 @@ class PodScope:
     def explained(self, pod: Pod, *, any_scheduler: bool = False) -> str | None:
         """Return why a pod is exempt and which setting, if any, causes that. Return None if it is in scope."""
         why = self.exemption(pod, any_scheduler=any_scheduler)
-        if why is None or self._always_exempt(pod):
+        if why is None or self.always_exempt(pod):
             return why
         if not self.scope.namespaces.cover(pod.namespace):
             return f"{why} (scope.namespaces)"
@@ -105,7 +107,7 @@ class PodScope:
     def only_scheduler_differs(self, pod: Pod) -> bool:
         """Return whether nothing but its scheduler name keeps a pod out of scope."""
         names = self.scope.scheduler_names
-        return self._scheduler(pod) not in names and not (self._always_exempt(pod) or self._outside(pod, names[0]))
+        return self._scheduler(pod) not in names and not (self.always_exempt(pod) or self._outside(pod, names[0]))
 
     def _outside(self, pod: Pod, scheduler: str) -> str | None:
         namespaces = self.scope.namespaces
@@ -163,6 +165,17 @@ def steered_nodes(records: Iterable[EvictionRecord], *, now: float, avoid_source
     return nodes
 
 
+def sick_nodes(nodes: Mapping[str, Node], policy: Policy) -> frozenset[str]:
+    """Return the nodes with a condition for which a rule evicts. kube-scheduler does not avoid them."""
+    sick = set[str]()
+    for rule in policy.rules.values():
+        if rule.enabled and isinstance(rule, NodeConditionsRule):
+            named, covered = {(one.type, one.status) for one in rule.conditions}, rule.scope.node_selector.compiled()
+            having = (node for node in nodes.values() for one in node.conditions if (one.type, one.status) in named)
+            sick.update(node.name for node in having if covered.matches(node.labels))
+    return frozenset(sick)
+
+
 def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozenset[str]:
     """Return the nodes that a surge's unbound replacement must stay within to keep its topology spread, if any."""
     return frozenset(
@@ -210,6 +223,12 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
 def labelled_namespaces(cluster: Cluster) -> list[str]:
     """Return the sorted names of the namespaces that are labelled for enrolment."""
     return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
+
+
+def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
+    """Return whether the policy asks for enrolment, or a namespace or a waiting pod shows that it has been in use."""
+    waiting = (pod for pod in cluster.pods.values() if pod.node is None)
+    return bool(policy.scope.enrolment or labelled_namespaces(cluster)) or any(map(is_stranded, waiting))
 
 
 def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:

@@ -12,7 +12,6 @@ from typing import Final, Protocol
 
 from policies.model.document import PolicyErrors, PolicyProblem
 from policies.model.loading import LoadedPolicy, load
-from policies.model.policy import NOT_WITH_ONCE
 from sources.input_files import InputError, read_input
 from sources.runtime import Clock, SystemClock
 
@@ -164,12 +163,12 @@ def _digest(content: bytes) -> str:
 
 def _log_warnings(loaded: LoadedPolicy) -> None:
     for warning in (*loaded.broken, *loaded.warnings):
-        if NOT_WITH_ONCE not in warning.message:
+        if warning.only_with != "single-run":
             _LOG.log(logging.INFO if warning.chosen else logging.WARNING, "policy: %s", warning)
 
 
 def log_single_run_warnings(loaded: LoadedPolicy) -> None:
     """Log the warnings that a `PolicyFile` leaves out because they do not apply to a service that keeps running."""
     for warning in loaded.warnings:
-        if NOT_WITH_ONCE in warning.message:
+        if warning.only_with == "single-run":
             _LOG.warning("policy: %s", warning)

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final, Literal
 
 from bayplan.assess.overload import Overload
-from bayplan.exits import MANDATORY_KINDS, BadSnapshot, ClusterUnreachable
+from bayplan.exits import BadSnapshot, require_listed
 from bayplan.live_signals import connect_prometheus, open_prometheus
 from bayplan.options import DEFAULT_NAMESPACE, in_pod
 from policies.model.signals import Prometheus, Signals
@@ -63,9 +63,7 @@ def read_live(
         QueryError: the given Prometheus cannot be used.
     """
     cluster = list_cluster(api)
-    for kind in MANDATORY_KINDS:
-        if kind in cluster.unreadable:
-            raise ClusterUnreachable(f"the {kind} cannot be listed: {cluster.unreadable[kind]}")
+    require_listed(cluster.unreadable)
     unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
     if prometheus is not None:
         settings = prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})

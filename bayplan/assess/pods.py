@@ -1,20 +1,18 @@
 """Which pods stand wrong, are stuck or wait although there is room, and how many pods may move at all."""
 
-import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
-from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails import storage
-from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.order import RAIL_NAMED, Trait, rails_with
+from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.eviction.rules.stuck import why_stuck
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.violations.listing import list_violations
@@ -43,27 +41,8 @@ rules:
     states: [ContainerCreating, ImagePullBackOff, ErrImagePull, InvalidImageName, CreateContainerConfigError,
              CreateContainerError]
 """
-# For each rail, what its pods have in common, and what would let them move.
-_HOLDS: Final[Mapping[str, tuple[str, str | None]]] = {
-    storage.LOCAL_STORAGE: ("local volumes", "list scratch paths in eviction.discardEmptyDirs.matching.add"),
-    storage.CLAIMS: ("volume claims", "set eviction.evictPodsWithClaims: true"),
-    storage.STATEFUL_SET: ("StatefulSets", 'annotate them with bayplan.dev/move-for-load: "true"'),
-    storage.NODE_BOUND_VOLUME: ("volumes that are bound to a node", None),
-    storage.DEVICE_CLAIMS: ("devices", None),
-    PDB: ("PodDisruptionBudgets", "let them allow one disruption"),
-    READY_FLOOR: ("few replicas that cannot surge", "run three or more replicas"),
-    READABLE: ("objects that could not be read", None),
-    pod_rails.VETOES: ("annotations that forbid eviction", "remove those that are not needed"),
-    pod_rails.SCOPE: ("excluded namespaces", "widen scope.namespaces"),
-    pod_rails.PROTECTED: ("protected namespaces", None),
-    pod_rails.CRITICAL: ("a system-critical priority", None),
-    pod_rails.BARE: ("having no controller", None),
-    pod_rails.JOB: ("running Jobs", None),
-    pod_rails.POD_GROUP: ("groups that must run together", None),
-}
+_FEW_REPLICAS: Final = "few replicas that cannot surge", "run three or more replicas"
 _NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
-_THRESHOLD: Final = re.compile(r" \((threshold|olderThan) is [^)]*\)")  # settings that the user has never seen
-_NEVER_MOVED: Final = frozenset({pod_rails.STATIC, pod_rails.DAEMON_SET})  # they belong to their node
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -113,12 +92,12 @@ def find_stuck(cluster: Cluster) -> list[PodTrouble]:
     context = EvictionContext(cluster=cluster, policy=policy, observing=True)
     given = RuleInput(cluster, policy, None, context)
     candidates = (one for rule in rules_for(policy) for each in rule.proposals(given) for one in each.candidates)
-    return [*{one.pod.uid: _stuck(one) for one in candidates}.values()]
+    return [*{one.pod.uid: _stuck(one, context) for one in candidates}.values()]
 
 
-def _stuck(candidate: Candidate) -> PodTrouble:
-    reason = _THRESHOLD.sub("", candidate.reason)
-    if reason.endswith("restarts"):
+def _stuck(candidate: Candidate, context: EvictionContext) -> PodTrouble:
+    reason = why_stuck(context.policy.rules[candidate.rule], candidate.pod, context.now)
+    if candidate.rule == "tooManyRestarts":
         reason = f"CrashLoopBackOff, {reason}"
     return PodTrouble(pod=str(candidate.pod), kind=candidate.rule, reason=reason)
 
@@ -166,7 +145,7 @@ def find_mobility(
         if pod.node is not None and pod.ready and not pod.terminating:
             if (refusal := next(lasting_refusals(pod, context), None)) is None:
                 movable.add(pod.uid)
-            elif refusal.rail not in _NEVER_MOVED:
+            elif refusal.rail not in rails_with(Trait.PART_OF_NODE):
                 held[refusal.rail, *_describe_hold(refusal, pod, context)].append(str(pod))
     holds = [
         Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
@@ -180,11 +159,12 @@ def find_mobility(
 def _describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
     """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
     rail, obstacle = refusal.rail, refusal.no_surge
-    if rail == READY_FLOOR and obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE:
-        return _NO_PROBE
-    if rail == pod_rails.SCOPE and not context.hypothetical:
+    if rail == READY_FLOOR:
+        return _NO_PROBE if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE else _FEW_REPLICAS
+    if rail == SCOPE and not context.hypothetical:
         scope = context.policy.scope
         if PodScope.of(scope, context.own_namespace, context.cluster).only_scheduler_differs(pod):
             how = "enrol their namespace" if scope.enrolment else f"set schedulerName: {scope.scheduler_names[0]}"
             return "another scheduler", how
-    return _HOLDS.get(rail, (f"the rail {rail}", None))
+    known = RAIL_NAMED[rail]
+    return known.protects or f"the rail {rail}", known.remedy.format(section=context.section).replace("`", "") or None

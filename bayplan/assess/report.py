@@ -60,10 +60,7 @@ p span { white-space: nowrap; margin-right: 10px; }
 
 def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -> str:
     """Return the whole document."""
-    first, *others = (
-        _section(one, more=_gain_bars(assessment) if one.headline.startswith("Estimate") else "")
-        for one in outline(assessment)
-    )
+    first, *others = (_section(one, more=_gain_bars(assessment) if one.is_gain else "") for one in outline(assessment))
     steps = "\n".join(map(_text, commands))
     advised = "" if assessment.judged_by.installed else f"<p>The policy:</p><pre>{escape(policy)}</pre>"
     return (

@@ -37,6 +37,7 @@ class Section:
 
     headline: str
     details: Sequence[Detail] = ()
+    is_gain: bool = False
 
 
 def describe_source(assessment: Assessment) -> str:
@@ -58,7 +59,7 @@ def sections(assessment: Assessment) -> list[Section]:
     return [
         _overloads(assessment),
         *_pods(assessment),
-        Section(_gain(assessment)),
+        Section(_gain(assessment), is_gain=True),
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),

@@ -11,8 +11,9 @@ from bayplan.doctor.surge import why_unfenced
 from bayplan.importing.finding import find_policies
 from bayplan.importing.profiles import read_profiles
 from bayplan.importing.settings import CannotImportError, Settings
+from policies.values.cluster import CLOSED_TAINT, is_closed
 from policies.values.formatting import format_share
-from policies.values.handover import CLOSED_TAINT, OpenCause, closed_until, is_being_removed, is_closed, rests_until
+from policies.values.handover import OpenCause, closed_until, is_being_removed, rests_until
 from policies.values.pods import OPENED_BECAUSE
 from sources.signals.reader import first_and_count
 

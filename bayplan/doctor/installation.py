@@ -14,7 +14,7 @@ from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_replicas
 from bayplan.options import DEFAULT_POLICY
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
-from policies.model.policy import NOT_WITH_ONCE, Policy
+from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.decode_fields import label_selector
@@ -27,7 +27,6 @@ EXTENDER: Final = "extender"
 DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
-_OTHER_SCHEDULERS: Final = "pods of default-scheduler"
 _RUN_AS_LOOP: Final = (
     "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
     "with Kustomize, add deploy/components/descheduler-deployment, then: {kubectl} delete cronjob/bayplan-descheduler"
@@ -273,11 +272,11 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         yield error("\n".join(map(str, errors.problems)), fix)
         return
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
-    needs_loop = [one for one in loaded.warnings if NOT_WITH_ONCE in one.message]
+    needs_loop = [one for one in loaded.warnings if one.only_with == "single-run"]
     if needs_loop and all("--once" in one.words for one in installation.containers if one.service == DESCHEDULER):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
-    others = [one for one in loaded.warnings if one not in needs_loop and _OTHER_SCHEDULERS not in one.message]
+    others = [one for one in loaded.warnings if one.only_with is None]
     for finding, problems, advice in (
         (error, loaded.broken, fix),
         (warning, [one for one in others if not one.chosen], fix),

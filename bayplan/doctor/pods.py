@@ -12,9 +12,8 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
-from policies.eviction.rails.limits import LIMITS, PDB
 from policies.eviction.rails.pod import SCOPE
-from policies.eviction.rails.workload import MIN_AGE, READY_FLOOR, SOURCE_NODE
+from policies.eviction.rails.workload import READY_FLOOR
 from policies.scope import PodScope, next_scheduler, workload_of
 from policies.values.cluster import NODES, PODS, SCALE
 from policies.values.evictions import Refusal
@@ -27,14 +26,7 @@ _REASONS_SHOWN: Final = 5
 _DEFAULT_SCHEDULER: Final = "default-scheduler"
 _WORKLOADS_TRIED: Final = 200
 _RANK: Final = {rail.name: rank for rank, rail in enumerate(order.RAILS)}
-_FIXES: Final = {
-    LIMITS: "set each `max` in `{section}.limits` to 1 or more",
-    SOURCE_NODE: "narrow `scope.excludeNodes`",
-    READY_FLOOR: "run more replicas, or lower `{section}.minReadyReplicas`",
-    MIN_AGE: "lower `{section}.minPodAge`",
-    PDB: "let the budgets allow at least one disruption; to list them: kubectl get pdb --all-namespaces",
-    order.MAX_GRACE: "raise `plan.maxGrace`",
-}
+_FIXES: Final = {rail.name: rail.remedy for rail in order.PLAN_RAILS if rail.remedy}
 
 
 def _live(installation: InstallationReader) -> list[Pod]:
@@ -170,7 +162,7 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
         names = " or ".join(installation.policy.scope.scheduler_names)
         return f"run a workload with `schedulerName: {names}` in a namespace that `scope.namespaces` covers"
     refusals = [(pod, list(dict.fromkeys(one.rail for one in lasting_refusals(pod, context)))) for pod in tried]
-    pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {SCOPE, *_FIXES}), SCOPE in one[1], len(one[1])))
+    pod, rails = min(refusals, key=lambda one: (len(set(one[1]) - {*_FIXES}), SCOPE in one[1], len(one[1])))
     steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
     fixes = dict(_FIXES)
     if sum(workload_of(one) == workload_of(pod) for one in pods) == 1:

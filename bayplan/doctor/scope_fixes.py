@@ -63,6 +63,4 @@ def scope_steps(installation: InstallationReader, pod: Pod, live: Sequence[Pod])
 
 def can_be_in_scope(pod: Pod, scope: PodScope) -> bool:
     """Return whether a pod could be in scope: it is neither always exempt nor in an excluded namespace."""
-    exemption = scope.exemption(pod)
-    by_setting = exemption is None or exemption.startswith("out of scope")
-    return by_setting and pod.namespace not in scope.scope.namespaces.exclude
+    return scope.always_exempt(pod) is None and pod.namespace not in scope.scope.namespaces.exclude

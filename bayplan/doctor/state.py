@@ -5,11 +5,11 @@ from typing import Final
 
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.installations import cause_kind
 from descheduler.reporting import reporter
-from policies.values.status import State
+from policies.values.status import CauseKind, State
 from sources.kube import leases
 from sources.kube.custom_resources import reports_path
-from sources.kube.informers import NOT_LISTED
 
 _FIXES: Final[dict[str, str]] = {
     State.POLICY_REJECTED: "correct the policy; `bayplan policy check` prints every error",
@@ -34,24 +34,12 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     This is only a warning, because the descheduler's report may be out of date.
     """
     status = (reader.find(reports_path(reader.namespace, reporter.NAME)) or {}).get("status", {})
-    state, cause = status.get("state", ""), status.get("cause", "")
+    state, cause, kind = status.get("state", ""), status.get("cause", ""), cause_kind(status)
+    loops = (one for one in reader.containers if one.service == DESCHEDULER and "--once" not in one.words)
     reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
-    if state == State.BLIND and _is_warming_up(cause, reader):
+    if state == State.BLIND and kind is CauseKind.NO_HISTORY and any(loops):  # a single run never builds one up
         yield note(f"the descheduler is still collecting samples: {cause}", _WAIT)
-    elif state == State.BLIND and _is_listing(cause):
+    elif state == State.BLIND and kind is CauseKind.LISTING:
         yield note("the descheduler has just started and is still listing the cluster", "no action needed")
     elif state in _FIXES and not reported:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
-
-
-def _is_listing(cause: str) -> bool:
-    """Return whether the descheduler only waits for first lists, none of which has failed."""
-    if len(cause) >= reporter.LONGEST_TEXT:  # the last kind is cut off
-        cause = cause.rpartition("; ")[0]
-    return all(part.endswith(NOT_LISTED) for part in cause.split("; "))
-
-
-def _is_warming_up(cause: str, reader: InstallationReader) -> bool:
-    """Return whether the descheduler lacks only a history that it builds up itself, which a single run never does."""
-    loops = (one for one in reader.containers if one.service == DESCHEDULER and "--once" not in one.words)
-    return "not enough history" in cause and any(loops)

@@ -7,9 +7,10 @@ from descheduler.consolidation.dry_run import consolidate_snapshot, pin_as_dict
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from policies.eviction.context import EvictionContext
 from policies.plans.consolidation.immovable import goes_with_node
+from policies.values.cluster import is_closed
 from policies.values.consolidation import Stay, StayReason
 from policies.values.formatting import format_count
-from policies.values.handover import closed_until, format_time, is_closed
+from policies.values.handover import closed_until, format_time
 from policies.values.pods import Pod
 from sources.kube.consolidation_report import decode_consolidation
 

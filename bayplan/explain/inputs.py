@@ -24,7 +24,7 @@ from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase
-from policies.eviction.rails.failed_starts import overdue_records
+from policies.eviction.rails.failed_starts import may_stop_cluster
 from policies.eviction.rules import violations
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.node_filters import ignored_resources
@@ -245,13 +245,9 @@ class LiveInputs:
         return found
 
     def _read_for_cluster_stop(self) -> None:
-        """List all pods and controllers if the rail `pods-not-starting` may need them.
-
-        That is the case when too many workloads have an eviction whose replacement pod is overdue.
-        """
-        policy = self.loaded.policy
-        overdue = overdue_records(_context(self._objects.cluster(), policy, self.records, self.namespace, measured=()))
-        if len({record.workload for record in overdue}) > policy.eviction.max_failed_workloads:
+        """List all pods and controllers if the rail `pods-not-starting` may need them."""
+        cluster, policy = self._objects.cluster(), self.loaded.policy
+        if may_stop_cluster(_context(cluster, policy, self.records, self.namespace, measured=())):
             self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, CONTROLLERS.values())])
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:

@@ -6,7 +6,7 @@ from policies.feasibility.replacement import Replacements
 from policies.model.scope import Scheduler
 from policies.values.cluster import BUILT_IN, Cluster
 from policies.values.pods import Constraints, Pod
-from policies.values.resources import CPU, MEMORY, NodeSelectorTerm, Requirement
+from policies.values.resources import CPU, MEMORY, NodeSelectorTerm
 
 
 def replacement_differences(pod: Pod, cluster: Cluster, scheduler: Scheduler) -> list[str]:
@@ -46,19 +46,14 @@ def _demands(constraints: Constraints) -> Iterator[str]:
 def _from_profile(made: Pod, placed: Pod) -> Iterator[str]:
     name, constraints = placed.scheduler_name, placed.constraints
     for one in constraints.spread[len(made.constraints.spread) :]:
-        among = " and ".join(map(_requirement, one.selector.requirements if one.selector else ()))
+        among = " and ".join(map(str, one.selector.requirements if one.selector else ()))
         yield f"defaultConstraints of {name}: maxSkew {one.max_skew} by {one.topology_key}, among pods with {among}"
     if constraints.added_node_terms is not None:
         yield f"addedAffinity of {name}: a node with {_terms(constraints.added_node_terms)}"
 
 
 def _terms(terms: tuple[NodeSelectorTerm, ...]) -> str:
-    return ", or ".join(" and ".join(map(_requirement, (*term.expressions, *term.fields))) for term in terms)
-
-
-def _requirement(requirement: Requirement) -> str:
-    values = f" ({', '.join(requirement.values)})" if requirement.values else ""
-    return f"{requirement.key} {requirement.operator}{values}"
+    return ", or ".join(" and ".join(map(str, (*term.expressions, *term.fields))) for term in terms)
 
 
 def _quantity(resource: str, amount: int) -> str:

@@ -14,10 +14,9 @@ from bayplan.importing.plugins import PACKING, Rules, percentages, validate
 from bayplan.importing.profiles import Profile
 from bayplan.importing.schedule import Schedule
 from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
-from policies.model.consolidation import ConsolidationSettings
 from policies.model.eviction import Eviction
 from policies.model.fields import FROM_TEXT
-from policies.model.plan import PlanEviction
+from policies.model.plan import ConsolidationSettings, PlanEviction
 
 _DIFFERENCE: Final = (
     "plan.consolidation; it empties a node whole or not at all, places the pods itself, and keeps 10% of the rest free"

@@ -182,7 +182,7 @@ def _left(budget: _Json, now: float) -> str:
         return f"at least {budget['left']} left"
     if budget["freesAt"]:
         return f"used up; next in {format_duration(max(1, round(unix_seconds(budget['freesAt']) - now)))}"
-    return f"{budget['left']} left"
+    return f"{budget['left']} left" + (", only for urgent moves" if 0 < budget["left"] <= budget.get("kept", 0) else "")
 
 
 def _refusals(refusals: Sequence[_Json] | None, most: int) -> list[str]:

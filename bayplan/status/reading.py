@@ -23,6 +23,7 @@ from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
+from policies.eviction.rails.limits import urgent_part
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes
 from policies.scoring.resource_scores import above
@@ -39,7 +40,7 @@ from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
-NOT_RUNNING: Final = "not-running"
+_NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
@@ -67,7 +68,7 @@ class StatusReader:
         report = self._part("state", self._report)
         state, now = self._state(report, services), installation.clock.now()
         policy = self._part("policy", self._policy)
-        if services == [] and policy is None and state["state"] in {None, NOT_RUNNING}:
+        if services == [] and policy is None and state["state"] in {None, _NOT_RUNNING}:
             return None  # `helm uninstall` keeps the report
         records = self._part("moves", self._records)
         return {
@@ -140,7 +141,7 @@ class StatusReader:
         pause = self._part("pause", self._pause)
         idle = None if services is None else _why_not_running(services)
         if idle is not None and not self._part("leader", self._has_leader):
-            state, cause = NOT_RUNNING, idle + (f"; it was last {state}" if state else "")
+            state, cause = _NOT_RUNNING, idle + (f"; it was last {state}" if state else "")
         elif stale_at is not None and stale_at < self._installation.clock.now():
             state, cause = STALE, f"the descheduler has stopped reporting; it was last {state}"
         elif pause is not None and state is not None:
@@ -262,6 +263,8 @@ def _readiness(container: InstalledContainer) -> Json:
 def _budgets(policy: Policy, records: Sequence[EvictionRecord], now: float) -> list[Json]:
     """Return the rolling limits: those that are used up first, then those with the smallest share left."""
     budgets = [*describe_budgets(policy, records, now=now), *describe_rule_budgets(policy, records, now=now)]
+    for one in budgets if policy.needs_extender else ():
+        one["kept"] = urgent_part(one["max"]) if one["section"] == "eviction" else 0
     budgets.sort(key=lambda one: one["left"] / max(1, one["max"]))
     return [one | {"freesAt": one["freesAt"] and rfc3339(one["freesAt"])} for one in budgets]
 

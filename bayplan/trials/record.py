@@ -11,7 +11,7 @@ from typing import Final
 
 import click
 
-from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable, Exit
+from bayplan.exits import Exit, require_listed
 from bayplan.explain.inputs import LiveInputs
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.live import check_destination, cluster_connection
@@ -131,9 +131,7 @@ def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path 
 def _record(recorder: ClusterRecorder, *, past: float, watch: float | None) -> None:
     with interruptible():
         cluster = list_cluster(recorder.api)
-    for kind in MANDATORY_KINDS:
-        if kind in cluster.unreadable:
-            raise ClusterUnreachable(f"the {kind} cannot be listed: {cluster.unreadable[kind]}")
+    require_listed(cluster.unreadable)
     try:
         with interruptible(), progress("reading the signals") as task:
             task.share = lambda: (recorder.end - recorder.start) / past if past else 0.0

@@ -10,8 +10,8 @@ from contextlib import suppress
 from typing import Any, Final
 
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS
-from policies.values.cluster import Node
-from policies.values.handover import CLOSED_TAINT, OpenCause, format_time, is_closed
+from policies.values.cluster import CLOSED_TAINT, Node, is_closed
+from policies.values.handover import OpenCause, format_time
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, HANDOVER_MARKS, OPENED_AT, OPENED_BECAUSE
 from sources.kube import listing
 from sources.kube.api import ApiError, Conflict, KubeApi, NotFound, Undecodable

@@ -10,11 +10,10 @@ from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.placement.saved_ranking import saved_replica_use
 from policies.scope import PodScope
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, is_closed
 from policies.values.consolidation import Consolidation, Pin
 from policies.values.evictions import RecordState
 from policies.values.formatting import format_count
-from policies.values.handover import is_closed
 from sources.snapshots.snapshot import Snapshot
 
 AS_IF_ENROLLED: Final = "No pod is placed through Bayplan yet; this answer assumes that their namespaces are enrolled"

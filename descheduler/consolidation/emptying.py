@@ -1,30 +1,33 @@
-"""Serves the planner's requests for consolidation: it closes the cheapest nodes and hands out their moves.
+"""The controller of consolidation: it closes the cheapest nodes and submits their moves as plans.
 
-`answers.py` says which nodes could go, and `descheduler/consolidation/handover.py` opens closed nodes again.
+`answers.py` says which nodes could go, and `handover.py` opens closed nodes again.
 """
 
 import logging
 import math
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import filterfalse
 from typing import Final
 
 from descheduler.consolidation.answers import Answers, CancelledError, summarize, to_report
 from descheduler.consolidation.handover import HandoverKeeper
 from descheduler.consolidation.recheck import check_moves
+from descheduler.plans.planner import PlanRun
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from policies.eviction.context import EvictionContext
-from policies.eviction.halting import cluster_halts
+from policies.eviction.rails.order import cluster_halts
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.model.fields import duration_text
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, seconds_needed
 from policies.plans.consolidation.pins import UNMEASURED
-from policies.plans.consolidation.quiet import why_not_quiet
+from policies.plans.consolidation.quiet import unquiet_nodes
 from policies.plans.purposes.consolidation import EmptyNodes
+from policies.values.cluster import is_closed
 from policies.values.consolidation import Consolidation, Move
 from policies.values.formatting import format_count, format_duration
-from policies.values.handover import closed_until, is_closed, rests_until
+from policies.values.handover import closed_until, rests_until
 from policies.values.plans import PlanPhase
 from sources.kube import api
 
@@ -44,7 +47,7 @@ _EMPTYING_SHARE: Final = 0.5  # of `removeWithin`; the rest is the autoscaler's
 
 @dataclass(slots=True)
 class Consolidator:
-    """Decides the next step of consolidation. It is called only from the planner's thread.
+    """Takes consolidation's steps. It is called only from the planner's thread.
 
     `_moves` has the moves for each closed node. They are lost with the process, whose successor opens the nodes.
     """
@@ -58,6 +61,15 @@ class Consolidator:
     _failures: int = 0
     _checked_at: float = -math.inf
     _forbidden_until: float = -math.inf
+
+    def serve(self, inquiry: RequestSolver) -> PlanningResult:
+        """Take the next step, which is a plan only while a closed node has pods that may move."""
+        decided = self.decide(inquiry)
+        if isinstance(decided, PlanningResult):
+            return decided
+        result = PlanRun(replace(inquiry, request=replace(inquiry.request, purpose=decided))).plain()
+        self.learn(result, by_hand=inquiry.memory.recovery.stopped_by_hand(inquiry.deps.reader.now()))
+        return result
 
     def decide(self, inquiry: RequestSolver) -> EmptyNodes | PlanningResult:
         """Return the moves of the next plan, or else what was done or is awaited."""
@@ -188,7 +200,7 @@ class Consolidator:
         if not inquiry.deps.replicas.live():
             return "no extender replica is alive"
         halt = next(cluster_halts(context), None)
-        return why_not_quiet(context, self.keeper.disturbances) if halt is None else str(halt)
+        return None if halt is None else str(halt)
 
     def _close_any(
         self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
@@ -197,25 +209,31 @@ class Consolidator:
 
         With pod affinity, the moves of each node in an answer may depend on those of another.
         """
-        closed = {*self._moves}
-        result = self._close_next(inquiry, question, context, answer)
-        if self._moves.keys() != closed or len((context.cluster.nodes.keys() & answer.names) - closed) <= 1:
+        closed, unquiet = {*self._moves}, unquiet_nodes(context, self.keeper.troubles())
+        result = self._close_next(inquiry, question, context, answer, unquiet)
+        others = (context.cluster.nodes.keys() & answer.names) - closed
+        if self._moves.keys() != closed or len(others) <= 1 or others <= unquiet.keys():
             return result
         single = self.answers.find_single(inquiry, question, closed)
-        second = self._close_next(inquiry, question, context, single) if single.nodes else result
+        second = self._close_next(inquiry, question, context, single, unquiet) if single.nodes else result
         return result if self._moves.keys() == closed else second
 
     def _close_next(
-        self, inquiry: RequestSolver, question: SolveInput, context: EvictionContext, answer: Consolidation
+        self,
+        inquiry: RequestSolver,
+        question: SolveInput,
+        context: EvictionContext,
+        answer: Consolidation,
+        unquiet: Mapping[str, str],
     ) -> PlanningResult:
-        """Close the cheapest node of the answer whose moves still hold and fit the limits."""
+        """Close the cheapest quiet node of the answer whose moves still hold and fit the limits."""
         nodes, reasons = context.cluster.nodes, []
         grouped = group_by_node(answer)
         names = [name for name in answer.names if name in nodes and name not in self._moves]
         if nodes.keys().isdisjoint(answer.names):  # all have been removed
             self.answers.expire()
         tried = 0
-        for name in names:
+        for name in filterfalse(unquiet.__contains__, names):
             if inquiry.queue.waits:  # in a large cluster, each check takes seconds
                 raise CancelledError
             moves = outstanding(grouped[name], context)
@@ -228,7 +246,7 @@ class Consolidator:
                 self.answers.expire()
                 if (tried := tried + 1) >= _MOST_TRIED:
                     break
-        return _waiting(next(iter(reasons), ""))
+        return _waiting(next(filter(None, (*reasons, *map(unquiet.get, names))), ""))
 
     def _close(
         self, inquiry: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]

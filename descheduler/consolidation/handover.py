@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from descheduler.consolidation import closing
-from descheduler.moves.controls import ControlsReader
+from descheduler.moves.rereading import ControlsReader
 from descheduler.reporting.events import EventWriter, about_node
 from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
@@ -27,7 +27,8 @@ from policies.plans.consolidation.opening import (
     why_halted,
     why_overdue,
 )
-from policies.values.cluster import NODES, PODS, Cluster, Node, why_unusable
+from policies.plans.consolidation.quiet import Trouble
+from policies.values.cluster import NODES, PODS, Cluster, Node, is_closed, why_unusable
 from policies.values.formatting import format_count
 from policies.values.handover import (
     LONGEST_REST,
@@ -37,7 +38,6 @@ from policies.values.handover import (
     closed_until,
     format_time,
     is_being_removed,
-    is_closed,
     opened_at,
 )
 from policies.values.pods import Pod
@@ -54,8 +54,6 @@ _RETRY_FORBIDDEN: Final = 60.0
 _RETRY_UNMARK: Final = 3600.0
 # After these, nobody may be left to open the node should the autoscaler change its mind.
 _FOR_GOOD: Final = frozenset({OpenCause.SHUTDOWN, OpenCause.SWITCHED_OFF})
-_UNSCHEDULABLE: Final = "a pod was unschedulable"
-_STRANDED: Final = "a hot node's pod had no destination"
 _OPENED: Final = "a node was opened"
 _WARNINGS: Final = frozenset({OpenCause.NOT_REMOVED, OpenCause.NOT_EMPTIED})
 
@@ -85,14 +83,15 @@ class HandoverDependencies:
 class HandoverKeeper:
     """Keeps track of the closed nodes. The watch, the cycle and the planner call it from their own threads.
 
-    `disturbances` says when each kind of event that starts a quiet time was last seen. `on_work` is called every few
-    seconds while a closed node still has pods.
+    `disturbances` says when each kind of event that starts a quiet time on every node was last seen. `on_work` is
+    called every few seconds while a closed node still has pods.
     """
 
     def __init__(self, deps: HandoverDependencies) -> None:
         self._deps = deps
         self._identity = f"{deps.namespace}/{deps.holder}"
-        self.disturbances = dict.fromkeys((_UNSCHEDULABLE, _STRANDED, _OPENED), -math.inf)
+        self.disturbances = {_OPENED: -math.inf}
+        self._troubles: dict[object, Trouble] = {}  # the newest of each controller, or of each bare pod
         self.on_work: Callable[[], None] = lambda: None
         self._closed: dict[str, Node] = {}
         self._opened_at: dict[str, float] = {}
@@ -118,6 +117,10 @@ class HandoverKeeper:
         """The nodes that this process has closed, as of the last look."""
         return self._reported
 
+    def troubles(self) -> list[Trouble]:
+        """Return the recent events that start a quiet time."""
+        return [*self._troubles.copy().values(), *(Trouble(*pair) for pair in self.disturbances.items())]
+
     def held(self) -> set[str]:
         """Return the nodes that this process has closed, except those that it or an autoscaler is about to act on."""
         nodes = (node for node in self._closed.copy().values() if self._is_own(node) and not is_being_removed(node))
@@ -131,15 +134,15 @@ class HandoverKeeper:
         elif change.kind == NODES:
             self._see(after)
         elif change.kind == PODS and after is not None and after.node is None and is_waiting(after):
-            self.disturbances[_UNSCHEDULABLE] = max(self.disturbances[_UNSCHEDULABLE], after.unschedulable_since)
+            self._remember(after, "was unschedulable", after.unschedulable_since)
             if self._closed and (before is None or not is_waiting(before)):
                 self._nudge()
 
     def hear_cycle(self, cluster: Cluster, stranded: Iterable[str]) -> None:
         """Take a cycle's snapshot, and the UIDs of the pods that should leave a hot node but have no destination."""
         self._stranded = tuple(stranded)
-        if self._stranded:
-            self.disturbances[_STRANDED] = cluster.now
+        for pod in filter(None, map(cluster.pods.get, self._stranded)):
+            self._remember(pod, "had no destination off its hot node", cluster.now)
             self._nudge()
         if self._deps.watch is None:
             for node in cluster.nodes.values():
@@ -192,6 +195,10 @@ class HandoverKeeper:
             return
         self._nudged.clear()
         self._looks_at = at + _LOOK_EVERY
+        for key, trouble in self._troubles.copy().items():
+            # Twice the quiet time, since a pod also explains the quiet time of a node that is added for it.
+            if deps.now() - trouble.at > 2 * deps.policy().plan.consolidation.quiet_for:
+                del self._troubles[key]
         if not (self._closed or self._opened_at or self._reported):
             return
         if not deps.leads():
@@ -311,6 +318,11 @@ class HandoverKeeper:
 
     # ------------------------------------------------------------------ bookkeeping
 
+    def _remember(self, pod: Pod, what: str, at: float) -> None:
+        known = self._troubles.get(key := pod.owner or pod.uid)
+        if known is None or known.at < at:
+            self._troubles[key] = Trouble(f"{pod} {what}", at, [pod])
+
     def _is_own(self, node: Node) -> bool:
         # A restarted container may have its predecessor's name.
         return is_closed(node) and closed_by(node) == self._identity and node.name in self._own
@@ -320,7 +332,7 @@ class HandoverKeeper:
             known, self._closed[node.name] = self._closed.get(node.name), node
             if known is None:
                 self._nudge()
-        elif self._closed.pop(node.name, None) is not None:
+        elif self._closed.pop(node.name, None) is not None and opened_at(node) is None:
             self.disturbances[_OPENED] = self._deps.now()  # `bayplan give-back` leaves no annotation
         if (at := opened_at(node)) is None:
             self._opened_at.pop(node.name, None)

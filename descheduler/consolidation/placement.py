@@ -25,7 +25,7 @@ from policies.model.rules import soft
 from policies.model.rules.base import RuleSettings
 from policies.values.cluster import WorkloadRef
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import Constraints, Pod, PodTerm, is_stateful
+from policies.values.pods import Constraints, ExpectedPod, Pod, PodTerm, is_stateful
 from policies.values.resources import PODS
 
 Term = TypeVar("Term")
@@ -64,7 +64,8 @@ class PlacementGuards:
         fixed: dict[WorkloadRef | None, Counter[int]] = defaultdict(Counter)
         for pod in layout.partition.standing:
             if not pod.terminating and pod.detached is None and pod.node in layout.rows.row:
-                fixed[refs.get(pod.uid.removesuffix("+"))][layout.ground.row_of(pod)] += 1
+                uid = pod.replaces if isinstance(pod, ExpectedPod) else pod.uid
+                fixed[refs.get(uid)][layout.ground.row_of(pod)] += 1
         nodes, evenly = tuple(range(len(layout.rows.nodes))), self._covered_by(soft.DuplicatesRule)
         slots = int(layout.occupancy.allocatable(PODS).max(initial=0))
         for ref, members in grouped((refs[pod.uid], at) for at, pod in enumerate(layout.pods)).items():

@@ -1,7 +1,7 @@
 """Builds the solver's consolidation problem from a survey of the cluster."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Final
 
@@ -14,6 +14,9 @@ from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, rep
 from descheduler.plans.problem import item_of
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Problem, Site
+from policies.eviction.verdict.intents import CONSOLIDATE
+from policies.eviction.verdict.nodes import allowed_nodes
+from policies.feasibility.occupancy import Mask
 from policies.values.resources import CPU, MEMORY, NOTHING
 
 _PRICE_STEPS: Final = 10_000  # the weight of the dearest node
@@ -52,14 +55,17 @@ def pose(survey: Survey) -> PosedConsolidation:
 
 def _placement_problem(survey: Survey, layout: ProblemLayout) -> Problem:
     demand, guards = ResourceDemand.of(layout), PlacementGuards(layout, closed=survey.question.must_empty)
-    eligible = constraints.eligibility(layout, demand, within=guards.within)
+    allowed = allowed_nodes(replace(CONSOLIDATE, needs_signals=survey.load.in_force), layout.forecast)
+    # A node that is closed to all accepts no pod. As a constraint of each pod, it would look as if they were pinned.
+    closed = ~allowed(None)
+    eligible = constraints.eligibility(layout, demand, within=guards.within, allowed=lambda pod: allowed(pod) | closed)
     amounts = demand.amounts.plus(survey.load.amounts(layout, survey.coming))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
     tiers = dict.fromkeys((pod.priority for pod in layout.pods), 0)
     return Problem(
         resources=amounts.resources,
-        sites=tuple(_sites(survey, amounts)),
+        sites=tuple(_sites(survey, amounts, ~closed)),
         items=tuple(
             item_of(pod, layout, requests=amounts.requests[at], eligible=eligible.of[at], priorities=tiers)
             for at, pod in enumerate(layout.pods)
@@ -73,7 +79,7 @@ def _placement_problem(survey: Survey, layout: ProblemLayout) -> Problem:
     )
 
 
-def _sites(survey: Survey, amounts: Amounts) -> Iterator[Site]:
+def _sites(survey: Survey, amounts: Amounts, allowed: Mask) -> Iterator[Site]:
     refusing = survey.refusing | survey.load.overloaded(survey.coming)
     names = [name.removesuffix(" of replacements") for name in amounts.resources]
     for row, node in enumerate(survey.occupancy.rows.nodes):
@@ -82,7 +88,7 @@ def _sites(survey: Survey, amounts: Amounts) -> Iterator[Site]:
             name=node.name,
             room=tuple(room - reserved[name] for name, room in zip(names, amounts.room[row], strict=True)),
             allocatable=amounts.allocatable[row],
-            accepts=bool(survey.serving[row]) and node.name not in refusing,
+            accepts=bool(survey.serving[row] and allowed[row]) and node.name not in refusing,
         )
 
 

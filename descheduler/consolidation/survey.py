@@ -26,7 +26,7 @@ from policies.plans.consolidation.pins import UNMEASURED, PinFinder, can_wait_fo
 from policies.values.consolidation import Pin, Stay, StayReason
 from policies.values.evictions import Refusal
 from policies.values.handover import is_deletion_candidate
-from policies.values.pods import Pod
+from policies.values.pods import ExpectedPod, Pod
 from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
 
 _STAYS_ANYWAY: Final = 10**6  # more than a cluster has nodes
@@ -71,7 +71,7 @@ class Survey:
 
     def __init__(self, question: ConsolidationInput, *, moving: Collection[str] | None = None) -> None:
         self.question = question
-        self.context = context = under_consolidation(question.context)
+        self.context = context = under_consolidation(replace(question.context, standings=question.measured.standings))
         self.occupancy = context.new_occupancy()
         self.load = PeakLoad(context, question.measured, enforcing=question.enforcing)
         self.stays: dict[str, Stay] = {}
@@ -85,7 +85,7 @@ class Survey:
         leaving = {name for name, node in nodes.items() if is_deletion_candidate(node)} - question.must_empty
         self.serving = ~named({*self.out_of_service, *leaving, *(self.load.congested - question.must_empty)})
         evened_out = {name for name, node in nodes.items() if evened_out_by(node, context.policy)}
-        self.refusing = {*evened_out, *self.load.unmeasured, *question.avoid, *question.must_empty}
+        self.refusing = {*evened_out, *question.avoid, *question.must_empty}
         self.pools = spare.find_pools(context, self.occupancy, among=self.serving)
         self._finder = PinFinder(context, resting=question.resting)
         self._movable = [*self._judge_pods(moving)]
@@ -177,7 +177,7 @@ class Survey:
     def _reserve_for_pods_without_node(self) -> None:
         pods = spare.pods_without_node(self.context, self.out_of_service)
         for pod, node, _ in spare.place_pods(pods, self.occupancy, among=self.open, rank=self._rank()):
-            self.coming.append(replace(pod, uid=f"{pod.uid}+", node=node))
+            self.coming.append(ExpectedPod.like(pod, node=node, replaces=pod.uid))
             self._keep(node, StayReason.NEEDED, f"it keeps room for {pod}, which needs a node")
         for pod in self.coming:
             if pod.node not in self.question.must_empty:

@@ -5,8 +5,8 @@ from dataclasses import dataclass, field
 from typing import Protocol
 
 from descheduler.ledger.keeper import LedgerKeeper
-from descheduler.moves.controls import ControlsReader, StopTracker
 from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest
 from descheduler.reporting.events import EventWriter
@@ -15,22 +15,10 @@ from descheduler.reporting.reporter import Reporter
 from policies.eviction.rules.registry import RULES, Rule
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import Cluster
-from policies.values.evictions import Victim
 from sources.kube.api import KubeApi
+from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
 from sources.signals.reader import Inventory, SignalReader
-
-
-class ClusterSource(Protocol):
-    """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
-
-    def snapshot(self) -> Cluster:
-        """Return a cluster snapshot. Its `unreadable` lists the object kinds that could not be read."""
-        ...
-
-    def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading every object that could forbid this victim's eviction."""
-        ...
 
 
 class MeasurementSink(Protocol):
@@ -47,7 +35,7 @@ class CycleDependencies:
 
     `signals` returns a policy's signal reader, restricted to the nodes and pods in an `Inventory`. The reader is reused
     while the policy is unchanged. `policy` returns the current policy, which may have changed since the cycle began.
-    `gate` stops single evictions and plans from running at the same time.
+    `gate` lets single moves and the running plan claim in turn.
 
     `ask` requests a relief plan for candidates without a destination, and `tell_plans` passes node measurements to the
     planner. `tell_handover` passes on the snapshot, and the pods that a closed node might relieve. `rejection` returns
@@ -74,13 +62,16 @@ class CycleDependencies:
     ask: Callable[[PlanRequest], None] = lambda _: None
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
-    tell_handover: Callable[[Cluster, Iterable[str]], None] = lambda *_: None
+    tell_handover: Callable[[Cluster, Iterable[str]], None] | None = None
     stops: StopTracker = field(default_factory=StopTracker)
     warm_up: float = 0.0
+    controls: ControlsReader = field(init=False)
+    contexts: ContextReader = field(init=False)
 
-    @property
-    def controls(self) -> ControlsReader:
-        """A reader for the state outside the policy that can halt evictions, such as a pause."""
-        return ControlsReader(
+    def __post_init__(self) -> None:
+        """Build the readers that the steps of a cycle share."""
+        controls = ControlsReader(
             api=self.api, namespace=self.own_namespace, clock=self.clock, rejection=self.rejection, stops=self.stops
         )
+        object.__setattr__(self, "controls", controls)
+        object.__setattr__(self, "contexts", ContextReader(self.clusters, controls, ScaleReader(self.api, self.clock)))

@@ -15,7 +15,7 @@ from typing import Final
 from descheduler import evictor
 from descheduler.evictor import AnswerKind
 from policies.model.policy import Policy
-from policies.scope import is_stranded, labelled_namespaces, wanted_enrolment, with_enrolment
+from policies.scope import labelled_namespaces, wanted_enrolment, with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.enrolment import NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod
@@ -44,15 +44,8 @@ class EnrolmentKeeper:
     _logged: str = field(default="", init=False)
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
-        """Turn enrolment on or off as needed, and return the cluster with its enrolled namespaces filled in.
-
-        Makes no API call if there is no sign that enrolment is in use.
-        """
-        labelled = labelled_namespaces(cluster)
-        waiting = (pod for pod in cluster.pods.values() if pod.node is None)
-        if not (policy.scope.enrolment or labelled or any(map(is_stranded, waiting))):
-            return cluster
-        return with_enrolment(cluster, self._keep(policy, labelled))
+        """Turn enrolment on or off as needed, and return the cluster with its enrolled namespaces filled in."""
+        return with_enrolment(cluster, self._keep(policy, labelled_namespaces(cluster)))
 
     def fail_open(self) -> None:
         """Turn enrolment off if the second scheduler is down. For use when no cycle can run.

@@ -3,10 +3,11 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
-from itertools import compress
+from functools import partial
+from itertools import compress, islice
 from typing import Any, Final
 
 from descheduler.cycle.state import (
@@ -24,25 +25,29 @@ from policies.eviction import benefit
 from policies.eviction.memory import GROWTH_SPAN
 from policies.eviction.rules.analysis import (
     arithmetic,
+    build_candidate,
     pod_scores,
     pods_to_size,
     short_of_memory,
     troubled_source_nodes,
     with_memory,
+    with_pod_use,
 )
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
+from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
 from policies.scoring.contention import without_departed
 from policies.values.cluster import Cluster
-from policies.values.evictions import Landing
+from policies.values.evictions import Action, Candidate, Landing, Proposal
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Grid, Traces
 from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
+_MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
 
 class CycleSignals:
@@ -92,6 +97,18 @@ class CycleSignals:
         with self._timed("evaluate"):
             return state.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
 
+    def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
+        """Add their measured use to the first candidates of the rules that read no signals themselves."""
+        moving = (one for proposal in proposals for one in proposal.candidates if one.action is Action.MOVE)
+        pods = [*islice((one.pod for one in moving if not intent_of(one, state.policy).for_load), _MOST_MEASURED)]
+        measured = measure_pods(pods, state=state, open_reader=partial(self._open_reader, loaded))
+
+        def with_use(candidate: Candidate) -> Candidate:
+            known = None if candidate.scores else measured.get(candidate.pod.uid)
+            return candidate if known is None else replace(candidate, scores=known.scores)
+
+        return [replace(one, candidates=tuple(map(with_use, one.candidates))) if measured else one for one in proposals]
+
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
         """Read each workload's usage of the additive resources, whose load moves with a pod."""
         resources = state.policy.signals.resources
@@ -130,8 +147,9 @@ class CycleSignals:
                 reader = self._open_reader(
                     loaded, replace(state.leavers, traces=state.trace_scope if self._scoped else None)
                 )
-                span = state.policy.debounce
-                traces |= {name: reader.traces(name, state.cluster.now, span=span) for name in missing}
+                for name in missing:  # a pod that left before the debounce began is in the rates for another window
+                    span = state.policy.debounce + state.policy.signals.resources[name].rate_window
+                    traces[name] = reader.traces(name, state.cluster.now, span=span)
             with self._timed("evaluate"):
                 judged = state.without_gone(traces)
         return judged
@@ -247,3 +265,15 @@ def _measured_use(state: CycleState, resource: str, reader: SignalReader, pods: 
         nodes=dict(compress(zip(saturation.nodes, used.tolist(), strict=True), usable.tolist())),
         pods={pod.uid: scores[str(pod)] for pod in pods if str(pod) in scores},
     )
+
+
+def measure_pods(
+    pods: Collection[Pod], *, state: CycleState, open_reader: Callable[[Inventory], SignalReader]
+) -> Mapping[str, Candidate]:
+    """Query the use of a few pods, and return them as candidates by UID."""
+    if not pods or state.analysis is None:
+        return {}
+    signals, reader = state.policy.signals, open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
+    additive = (name for name, one in signals.resources.items() if one.additive and signals.measure_pods(name))
+    measured = with_pod_use(state.analysis, {name: reader.pods(name, state.cluster.now) for name in additive})
+    return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}

@@ -13,6 +13,7 @@ import numpy as np
 
 from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger
+from descheduler.moves.rereading import KnownLoad
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import idle_workloads
@@ -84,24 +85,30 @@ class CycleState:
         """The pods whose usage the rules need."""
         return frozenset() if self.analysis is None else analysis.pods_to_compare(self.analysis)
 
-    def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the rails check candidates against."""
-        return EvictionContext(
-            cluster=self.cluster,
-            policy=self.policy,
-            observing=self.observing,
-            records=self.ledger.records,
-            own_namespace=own_namespace,
-            measured=() if self.analysis is None else self.analysis.saturation.row,
-            controls=self.controls,
+    @property
+    def load(self) -> KnownLoad:
+        """What checks need to know of the signals."""
+        measured = () if self.analysis is None else self.analysis.saturation.row
+        return KnownLoad(
+            measured=measured,
+            standings=self.standings,
+            troubled=self.troubled,
+            heating=frozenset() if self.analysis is None else self.analysis.contention.heating,
             idle=self.idle,
             expected=self.expected,
         )
 
+    def context(self, *, own_namespace: str) -> EvictionContext:
+        """Return the context that the rails check candidates against."""
+        context = self.load.context(
+            self.cluster, self.ledger, self.policy, own_namespace=own_namespace, observing=self.observing
+        )
+        return replace(context, controls=self.controls)
+
     @property
     def leavers(self) -> Inventory:
         """The inventory for reading the usage of pods that recently left a node: those pods, and all nodes."""
-        since = self.cluster.now - self.policy.debounce - self.policy.signals.step
+        since = self.cluster.now - self.policy.debounce - settling_time(self.policy)
         if self.analysis is None:
             return Inventory(nodes=self.cluster.nodes, pods=departures.possible_departures(self.cluster, since=since))
         return Inventory(
@@ -150,7 +157,8 @@ class CycleState:
         turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
         expected = _expected_use(self.analysis, self.history_with(workloads), turns)
         standings = _standings(self.analysis, expected, turns)
-        return replace(self, standings=standings, expected=expected, idle=idle_workloads(workloads.get(CPU)))
+        idle = idle_workloads(workloads.get(CPU)) if self.policy.eviction.placeholder_room else frozenset()
+        return replace(self, standings=standings, expected=expected, idle=idle)
 
     def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
         """Return the signals together with the present usage by workload of each resource."""
@@ -223,7 +231,7 @@ def _standings(
         replicas=expected.replicas,
     )
     return score_nodes(
-        seen.saturation,
+        analysis.present_saturation(seen),
         include_slack=seen.policy.buoyancy.include_slack,
         slacks=objectives.node_slacks(seen.objectives),
         loads=analysis.with_memory_growth(seen, estimator.of_all(turns)),
@@ -302,10 +310,10 @@ def settling_time(policy: Policy) -> float:
     return max(windows, default=0.0) + policy.signals.step
 
 
-def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str]) -> Iterator[str]:
-    """Yield the UIDs of the pods that would leave an overloaded node if another node had room and headroom."""
+def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str], urgent: Container[str] = ()) -> Iterator[str]:
+    """Yield the UIDs of the pods that lack a destination, on overloaded nodes or proposed by the `urgent` rules."""
     for outcome in outcomes:
-        if outcome.victim is None and outcome.proposal.node in troubled:
+        if outcome.victim is None and (outcome.proposal.node in troubled or outcome.proposal.rule in urgent):
             lacking = (each for each, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
             yield from (each.pod.uid for each in lacking if each.action is Action.MOVE and not each.hypothetical)
 

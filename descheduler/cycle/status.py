@@ -12,11 +12,11 @@ from descheduler.evictor import AnswerKind
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
 from policies.eviction.context import EvictionContext
-from policies.eviction.halting import cluster_halts
 from policies.eviction.moves import surge_of
-from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED, READABLE, UNUSABLE_NODES, is_paused
+from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, is_paused
 from policies.eviction.rails.history import resting_rules
 from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
+from policies.eviction.rails.order import cluster_halts, state_under
 from policies.eviction.reservations import landed_on
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis
@@ -24,16 +24,16 @@ from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
-from policies.values.plans import CONSOLIDATION
 from policies.values.signals import Freshness, Grid, SignalHistory
-from policies.values.status import State, Status
+from policies.values.status import CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
 from sources.runtime import Clock
 
 _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 
 
-_STATE_OF_RAIL: Final = {PAUSED: State.PAUSED, POLICY_REJECTED: State.POLICY_REJECTED, READABLE: State.BLIND}
+_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, "no-history": CauseKind.NO_HISTORY}  # by rail
+_ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
 _GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached per namespace
 
 
@@ -41,26 +41,30 @@ def status_of(
     state: CycleState, context: EvictionContext, outcomes: Iterable[Outcome], *, denied: str | None = None
 ) -> Status:
     """Return the status after a cycle. `denied` describes the missing eviction permission, if any."""
-    causes: dict[State, str] = {}
+    causes: dict[State, str | Refusal] = {}
     if denied is not None:
         causes[State.NO_RIGHT_TO_EVICT] = denied
     if (blind := next(_blind_spots(state), None)) is not None:
         causes[State.BLIND] = blind
     pace = ""
     for refusal in (*cluster_halts(context), *_cluster_refusals(outcomes)):
-        if refusal.rail in _STATE_OF_RAIL:
-            causes.setdefault(_STATE_OF_RAIL[refusal.rail], refusal.message)
+        if (shown := state_under(refusal)) is not State.STOPPED:
+            causes.setdefault(shown, refusal.message)
         elif refusal.rail == LIMITS:  # an exhausted limit is the configured pace, not a fault
             pace = f"; {refusal}"
         elif not context.observing:
-            causes.setdefault(State.STOPPED, str(refusal))
+            causes.setdefault(State.STOPPED, refusal)
     if context.observing:
         halt = next(cluster_halts(replace(context, observing=False)), None)
         remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
-        return Status(causes | {State.OBSERVING: f"eviction.mode is observe{remark}"})
-    if rests := [refusal.message for refusal in resting_rules(context)]:
+        causes[State.OBSERVING] = f"eviction.mode is observe{remark}"
+    elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)
-    return Status(causes or {State.ACTING: f"eviction.mode is enforce{pace}"})
+    kinds = {key: _KINDS[one.rail] for key, one in causes.items() if isinstance(one, Refusal) and one.rail in _KINDS}
+    if pause := context.controls.pause:
+        kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
+    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: f"eviction.mode is enforce{pace}"}
+    return Status(texts, kinds, pause.checksum if pause else "")
 
 
 def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
@@ -68,17 +72,16 @@ def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
 
     Too many unusable nodes are no sign of an outage while an autoscaler removes one that consolidation has handed over.
     """
-    expected = {PAUSED, POLICY_REJECTED}
-    if any(is_being_removed(context.cluster.nodes[name]) for name in context.view.closed):
-        expected.add(UNUSABLE_NODES)
-    return (stop for stop in cluster_halts(context) if stop.rail not in expected)
+    stops = (stop for stop in cluster_halts(context) if state_under(stop) not in {State.PAUSED, State.POLICY_REJECTED})
+    removing = any(is_being_removed(context.cluster.nodes[name]) for name in context.view.closed)
+    return (stop for stop in stops if not (removing and stop.rail == UNUSABLE_NODES))
 
 
 def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
     return (refusal for outcome in outcomes for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
 
 
-def _blind_spots(state: CycleState) -> Iterator[str]:
+def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
     """Yield a message for each input that the cycle lacked, most serious first."""
     policy, analysis = state.policy, state.analysis
     if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
@@ -90,7 +93,7 @@ def _blind_spots(state: CycleState) -> Iterator[str]:
     failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
     yield from (f"{step}: {state.troubles[step]}" for step in failed)
     if analysis is not None:
-        yield from map(str, filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis))))
+        yield from filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis)))
         yield from _history_gaps(analysis)
 
 
@@ -202,8 +205,10 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
         metrics.decisions.labels(line.rule, line.kind).inc()
         if line.kind is DecisionKind.REFUSED:
             metrics.refusals.labels(line.rail, line.rule).inc()
-        if line.answer and line.kind is not DecisionKind.SURGING:
-            metrics.evictions.labels(line.rule, line.answer.split(":")[0], result.mode).inc()
+        if line.answer_kind and line.kind is not DecisionKind.SURGING:
+            metrics.evictions.labels(
+                line.rule, _ANSWER_LABELS.get(line.answer_kind, line.answer_kind), result.mode
+            ).inc()
         if line.kind in _EVICTIONS:
             metrics.workload_evicted(line.workload)
     for record in result.moves:
@@ -236,7 +241,9 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    counted = [record for record in context.records if context.uses_limits(record) and record.rule != CONSOLIDATION]
+    counted = [
+        one for one in context.records if context.uses_limits(one) and not context.policy.own_limits_of(one.rule)
+    ]
     for limit in context.policy.eviction.limits:
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"

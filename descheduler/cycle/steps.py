@@ -43,6 +43,7 @@ from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from policies.eviction import choosing
+from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.reservations import reserve_destination
@@ -50,20 +51,21 @@ from policies.eviction.rules.registry import rules_for
 from policies.eviction.swaps import Swap
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
+from policies.model.policy import swapping_rules
+from policies.plans.claimed import PlanClaims
 from policies.plans.purposes.registry import enabled_purposes
+from policies.scope import uses_enrolment
 from policies.scoring.resource_scores import Measured
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
-from policies.values.status import State, Status
-from sources.kube import api
-from sources.kube.enrolment import EnrolmentReader
-from sources.kube.workloads import ScaleReader, controller_refs
+from policies.values.status import CauseKind, State, Status
+from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
-_GATE_POLL_SECONDS: Final = 0.25  # seconds between checks for the end of a plan
+_GATE_POLL_SECONDS: Final = 0.25  # seconds between tries to take the lock
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,26 +84,18 @@ class Recheck:
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim if it may still be evicted, or else the refusal."""
-        try:
-            fresh = self.deps.clusters.fresh(victim)
-        except api.ApiError as error:
-            return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
-        scales = ScaleReader(self.deps.api, self.deps.clock)
-        fresh = scales.add_to(fresh, self.state.policy, only=controller_refs(victim.candidate.pod), fresh=True)
-        fresh = EnrolmentReader(self.deps.api, self.deps.own_namespace, self.deps.clock).add_to(
-            fresh, self.state.policy
-        )
-        cluster, ledger = on_one_clock(fresh, ledger)
+        deps, state = self.deps, self.state
+        context = deps.contexts.reread(victim, ledger, state.policy, state.load, observing=state.observing)
+        if isinstance(context, Refusal):
+            return context
         # Take the larger age: the server's clock may have been set back.
-        age = max(cluster.now - self.state.cluster.now, self.deps.clock.monotonic() - self.at)
-        now = replace(self.state, cluster=cluster, ledger=ledger)
-        stale = age > self.state.policy.signals.stale_after
-        if stale:
-            now = self.again(cluster, ledger)
-        rules = [rule for rule in rules_for(now.policy, self.deps.rules) if rule.name == victim.candidate.rule]
+        age = max(context.now - state.cluster.now, deps.clock.monotonic() - self.at)
+        now = replace(state, cluster=context.cluster, ledger=ledger)
+        if stale := age > state.policy.signals.stale_after:
+            now = replace(self.again(context.cluster, ledger), controls=context.controls)
+            context = now.context(own_namespace=deps.own_namespace)
+        rules = [rule for rule in rules_for(now.policy, deps.rules) if rule.name == victim.candidate.rule]
         measured = all(rule.needs_signals for rule in rules)
-        context = now.context(own_namespace=self.deps.own_namespace)
-        context = replace(context, controls=self.deps.controls.read(now.policy))
         if (stale or not measured) and not _proposes(propose(now, rules, context=context), victim):
             return Refusal(
                 NO_LONGER_PROPOSED,
@@ -155,9 +149,11 @@ class Cycle:
                 state, landed = self._verify(state)
                 state, judged = self._judge(state, loaded)
             state, outcomes, swaps = self._decide(state, loaded)
-        self.moves.troubled = state.troubled
+        self.moves.load = state.load
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
-        self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled))
+        if self._deps.tell_handover is not None:
+            urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
+            self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
         with self._timed("act"):
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
         self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
@@ -194,7 +190,9 @@ class Cycle:
         with self._timed("snapshot"):
             cluster, known = on_one_clock(deps.clusters.snapshot(), ledger)
             self.moves.sweep(cluster)
-            cluster = self._scales.add_to(self.enrolment.add_to(cluster, loaded.policy), loaded.policy)
+            if uses_enrolment(cluster, loaded.policy):
+                cluster = self.enrolment.add_to(cluster, loaded.policy)
+            cluster = self._scales.add_to(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
         return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
 
@@ -210,11 +208,36 @@ class Cycle:
         with self._timed("decide"):
             view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
             context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
-            outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
-            if self._deps.gate.plan:  # by the time that the running plan has ended, a swap would be outdated
-                return state, outcomes, ()
-            swaps = swapping.search(outcomes, state, context, open_reader=partial(self._deps.signals, loaded))
-            return state, swapping.mention(swaps, outcomes), swaps
+            return state, *self._choose(proposals, state, context, loaded)
+
+    def _choose(
+        self, proposals: Iterable[Proposal], state: CycleState, context: EvictionContext, loaded: LoadedPolicy
+    ) -> tuple[tuple[Outcome, ...], tuple[Swap, ...]]:
+        """Serve the proposals by urgency. Swaps are for load, so they come before the moves that can wait."""
+        urgency = state.policy.urgency_of
+        proposals = self._signals.with_own_use(sorted(proposals, key=lambda one: urgency(one.rule)), state, loaded)
+        claims = self._plan_claims(context) if proposals else None
+        context = context if claims is None else replace(context, beside_plan=claims.usable)
+        outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+        if claims and (first := claims.in_the_way_of(outcomes, state.standings, state.troubled)):
+            self._deps.gate.ask_to_end(claims.plan.name, f"the move of {first.pod} by the rule {first.rule}")
+        if not swapping_rules(state.policy):
+            return outcomes, ()
+        if self._deps.gate.plan and (claims is None or claims.purpose.expires):
+            return outcomes, ()  # a swap cannot end this plan, and would be outdated after it
+        urgent = tuple(one for one in outcomes if not urgency(one.proposal.rule).can_wait)
+        swaps = swapping.search(urgent, state, context, open_reader=partial(self._deps.signals, loaded))
+        if swaps and (others := [one for one in proposals if urgency(one.rule).can_wait]):
+            # A pod that arrived on one of its nodes would outdate the swap.
+            taken = state.troubled | {*swaps[0].targets.values()}
+            outcomes = urgent + choosing.choose(
+                others, swapping.after(urgent, context, swaps[0]), state.standings, taken
+            )
+        return swapping.mention(swaps, outcomes), swaps
+
+    def _plan_claims(self, context: EvictionContext) -> PlanClaims | None:
+        running = self._deps.gate.running
+        return None if running is None else PlanClaims(*running, context)
 
     def settle(self) -> Ledger | LedgerUnreadable:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
@@ -246,7 +269,7 @@ class Cycle:
     def _judge(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
         """Record how much overload earlier moves have removed. Only the leader does this."""
         deps = self._deps
-        if not deps.leads() or not deps.keeper.stores_benefits:
+        if not (state.ledger.records and deps.leads() and deps.keeper.stores_benefits):
             return state, ()
         news = judge(state, partial(deps.signals, loaded))
         written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
@@ -270,6 +293,8 @@ class Cycle:
 
         def draft(victim: Victim) -> EvictionRecord:
             record = evicting.draft_record(victim, policy_hash=loaded.hash)
+            if not state.policy.steering.reserve_destination:
+                return record
             return reserve_destination(record, victim.candidate.pod, state.context(own_namespace=deps.own_namespace))
 
         waiter = ReservationWaiter(api=deps.api, namespace=deps.own_namespace, clock=deps.clock, pause=deps.pause)
@@ -292,25 +317,28 @@ class Cycle:
             pause=deps.pause,
             clock=deps.clock,
             rng=self._rng,
+            lock=partial(deps.gate.single, wait=self._gate_wait(state)),
         )
 
         def again(cluster: Cluster, known: Ledger) -> CycleState:
             return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
 
-        with deps.gate.single(wait=self._gate_wait(state) if victims else lambda: False) as refusal:
-            if refusal is not None:
-                return tuple(EvictionAttempt(victim=victim, refusal=refusal) for victim in victims)
-            revalidate = Recheck(deps, state, again, at=at)
-            return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
+        recheck = Recheck(deps, state, again, at=at)
+
+        def revalidate(victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+            # The plan may have begun since the decision.
+            claims = self._plan_claims(state.context(own_namespace=deps.own_namespace)) if deps.gate.plan else None
+            if claims is None:
+                return recheck(victim, ledger=ledger, done=done)
+            refusal = claims.check(victim.candidate, victim.destination)
+            return refusal or recheck(victim, ledger=ledger, done=(*done, *claims.steps_before(victim.candidate.rule)))
+
+        return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
     def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
-        """Return the `wait` callback for `EvictionGate.single`. It gives up when the next cycle is due."""
-        ends = self._deps.clock.monotonic() + state.policy.signals.step
-
-        def wait() -> bool:
-            return self._deps.clock.monotonic() < ends and not self._deps.pause(_GATE_POLL_SECONDS)
-
-        return wait
+        """Return the `wait` callback for `EvictionGate.single`. All of a cycle's victims together wait for one step."""
+        polls = iter(range(math.ceil(state.policy.signals.step / _GATE_POLL_SECONDS)))
+        return lambda: next(polls, None) is not None and not self._deps.pause(_GATE_POLL_SECONDS)
 
     # ------------------------------------------------------------------ plans
 
@@ -339,15 +367,16 @@ class Cycle:
         if not all(purpose.expires for purpose in enabled_purposes(state.policy)):
             self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
         swapped = {swap.leaving.node for swap in swaps}
-        for_load = (one for one in outcomes if not state.policy.serves_every_scheduler(one.proposal.rule))
-        candidates = [
-            uids for one in for_load if one.proposal.node not in swapped and (uids := without_destination(one))
-        ]
-        if candidates and plan.relief:
-            pods = self._signals.additive_use(known, loaded)
-            self._deps.ask(
-                relief_request(candidates, collect_measurements(known, pods=pods, workloads=workloads), at=at)
-            )
+        stuck: dict[str, list[tuple[str, ...]]] = {}  # by the rule whose own limits apply, if it has any
+        for one in outcomes:
+            rule, settings = one.proposal.rule, state.policy.rules.get(one.proposal.rule)
+            for_load = not state.policy.serves_every_scheduler(rule)
+            if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
+                stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
+        if stuck and plan.relief:
+            rule = [*stuck][int(at // state.policy.signals.step) % len(stuck)]  # they take turns
+            measured = collect_measurements(known, pods=self._signals.additive_use(known, loaded), workloads=workloads)
+            self._deps.ask(relief_request(stuck[rule], measured, at=at, rule=rule))
 
     # ------------------------------------------------------------------ report
 
@@ -358,9 +387,9 @@ class Cycle:
         self._deps.stops.note(automatic_stops(context), at=self._deps.clock.monotonic())
         return status_of(state, context, outcomes, denied=self._right.check(context))
 
-    def report_blind(self, cause: str) -> None:
+    def report_blind(self, cause: str, *, kind: CauseKind = CauseKind.OTHER) -> None:
         """Report that no cycle could complete, so that the previous state is not shown as current."""
-        deps, status = self._deps, Status({State.BLIND: cause})
+        deps, status = self._deps, Status({State.BLIND: cause}, {State.BLIND: kind})
         deps.metrics.show_state(status.state)
         self.measured = self.measured.after(None)
         deps.stops.note([Refusal(READABLE, cause, Scope.CLUSTER)], at=deps.clock.monotonic())

@@ -1,13 +1,14 @@
 """Advances unfinished surges in each cycle, and reattaches detached pods that no longer belong to a surge."""
 
-from __future__ import annotations
-
 import logging
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable
 from descheduler.moves import detaching
+from descheduler.moves.rereading import KnownLoad
 from descheduler.moves.surging import LastCheck, Mover
 from policies.eviction import moves
 from policies.eviction.context import EvictionContext
@@ -18,12 +19,6 @@ from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.surges import Cause
 from sources.kube.api import ApiError
-from sources.kube.enrolment import EnrolmentReader
-
-if TYPE_CHECKING:
-    from collections.abc import Container, Iterable
-
-    from descheduler.cycle.dependencies import CycleDependencies
 
 _LOG: Final = logging.getLogger("descheduler.cycle_moves")
 POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
@@ -32,7 +27,7 @@ POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replaceme
 class CycleMoves:
     """Advances the surges that are not part of a running plan.
 
-    `troubled` holds the nodes that had a sustained overload in the last cycle.
+    `load` is what the last cycle knew of the signals.
     """
 
     def __init__(self, deps: CycleDependencies) -> None:
@@ -45,7 +40,7 @@ class CycleMoves:
             leads=deps.leads,
             stopping=deps.stopping,
         )
-        self.troubled: Container[str] = ()
+        self.load = KnownLoad()
         self._deps = deps
         self._open: dict[str, EvictionRecord] = {}
         self._ended: list[EvictionRecord] = []
@@ -142,18 +137,18 @@ class CycleMoves:
         return stepped
 
     def _step(self, record: EvictionRecord, recheck: LastCheck | None) -> EvictionRecord:
-        gate, plan = self._deps.gate, surge_of(record).plan
-        if plan and plan == gate.plan:
+        plan = surge_of(record).plan
+        if plan and plan == self._deps.gate.plan:
             del self._open[record.name]
             return record
         if plan:
             return self._note(self.mover.give_back(record, Cause.PLAN_ENDED, f"the plan {plan} has ended"))
-        with gate.single() as refusal:
-            check = recheck or (self._recheck if refusal is None else lambda *_: refusal)
-            others = tuple(self._open.values())
-            rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
-            step = self.mover.advance(record, recheck=check, troubled=self.troubled, records=others, rules=rules)
-            return self._note(step)
+        # It needs no lock: its record has claimed the workload and a place in the limits since it began.
+        rules = {rule.name for rule in rules_for(self._deps.policy().policy, self._deps.rules)}
+        check, others = recheck or self._recheck, tuple(self._open.values())
+        return self._note(
+            self.mover.advance(record, recheck=check, troubled=self.load.troubled, records=others, rules=rules)
+        )
 
     def _note(self, record: EvictionRecord) -> EvictionRecord:
         if record.surging:
@@ -164,19 +159,6 @@ class CycleMoves:
         return record
 
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
-        deps, policy = self._deps, self._deps.policy().policy
-        try:
-            fresh = deps.clusters.fresh(Victim(candidate=candidate, destination=None))
-        except ApiError as error:
-            return Refusal(READABLE, f"the cluster could not be read again: {error}")
-        fresh = EnrolmentReader(deps.api, deps.own_namespace, deps.clock).add_to(fresh, policy)
-        cluster, ledger = on_one_clock(fresh, ledger)
-        context = EvictionContext(
-            cluster=cluster,
-            policy=policy,
-            observing=False,
-            records=ledger.records,
-            own_namespace=deps.own_namespace,
-            controls=deps.controls.read(policy),
-        )
-        return moves.last_refusal(candidate, context)
+        victim = Victim(candidate=candidate, destination=None)
+        context = self._deps.contexts.reread(victim, ledger, self._deps.policy().policy, self.load)
+        return context if isinstance(context, Refusal) else moves.last_refusal(candidate, context)

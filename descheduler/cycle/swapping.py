@@ -1,19 +1,19 @@
-"""Looks for swaps after a cycle has chosen its single moves, and words the request for a plan."""
+"""Looks for swaps after a cycle has chosen its urgent single moves, and words the request for a plan."""
 
-from collections.abc import Callable, Collection, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import starmap
 
+from descheduler.cycle.signals import measure_pods
 from descheduler.cycle.state import CycleState
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.requests import PlanRequest
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.rules.analysis import build_candidate, with_pod_use
 from policies.eviction.swaps import Swap, find_swaps, stuck_proposals
 from policies.plans.purposes.swap import SwapPods
-from policies.values.evictions import Candidate, Outcome, Refusal
-from policies.values.pods import Pod
+from policies.values.evictions import Candidate, Outcome, Refusal, Victim
 from sources.signals.reader import Inventory, SignalReader
 
 
@@ -25,22 +25,21 @@ def search(
     open_reader: Callable[[Inventory], SignalReader],
 ) -> tuple[Swap, ...]:
     """Return the swaps for the nodes that have no single move. Only the use of possible partners is queried."""
-    stuck, analysis = stuck_proposals(outcomes, state.policy, now=context.now), state.analysis
-    if not stuck or analysis is None:
+    if not (stuck := stuck_proposals(outcomes, state.policy, now=context.now)):
         return ()
-
-    def measure(pods: Collection[Pod]) -> Mapping[str, Candidate]:
-        signals, reader = (
-            state.policy.signals,
-            open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)})),
-        )
-        additive = (name for name, one in signals.resources.items() if one.additive and signals.measure_pods(name))
-        measured = with_pod_use(analysis, {name: reader.pods(name, state.cluster.now) for name in additive})
-        return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}
-
-    victims = (outcome.victim for outcome in outcomes if outcome.victim is not None)
-    context = replace(context, victims=tuple(victim for victim in victims if not victim.candidate.hypothetical))
+    measure = partial(measure_pods, state=state, open_reader=open_reader)
+    context = SwapPods().with_limits(after(outcomes, context))
     return find_swaps(stuck, forecast_cluster(context, state.standings, state.troubled), measure)
+
+
+def after(outcomes: Sequence[Outcome], context: EvictionContext, swap: Swap | None = None) -> EvictionContext:
+    """Return the context in which the victims of these outcomes, and the two pods of a swap, are chosen."""
+    victims = [one.victim for one in outcomes if one.victim is not None and not one.victim.candidate.hypothetical]
+    if swap is not None:
+        victims += [
+            Victim(candidate=one, destination=swap.targets[one.pod.uid]) for one in (swap.leaving, swap.partner)
+        ]
+    return replace(context, victims=tuple(victims))
 
 
 def mention(swaps: Sequence[Swap], outcomes: tuple[Outcome, ...]) -> tuple[Outcome, ...]:

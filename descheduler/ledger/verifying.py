@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 
 from descheduler.ledger import keeper
 from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at
-from policies.eviction.reservations import RESERVED_FOR
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
@@ -177,7 +176,7 @@ def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, bool, float, s
     A pod with the evicted pod's name (as in a StatefulSet) comes first, then a pod on the reserved destination, then
     the oldest pod created since the eviction.
     """
-    elsewhere = RESERVED_FOR in record.evidence and pod.node != record.destination
+    elsewhere = record.reserved_for is not None and pod.node != record.destination
     return pod.name != record.pod, elsewhere, pod.created_at < record.at, pod.created_at, pod.name
 
 

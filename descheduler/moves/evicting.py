@@ -1,4 +1,4 @@
-"""Eviction of the chosen victims, with retries, and the lock that keeps single evictions and plans apart.
+"""Eviction of the chosen victims, with retries, and the lock under which single moves and plans claim.
 
 Each attempt revalidates the victim, writes its record, checks the lease, evicts and records the answer. This order
 makes the ledger safe: no eviction is requested before its record counts against the limits.
@@ -9,7 +9,7 @@ import math
 import random
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
@@ -17,14 +17,12 @@ from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
 from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, name_for
 from descheduler.moves.surging import Mover
 from policies.eviction import moves
-from policies.eviction.rails.limits import PDB
+from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.surge import NO_SURGE
-from policies.eviction.reservations import RESERVED_FOR
-from policies.eviction.rules.departures import DESTINATION, GRACE, requests_of
+from policies.plans.purposes.base import PlanPurpose
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import (
-    ACTION_KEYS,
-    UNREADY,
+    Action,
     EvictionRecord,
     Landing,
     RecordState,
@@ -32,7 +30,9 @@ from policies.values.evictions import (
     Scope,
     Verification,
     Victim,
+    as_evidence,
 )
+from policies.values.plans import Plan
 from policies.values.surges import SurgePhase
 from sources.kube import api
 from sources.kube.api import KubeApi
@@ -50,9 +50,9 @@ STOPPING: Final = "stopping"
 STALE: Final = "stale-decision"
 POLICY: Final = "policy-changed"
 # The values that a move should improve; verification measures them again afterwards.
-_BEFORE: Final = ("headroom", "slack")
 
 PLAN_ACTIVE: Final = moves.PLAN_ACTIVE
+_SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -112,7 +112,7 @@ class EvictionOptions:
     retry_for: float
     good_for: float
     draft: Callable[[Victim], EvictionRecord]
-    waited_for: Collection[str] = frozenset({PDB})
+    waited_for: Collection[str] = rails_with(Trait.EVICTION_WAITS)
     mover: Mover | None = None
     plan: str = ""
     announce: Callable[[EvictionRecord], bool] = lambda _: False
@@ -123,7 +123,7 @@ class EvictionDependencies:
     """The collaborators of an eviction attempt.
 
     `pause` sleeps and returns True if the process is stopping. `outdated` returns whether the policy has changed since
-    the decision; the new one may forbid evictions.
+    the decision; the new one may forbid evictions. `lock` is held from the last check until the record is written.
     """
 
     keeper: LedgerKeeper
@@ -134,6 +134,7 @@ class EvictionDependencies:
     clock: Clock
     rng: random.Random
     pauses: RetryBackoff = field(default_factory=RetryBackoff)
+    lock: Callable[[], AbstractContextManager[Refusal | None]] = nullcontext
 
 
 def evict_victims(
@@ -224,7 +225,7 @@ class _PendingEviction:
 
     def _barred(self) -> Refusal | None:
         if self._deps.stopping():
-            return Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
+            return _SHUTTING_DOWN
         if not self._options.observing and not self._deps.leads():
             return Refusal(LEASE, "this process does not hold the lease", Scope.CLUSTER)
         if self._deps.outdated():
@@ -232,6 +233,15 @@ class _PendingEviction:
         return None
 
     def _check(self, done: tuple[Victim, ...]) -> Victim | Refusal:
+        recorded = self._record is not None
+        with self._deps.lock() as refusal:
+            checked = refusal or self._claim(done)
+        if recorded or self._record is None:
+            return checked
+        # A surge is checked again before its eviction anyway.
+        return self._check(done) if self._options.announce(self._record) and not self._surges() else checked
+
+    def _claim(self, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Revalidate against the latest ledger and cluster, then write the record if there is none yet."""
         try:
             ledger = self._deps.keeper.read_again()
@@ -245,8 +255,7 @@ class _PendingEviction:
         if isinstance(written, Refusal):
             return written
         self._record = written
-        # A surge is checked again before its eviction anyway.
-        return self._check(done) if self._options.announce(written) and not self._surges() else checked
+        return checked
 
     def _surges(self) -> bool:
         return self._victim.candidate.surge and not self._options.observing
@@ -313,10 +322,14 @@ def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
     """Return a draft record with the fields that depend only on the victim."""
     candidate = victim.candidate
     pod, owner = candidate.pod, candidate.pod.owner
-    headroom = {} if victim.destination_headroom is None else {DESTINATION: victim.destination_headroom}
-    marks = {ACTION_KEYS[candidate.action]: 1.0} if candidate.action in ACTION_KEYS else {}
-    if not pod.ready and not pod.ended and not candidate.needs_extender:
-        marks[UNREADY] = 1.0
+    facts = as_evidence(
+        grace=pod.grace_seconds,
+        requests={name: float(amount) for name, amount in pod.requests.amounts.items()},
+        destination_headroom=victim.destination_headroom,
+        is_restart=candidate.action is Action.RESTART,
+        is_clean_up=candidate.action is Action.CLEAN_UP,
+        was_unready=not pod.ready and not pod.ended and not candidate.needs_extender,
+    )
     return EvictionRecord(
         name=pod.uid,
         pod_uid=pod.uid,
@@ -331,64 +344,95 @@ def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
         destination=victim.destination,
         alternatives=victim.alternatives,
         policy_hash=policy_hash,
-        evidence={**candidate.evidence, GRACE: pod.grace_seconds, **requests_of(pod.requests), **headroom, **marks},
+        evidence={**candidate.evidence, **facts},
         verification=Verification(
             landing=Landing.SCALED_DOWN if pod.ended else Landing.PENDING,  # nothing replaces a pod that has ended
-            before={name: candidate.evidence[name] for name in _BEFORE if name in candidate.evidence},
+            before=as_evidence(headroom=candidate.headroom, slack=candidate.slack),
         ),
     )
 
 
 class EvictionGate:
-    """Mutual exclusion, within the process, between a cycle's single evictions and a plan's execution."""
+    """Lets the cycle and the running plan claim in turn, so that each check sees the other's records.
+
+    The lock covers a check and the write of its record, and no wait. A plan keeps single moves out only until it has
+    said what it needs, or while it holds every pod. docs/design/moves.md argues the races.
+    """
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
         self._plan = ""
         self._wanted = False  # true while a cycle is waiting
+        self.running: tuple[Plan, PlanPurpose] | None = None  # set once the plan is validated, and no longer changes
+        self._ending = "", ""  # a plan's name, and why it must end
 
     @property
     def plan(self) -> str:
-        """The name of the plan that holds the eviction lock; empty if none does."""
+        """The name of the running plan; empty if there is none."""
         return self._plan
+
+    @property
+    def ending(self) -> str:
+        """Why the running plan must make way; empty if it need not."""
+        plan, why = self._ending
+        return why if plan == self._plan else ""
 
     @contextmanager
     def single(self, *, wait: Callable[[], bool] = lambda: False) -> Iterator[Refusal | None]:
-        """Hold the eviction lock for single evictions. Yield a refusal if it cannot be acquired.
+        """Hold the lock for a single move's claim. Yield a refusal if it cannot be acquired.
 
-        `wait` sleeps briefly and returns False to give up. No plan can take the lock while a cycle is waiting for it,
-        so back-to-back plans cannot starve cycles.
+        `wait` sleeps briefly and returns False to give up. No plan can enter while a cycle is waiting, so back-to-back
+        plans cannot starve cycles.
         """
-        if not self._wait_with(wait):
-            name = f"the plan {self._plan}" if self._plan else "another cycle"
-            yield Refusal(PLAN_ACTIVE, f"{name} is running; single evictions wait until it ends", Scope.CLUSTER)
-            return
         try:
-            yield None
-        finally:
-            self._lock.release()
-
-    def _wait_with(self, wait: Callable[[], bool]) -> bool:
-        try:
-            while not self._lock.acquire(blocking=False):
+            while not (held := self._acquire_beside_plan()):
                 self._wanted = True
                 if not wait():
-                    return False
-            return True
+                    break
         finally:
             self._wanted = False
+        name = f"the plan {self._plan}" if self._plan else "another cycle"
+        text = f"{name} is running; single evictions wait until it ends"
+        yield from self._holding(None if held else Refusal(PLAN_ACTIVE, text, Scope.CLUSTER))
 
-    def enter(self, plan: str) -> bool:
-        """Acquire the eviction lock for a plan. Return False while a cycle is evicting or waiting to evict."""
-        if self._wanted or not self._lock.acquire(blocking=False):
+    @contextmanager
+    def step(self, pause: Callable[[float], bool]) -> Iterator[Refusal | None]:
+        """Hold the lock for the claim of a plan's step. Yield a refusal if the process stops first."""
+        while not (held := self._lock.acquire(blocking=False)) and not pause(_POLL_SECONDS):
+            pass
+        yield from self._holding(None if held else _SHUTTING_DOWN)
+
+    def _holding(self, refusal: Refusal | None) -> Iterator[Refusal | None]:
+        try:
+            yield refusal
+        finally:
+            if refusal is None:
+                self._lock.release()
+
+    def _acquire_beside_plan(self) -> bool:
+        if not self._lock.acquire(blocking=False):
             return False
-        self._plan = plan
+        running = self.running
+        if self._plan and (running is None or running[0].hold == "all" or self.ending):
+            self._lock.release()
+            return False
         return True
 
-    def leave(self) -> None:
-        """Release a plan's eviction lock, so that single evictions can resume."""
-        self._plan = ""
+    def enter(self, plan: str) -> bool:
+        """Make a plan the running one. Return False while another runs, or a cycle is claiming or waiting to."""
+        if self._wanted or self._plan or not self._lock.acquire(blocking=False):
+            return False
+        self._plan = plan
         self._lock.release()
+        return True
+
+    def ask_to_end(self, plan: str, why: str) -> None:
+        """Ask a plan to make way. This has no effect on a later plan."""
+        self._ending = plan, why
+
+    def leave(self) -> None:
+        """Give up the running plan's claims."""
+        self._plan, self.running = "", None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -408,7 +452,7 @@ class ReservationWaiter:
 
         A missing acknowledgement does not stop the move, which is then as safe as one without a reservation.
         """
-        if RESERVED_FOR not in record.evidence:
+        if record.reserved_for is None:
             return False
         ends, waited = self.clock.monotonic() + _ACKNOWLEDGED_WITHIN, False
         while behind := replicas_without_reservation(self.api, self.namespace, record.name, now=self.clock.now()):

@@ -11,8 +11,8 @@ from typing import Final, TypeAlias
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, check_unchanged, last_check_for
 from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
-from descheduler.moves.controls import ControlsReader
 from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.eviction import moves
 from policies.eviction.context import EvictionContext

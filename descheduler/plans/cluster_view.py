@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
-from descheduler.moves.snapshots import WatchedClusters
+from descheduler.moves.rereading import WatchedClusters
 from descheduler.plans.context import ClusterReader, ReadCluster
 from policies.model.policy import Policy
 from policies.plans.pod_tracker import PlanPodTracker, same_for_progress
@@ -164,10 +164,9 @@ def _ownership(controller: PodController | None) -> object:
 
 
 @dataclass(slots=True)
-class WatchingClusterReader:
+class WatchingClusterReader(WatchedClusters):
     """Reads the cluster from the watch cache, or directly from the API when the result must be current."""
 
-    watch: ClusterWatch
     api: KubeApi
     clock: Clock
     _followed: IncrementalPlanView | None = field(default=None, init=False)
@@ -190,14 +189,6 @@ class WatchingClusterReader:
         followed = self._followed
         if followed is not None:
             followed.heard(change)
-
-    def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading the objects that this eviction depends on.
-
-        Raises:
-            ApiError: one of the objects could not be read.
-        """
-        return WatchedClusters(self.watch).fresh(victim)
 
     def consistent(self) -> Cluster:
         """List the whole cluster.
@@ -319,7 +310,7 @@ class ScalableOwnersReader:
         self.reader.heard(change)
 
     def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading the objects that this eviction depends on.
+        """Return the cluster after rereading the objects that this eviction depends on, except the Enrolment.
 
         Raises:
             ApiError: one of the objects could not be read.
@@ -332,7 +323,7 @@ class ScalableOwnersReader:
         Raises:
             ApiError: nothing at all can be read.
         """
-        return self._current(self.reader.consistent(), ())
+        return self._current(self._enrolled(self.reader.consistent()), ())
 
     def now(self) -> float:
         """Return the API server's time."""
@@ -342,7 +333,7 @@ class ScalableOwnersReader:
         policy, planned = self.policy(), self._planned
         if planned is None:  # an observed plan is not followed, and any owner may be in it
             cluster = self.scales.add_to(cluster, policy)
-        return self.scales.add_to(self._enrolled(cluster), policy, only={*owners, *(planned or ())}, fresh=True)
+        return self.scales.add_to(cluster, policy, only={*owners, *(planned or ())}, fresh=True)
 
     def _enrolled(self, cluster: Cluster) -> Cluster:
         return cluster if self.enrolment is None else self.enrolment.add_to(cluster, self.policy())

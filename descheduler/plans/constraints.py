@@ -7,7 +7,7 @@ topology spread) are passed to the solver, as are the disruption budgets.
 
 import math
 from collections import Counter
-from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import compress
 from typing import Final, NamedTuple
@@ -17,11 +17,13 @@ import numpy as np
 from descheduler.plans.layout import ProblemLayout, ResourceDemand, grouped
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import budgets_of, evictions_in_window, exempt_from_pdb, limit_key_of, sized_limit
+from policies.eviction.rails.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
+from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
+from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
 from policies.feasibility.occupancy import Mask, PodIndex, term_matches_pod
 from policies.feasibility.pod_filters import ANTI_AFFINITY, CSI_DRIVERS, VOLUMES, eligible_nodes
-from policies.values.cluster import WorkloadRef, newly_ready
+from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
 from policies.values.pods import HostPort, Pod, PodTerm, SpreadConstraint
@@ -30,6 +32,7 @@ _NODE_PREDICATES: Final = (USABLE, NODE_AFFINITY, NODE_FEATURES, TAINTS, VOLUMES
 _FIXED_POD_PREDICATES: Final = (HOST_PORTS, ANTI_AFFINITY)
 
 _ONE_BY_ONE: Final = "StatefulSet"  # its rail allows the next eviction only once the previous pod is back
+_NOBODY: Final = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +60,11 @@ class _SiteSets:
 
 
 def eligibility(
-    layout: ProblemLayout, demand: ResourceDemand, *, within: Mapping[str, Sequence[Mask]] | None = None
+    layout: ProblemLayout,
+    demand: ResourceDemand,
+    *,
+    within: Mapping[str, Sequence[Mask]] | None = None,
+    allowed: Callable[[Pod], Mask] | None = None,
 ) -> Eligibility:
     """Return the nodes (sites) on which each pod (item) may be placed.
 
@@ -65,20 +72,22 @@ def eligibility(
 
     The predicates are kube-scheduler's, from `policies.feasibility`. Free capacity is left to the solver, except that a
     node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`). `within`
-    has further masks, by UID, that a pod's nodes must be in.
+    has further masks, by UID, that a pod's nodes must be in. `allowed` returns the nodes that the verdict allows a pod
+    that moves.
     """
     shelf, known = _SiteSets(tuple(range(len(layout.rows.nodes)))), dict[Hashable, Mask]()
     numbers = []
-    settled = ~layout.rows.named(newly_ready(layout.cluster, layout.context.policy.eviction.min_pod_age))
+    placed = allowed_nodes(PLACE_PENDING, layout.forecast)
+    moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
     for at, pod in enumerate(layout.pods):
         key = _eligibility_key(pod)
         if key not in known:
             known[key] = _mask(pod, layout)
-        mask = known[key] if pod.node is None else known[key] & settled
+        mask = known[key] & (placed(pod) if pod.node is None else moved(pod))
         for closed in demand.closed_to(at):
             mask = mask & ~closed
-        for allowed in within.get(pod.uid, ()) if within else ():
-            mask = mask & allowed
+        for kept in within.get(pod.uid, ()) if within else ():
+            mask = mask & kept
         if pod.uid in layout.must_leave:
             mask = mask & ~layout.rows.named([pod.node or ""])
         numbers.append(shelf.number(mask))
@@ -338,9 +347,8 @@ def most_disruptions(layout: ProblemLayout) -> int:
     """
     policy = layout.context.policy
     most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
-    nobody = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
-    limits = [sized_limit(one, nobody, layout.context) for one in policy.eviction.limits if one.scope == "cluster"]
-    most += [limit.max - len(evictions_in_window(nobody, limit, layout.context)) for limit in limits]
+    limits = allowances(_NOBODY, layout.context)
+    most += [one.left(_NOBODY, layout.context) for one in limits if one.limit.scope == "cluster"]
     return max(0, min(most))
 
 
@@ -393,18 +401,19 @@ def _above_floor(ref: WorkloadRef, layout: ProblemLayout) -> int:
 
 
 def _limits(layout: ProblemLayout) -> Iterator[Budget]:
-    scopes = {"node", "namespace"} | ({"workload"} if layout.context.per_workload > 1 else set())
-    for limit in layout.context.policy.eviction.limits:
-        if limit.scope not in scopes:
-            continue
-        members = grouped(
-            (str(limit_key_of(_candidate(pod), limit, layout.context)), at) for at, pod in _running(layout)
-        )
+    context = layout.context
+    scopes = {"node", "namespace"} | ({"workload"} if context.per_workload > 1 else set())
+    limits = (*(one.limit for one in allowances(_NOBODY, context)), *context.single_limits)
+    for scope, limit in {one.scope: one for one in limits if one.scope in scopes}.items():
+        members = grouped((str(limit_key_of(_candidate(pod), limit, context)), at) for at, pod in _running(layout))
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
-            most = sized_limit(limit, candidate, layout.context).max
-            left = most - len(evictions_in_window(candidate, limit, layout.context))
-            yield Budget(name=f"{limit.scope} limit of {name}", members=group, allowed=max(0, left))
+            own = (one for one in allowances(candidate, context) if one.limit.scope == scope)  # sized for this group
+            yield Budget(
+                name=f"{scope} limit of {name}",
+                members=group,
+                allowed=min((one.left(candidate, context) for one in own), default=len(group)),
+            )
 
 
 def _candidate(pod: Pod) -> Candidate:

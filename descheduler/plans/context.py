@@ -2,25 +2,28 @@
 
 import math
 import random
-from collections.abc import Callable, Container
+from collections.abc import Callable, Container, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Final, Protocol, TypeAlias
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from descheduler.ledger.keeper import LedgerKeeper
-from descheduler.moves.controls import ControlsReader, StopTracker
+from descheduler.ledger.keeper import Ledger, LedgerKeeper
 from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, KnownLoad, StopTracker
 from descheduler.moves.surging import Mover
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
+from policies.eviction.context import EvictionContext
 from policies.model.loading import LoadedPolicy
+from policies.model.policy import Policy
 from policies.values.cluster import Cluster
-from policies.values.evictions import Victim
+from policies.values.evictions import Refusal, Victim
 from policies.values.plans import Plan, PlanAction
+from policies.values.signals import NodeStanding
 from sources.kube.api import KubeApi
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
@@ -81,7 +84,7 @@ class PlanMetrics:
             self.plan_seconds.labels(outcome).observe(max(0.0, plan.finished_at - plan.started_at))
 
 
-class ClusterReader(Protocol):
+class ClusterReader(ClusterSource, Protocol):
     """Cached and consistent reads of the cluster for plans."""
 
     def snapshot(self, *, since: float = -math.inf) -> Cluster:
@@ -100,10 +103,6 @@ class ClusterReader(Protocol):
 
     def heard(self, change: ObjectChange) -> None:
         """Handle a watch event."""
-        ...
-
-    def fresh(self, victim: Victim) -> Cluster:
-        """Return the cluster after rereading the objects that this eviction depends on."""
         ...
 
     def consistent(self) -> Cluster:
@@ -142,6 +141,7 @@ class PlanDependencies:
     policy: Callable[[], LoadedPolicy]
     pause: Callable[[float], bool]
     measured_nodes: Callable[[], Container[str]] = tuple  # the nodes that the latest cycle measured
+    standings: Callable[[float], Mapping[str, NodeStanding]] = lambda _since: {}  # their scores, unless older
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
     stops: StopTracker = field(default_factory=StopTracker)
@@ -157,6 +157,18 @@ class PlanDependencies:
             schedulers=self.replicas.schedulers,
             stops=self.stops,
         )
+
+    @property
+    def load(self) -> KnownLoad:
+        """What the checks of plans know of the signals."""
+        since = self.clock.monotonic() - self.policy().policy.signals.stale_after
+        return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
+
+    def reread(
+        self, victim: Victim, ledger: Ledger, policy: Policy, *, observing: bool = False
+    ) -> EvictionContext | Refusal:
+        """Return the current context of a step's eviction, or a refusal if the cluster cannot be read."""
+        return ContextReader(self.reader, self.controls).reread(victim, ledger, policy, self.load, observing=observing)
 
     def mover(self) -> Mover:
         """Return a `Mover` that carries out surges and writes their records on behalf of plans."""

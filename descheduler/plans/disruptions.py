@@ -2,12 +2,13 @@
 
 import logging
 import math
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
 from descheduler.plans.context import ReadCluster
-from descheduler.plans.guard import EVICTION_REFUSED, AbortWatcher, PlanEvictions, PlanGuard, retry_transient
+from descheduler.plans.guard import EVICTION_REFUSED, YIELDED, AbortWatcher, PlanEvictions, PlanGuard, retry_transient
 from descheduler.plans.outcome import (
     FAILED,
     PlanEnd,
@@ -19,11 +20,13 @@ from descheduler.plans.outcome import (
 from descheduler.plans.surges import PlanSurges
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
+from policies.plans.failures import overtaken_steps, without_steps
 from policies.plans.gains import left_by_itself
 from policies.plans.progress import Progress, deadline
 from policies.plans.validation import NO_GAIN
 from policies.values.cluster import Cluster
-from policies.values.plans import PlanEntry, PlanPhase
+from policies.values.plans import Plan, PlanEntry, PlanPhase
+from policies.values.surges import NOT_STARTING, Surge
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
@@ -39,7 +42,8 @@ class PlanProgressMonitor:
 
     `surroundings` returns the part of the cluster that concerns the plan. `validated` is the snapshot that the plan was
     validated against. `since` is when validation ended or the Realising phase began. `evicted_at` maps each pod's UID
-    to the time when its eviction was accepted. All times are monotonic seconds.
+    to the time when its eviction was accepted. All times are monotonic seconds. `plan` is the part of the plan that is
+    still pursued, and `failure` is why the first of the other steps ended.
     """
 
     guard: PlanGuard
@@ -48,22 +52,31 @@ class PlanProgressMonitor:
     validated: Cluster | None = None
     since: float = 0.0
     evicted_at: dict[str, float] = field(default_factory=dict)
+    plan: Plan = field(init=False)
+    failure: StopReason | None = field(default=None, init=False)
     _abort_watcher: AbortWatcher = field(init=False)
     _seen: tuple[Cluster, Cluster | None, Progress] | None = None
 
     def __post_init__(self) -> None:
         """Create the abort watcher."""
-        self._abort_watcher = AbortWatcher(self.guard)
+        self.plan, self._abort_watcher = self.guard.plan, AbortWatcher(self.guard)
+
+    def drop(self, steps: Iterable[PlanEntry], why: StopReason) -> None:
+        """Stop pursuing these steps and what depends on them."""
+        self.plan, self._seen = without_steps(self.plan, steps, evicted=self.evicted_at), None
+        self.failure = self.failure or replace(why, overtaken=False)
 
     def progress(self, cluster: Cluster) -> Progress:
         """Return the plan's progress."""
-        return progress.progress(self.guard.plan, cluster, before=self.validated)
+        return progress.progress(self.plan, cluster, before=self.validated)
 
     def look(self) -> tuple[Cluster, Progress]:
         """Return the plan's view of the cluster and its progress, recomputed only if the view changed."""
         cluster, seen = self.surroundings(), self._seen
         if seen is None or seen[0] is not cluster or seen[1] is not self.validated:
-            seen = self._seen = cluster, self.validated, self.progress(cluster)
+            found = self.progress(cluster)
+            abort = found.abort or self.guard.purpose.why_needless(self.guard.plan, cluster)
+            seen = self._seen = cluster, self.validated, replace(found, abort=abort)
         return cluster, seen[2]
 
     def end(self, progress: Progress, late: str) -> PlanEnd | None:
@@ -84,15 +97,12 @@ class PlanProgressMonitor:
 
     def _stop_reason(self) -> StopReason | None:
         """Return why a waiting plan must stop. Policy changes are ignored, as all evictions are done."""
-        deps = self.guard.deps
-        if deps.stopping():
-            return StopReason(word="stopping", reason="the descheduler is shutting down")
-        if not deps.leads():
-            return StopReason(word="lease", reason="this process does not hold the lease")
-        stop_reason = self._abort_watcher.poll()
-        if stop_reason is not None:
+        guard = self.guard
+        if (trigger := guard.find_rival(guard, evicted=bool(self.evicted_at))) is not None:
+            guard.deps.gate.ask_to_end(guard.plan.name, f"a more urgent plan (trigger {trigger})")
+        if (stop_reason := guard.check_may_wait() or self._abort_watcher.poll()) is not None:
             return stop_reason
-        lost = deps.replicas.lost(self.guard.plan.version)
+        lost = guard.deps.replicas.lost(guard.plan.version)
         return None if lost is None else StopReason(word="replicas", reason=lost)
 
 
@@ -110,10 +120,10 @@ class DisruptionRunner:
             guard=watch.guard,
             overtaken=lambda: overtaken(watch.look()[1]),
         )
-        self._surges = PlanSurges(watch.guard, evicted=self._count)
+        self._surges = PlanSurges(watch.guard, evicted=self._count, failed=self._surge_failed)
 
     def take(self) -> StopReason | None:
-        """Evict the pods one by one and return the first failure. Steps that are no longer useful are skipped."""
+        """Evict the pods one by one and return why the plan must stop. Steps that are no longer useful are skipped."""
         why = FAILED.reason
         try:
             stop_reason = self._take_steps() or self._await_surges()
@@ -121,7 +131,8 @@ class DisruptionRunner:
                 return None
             why = stop_reason.reason
             # A surge that is undone has still cost a start, so the plan must not be tried again at once.
-            return replace(stop_reason, overtaken=False) if self._surges.begun else stop_reason
+            failed = self._surges.begun and stop_reason.word != YIELDED
+            return replace(stop_reason, overtaken=False) if failed else stop_reason
         finally:
             self._surges.give_back(why)
 
@@ -130,6 +141,8 @@ class DisruptionRunner:
         for step in steps:
             # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
             stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._persist(step)
+            if stop_reason is not None and stop_reason.word == EVICTION_REFUSED and self._surges.open:
+                stop_reason = self._drop([step], stop_reason)
             if stop_reason is not None and stop_reason.word == NO_GAIN:
                 _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, stop_reason.reason)
                 continue
@@ -161,11 +174,32 @@ class DisruptionRunner:
     def _await_surges(self) -> StopReason | None:
         """Wait until the old pod of every open surge is evicted."""
         while self._surges.open:
-            _, progress = self._watch.look()
+            cluster, progress = self._watch.look()
             self._status.show(progress)
-            if (stop_reason := self._watch.check(progress) or self._surges.advance()) is not None:
+            self._surges.spare(progress.needless)
+            if (stop_reason := overtaken(progress)) is not None:
+                steps = overtaken_steps(self._watch.plan, cluster, before=self._watch.validated)
+                stop_reason = self._drop(steps, stop_reason) if steps else stop_reason
+            else:
+                stop_reason = self._watch.check(progress) or self._surges.advance()
+            if stop_reason is not None:
                 return stop_reason
             self._deps.pause(_STEP_POLL)
+        return None
+
+    def _surge_failed(self, step: PlanEntry, surge: Surge, why: StopReason) -> StopReason | None:
+        # The cause may be shared, so no pod goes before its replacement has started.
+        waiting = (one for one in self._watch.plan.disruptions if one.uid not in self._watch.evicted_at)
+        plain = (one for one in waiting if not one.surge and surge.cause in NOT_STARTING)
+        return self._drop([step, *plain], why)
+
+    def _drop(self, steps: Iterable[PlanEntry], why: StopReason) -> StopReason | None:
+        """End these steps and what depends on them. Return `why` if the rest of the plan cannot go on."""
+        self._watch.drop(steps, why)
+        plan = self._evictions.plan = self._watch.plan
+        if not plan.entries or not self._surges.give_back(why.reason, keep=plan.entries):
+            return why
+        _LOG.info("plan %s goes on without some steps: %s", plan.name, why.reason)
         return None
 
     def _await_victims(self) -> StopReason | None:
@@ -185,6 +219,8 @@ class DisruptionRunner:
             self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
+        if step not in self._watch.plan.entries:
+            return StopReason(word=NO_GAIN, reason=f"{step} depends on a step that failed")
         self._let_newcomers_renew()
         cluster, progress = self._watch.look()
         # Checked before anything is written for the step, and again right before the eviction call.
@@ -205,7 +241,7 @@ class DisruptionRunner:
         self._deps.metrics.evicted(step.action)
 
     def _scaled_away(self, step: PlanEntry, cluster: Cluster) -> StopReason | None:
-        if not left_by_itself(self._watch.guard.plan, step, cluster):
+        if not left_by_itself(self._watch.plan, step, cluster):
             return None
         return StopReason(word=NO_GAIN, reason=f"{step} was scaled away")
 

@@ -99,6 +99,7 @@ class DryRunner:
             records=self.snapshot.records,
             own_namespace=self.own_namespace,
             measured=self.snapshot.standings,
+            standings=self.snapshot.standings,
         )
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)

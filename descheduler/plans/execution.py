@@ -29,8 +29,6 @@ from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, validation
 from policies.plans.lifecycle import VALIDATED
-from policies.values.cluster import Cluster
-from policies.values.evictions import EvictionRecord
 from policies.values.plans import Plan, PlanPhase
 from sources.kube import api
 from sources.kube.decode_fields import MalformedObject
@@ -48,7 +46,7 @@ Repair: TypeAlias = Callable[[Plan, EvictionContext, Stop], Plan | None]
 
 
 class PlanExecutor:
-    """Executes one plan. The caller must have created the PlacementPlan and acquired the eviction lock.
+    """Executes one plan. The caller must have created the PlacementPlan and entered the gate.
 
     With `repair`, a plan that fails validation because pods or nodes changed gets up to `plan.repairs` new revisions.
     """
@@ -158,6 +156,7 @@ class PlanExecutor:
             self._status.unmet(VALIDATED, stop_reason)
             return aborted(stop_reason)
         self._status.met(VALIDATED, "Valid", "the plan is valid for the current cluster")
+        self._deps.gate.running = self._guard.plan, self._guard.purpose
         return None
 
     def _invalid(self) -> StopReason | None:
@@ -167,30 +166,21 @@ class PlanExecutor:
         except (api.ApiError, LedgerUnreadable) as error:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
-        context = self._context(cluster, ledger.records)
+        deps, policy = self._deps, self._loaded.policy
+        context = deps.load.context(cluster, ledger, policy, own_namespace=deps.namespace, observing=False)
         refusal = validation.validate_plan(
             self._guard.plan, context, resting=self._resting, purpose=self._guard.purpose
         )
         if refusal is None:
             return None
         unread = refusal.rail in {validation.UNREADABLE, READABLE}
-        plan, scheduler = self._guard.plan, context.policy.scheduler
+        plan, scheduler = self._guard.plan, policy.scheduler
         if not unread and (
             refusal.rail == validation.DRIFT or end_state.check_end_state(plan, cluster, scheduler=scheduler)
         ):
             self._outdated_by = context
         reason = f"no longer valid: {refusal}"
         return StopReason(word=refusal.rail, reason=reason, passing=unread, overtaken=not unread)
-
-    def _context(self, cluster: Cluster, records: tuple[EvictionRecord, ...]) -> EvictionContext:
-        return EvictionContext(
-            cluster=cluster,
-            policy=self._loaded.policy,
-            observing=False,
-            records=records,
-            own_namespace=self._deps.namespace,
-            measured=self._deps.measured_nodes(),
-        )
 
     def _evict(self) -> PlanEnd | None:
         if not self._guard.plan.disruptions:
@@ -224,6 +214,8 @@ class PlanExecutor:
         while True:
             cluster, progress = self._watch.look()
             self._status.show(progress)
+            if progress.done and self._watch.failure is not None:
+                return aborted(replace(self._watch.failure, reason=f"{self._watch.failure.reason}; the rest is done"))
             if progress.done:
                 self._status.met("Realised", "Bound", _BOUND)
                 return PlanEnd(phase=PlanPhase.COMPLETED, reason=_BOUND)

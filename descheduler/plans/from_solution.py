@@ -15,7 +15,7 @@ from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
 from policies.plans import reservations
 from policies.plans.reservations import PlanKinds, PodKind, kind_of
-from policies.values.cluster import WorkloadRef
+from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
 from policies.values.pods import Pod
@@ -204,12 +204,17 @@ def quotas_and_headcounts(
     The counts include pods that stay where they are, so that the placements still outstanding equal the wanted pods
     minus the bound pods. Terminating pods are not counted.
     """
-    chosen, places = set(kinds), _places(built, assignment)
-    cluster, items = built.context.cluster, {pod.uid: pod for pod in built.pods}
+    return count_pods(built.context.cluster, _places(built, assignment), kinds)
+
+
+def count_pods(
+    cluster: Cluster, assigned: Iterable[tuple[Pod, str | None]], kinds: Iterable[PodKind]
+) -> tuple[tuple[Quota, ...], tuple[Headcount, ...]]:
+    """Return what `quotas_and_headcounts` does, given pods as they would arrive, each with its node after the plan."""
+    chosen, pairs = set(kinds), list(assigned)
+    places, items = {pod.uid: node for pod, node in pairs}, {pod.uid: pod for pod, _ in pairs}
     live = [pod for pod, _ in PlanKinds(chosen).among(cluster.pods.values()) if not (pod.ended or pod.terminating)]
-    arriving = {
-        pod.uid: _on_arrival(items[pod.uid], built) for pod in live if places.get(pod.uid, pod.node) != pod.node
-    }
+    arriving = {pod.uid: items[pod.uid] for pod in live if places.get(pod.uid, pod.node) != pod.node}
     replacements = Replacements(cluster)
     uncertain = (pod for pod in live if pod.node and pod.uid in arriving and not replacements.size_is_certain(pod))
     covering = chosen & {kind_of(arriving[pod.uid]) for pod in uncertain}
@@ -225,7 +230,7 @@ def quotas_and_headcounts(
                 count.sample = pod
     ordered = sorted(found.items(), key=lambda pair: (pair[0].controller, sorted(pair[0].requests.amounts.items())))
     quotas = tuple(quota for kind, count in ordered for quota in _quotas(kind, count))
-    return quotas, tuple(_headcount(kind, count, built, or_smaller=kind in covering) for kind, count in ordered)
+    return quotas, tuple(_headcount(kind, count, cluster, or_smaller=kind in covering) for kind, count in ordered)
 
 
 def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
@@ -233,13 +238,11 @@ def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
     return replace(pod, requests=built.arriving[pod.uid]) if pod.uid in built.arriving else pod
 
 
-def _places(built: BuiltProblem, assignment: Assignment) -> Mapping[str, str | None]:
-    """Return each pod's node after the plan, by UID. A relief victim with no destination keeps its node."""
-    places: dict[str, str | None] = {}
+def _places(built: BuiltProblem, assignment: Assignment) -> Iterator[tuple[Pod, str | None]]:
+    """Yield each pod with its node after the plan. A relief victim with no destination keeps its node."""
     for pod, item, site in zip(built.pods, built.problem.items, assignment, strict=True):
         place = item.node if item.must_leave and site is None else site
-        places[pod.uid] = None if place is None else built.nodes[place]
-    return places
+        yield pod if place == item.node else _on_arrival(pod, built), None if place is None else built.nodes[place]
 
 
 def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
@@ -254,8 +257,7 @@ def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
         )
 
 
-def _headcount(kind: PodKind, count: _Count, built: BuiltProblem, *, or_smaller: bool) -> Headcount:
-    cluster = built.context.cluster
+def _headcount(kind: PodKind, count: _Count, cluster: Cluster, *, or_smaller: bool) -> Headcount:
     ref = cluster.workload_of.get(count.sample.uid)
     workload = None if ref is None else cluster.workloads.get(ref)
     replicas = None if workload is None else workload.wanted
@@ -329,24 +331,28 @@ def _entries(built: BuiltProblem, assignment: Assignment) -> Iterator[PlanEntry]
     order = order_steps(built.problem, assignment)
     reasons = EntryReasons.of(built, assignment, order)
     for at in order.disruptions:
-        action = PlanAction.EVICT if assignment[at] is None else PlanAction.MOVE
-        yield _entry(built, assignment, at, action=action, reason=reasons.of_disruption(at))
+        yield _entry(built, assignment, at, reasons.of_disruption(at))
     for at in order.placements:
         if built.pods[at].uid in built.context.cluster.pods:  # not a placeholder for kept room
-            yield _entry(built, assignment, at, action=PlanAction.PLACE, reason=reasons.of_placement(at))
+            yield _entry(built, assignment, at, reasons.of_placement(at))
 
 
-def _entry(built: BuiltProblem, assignment: Assignment, at: int, *, action: PlanAction, reason: str) -> PlanEntry:
-    pod, target = _on_arrival(built.pods[at], built), assignment[at]
-    owner = pod.owner
+def _entry(built: BuiltProblem, assignment: Assignment, at: int, reason: str) -> PlanEntry:
+    target = None if (site := assignment[at]) is None else built.nodes[site]
+    return entry_for(_on_arrival(built.pods[at], built), target, built.context.cluster, reason)
+
+
+def entry_for(pod: Pod, target: str | None, cluster: Cluster, reason: str) -> PlanEntry:
+    """Return the step that places, moves or evicts a pod, given as it would arrive on `target`."""
+    owner, leaves = pod.owner, PlanAction.EVICT if target is None else PlanAction.MOVE
     return PlanEntry(
-        action=action,
+        action=PlanAction.PLACE if pod.node is None else leaves,
         namespace=pod.namespace,
         pod=pod.name,
         uid=pod.uid,
         source=pod.node,
-        target=None if target is None else built.nodes[target],
-        workload=built.context.cluster.workload_of.get(pod.uid),
+        target=target,
+        workload=cluster.workload_of.get(pod.uid),
         controller=None if owner is None else WorkloadRef(owner.kind, pod.namespace, owner.name),
         requests=pod.requests,
         host_ports=pod.constraints.host_ports,

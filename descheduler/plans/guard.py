@@ -8,27 +8,25 @@ Any change to these timeouts must preserve 6 + 2 + 2 <= 10.
 
 import math
 from collections.abc import Callable
+from contextlib import nullcontext
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
 from descheduler.evictor import AnswerKind, ApiEvictor, EvictionAnswer, RecordingEvictor, still_runs
-from descheduler.ledger.keeper import Ledger, on_one_clock
+from descheduler.ledger.keeper import Ledger
 from descheduler.moves import evicting
 from descheduler.moves.evicting import STALE, EvictionAttempt, EvictionDependencies, EvictionOptions
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop
-from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt, find_standstill
-from policies.eviction.rails.cluster import NO_EXTENDER, POLICY_REJECTED, READABLE
-from policies.eviction.rails.limits import PDB
-from policies.eviction.rails.surge import NO_SURGE
-from policies.eviction.rails.workload import ROLLOUT
+from policies.eviction.rails.cluster import POLICY_REJECTED, READABLE
+from policies.eviction.rails.order import Trait, rails_with
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, gains, validation
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
-from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
@@ -43,11 +41,9 @@ _TRANSIENT_PAUSE: Final = 1.0
 _RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pods waiting
 _GONE: Final = "gone"
 EVICTION_REFUSED: Final = "eviction-refused"
+YIELDED: Final = "yielded"
 _OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE})
-# A controller briefly reports that it is scaling, until it has replaced the previous victim.
-_TRANSIENT_RAILS: Final = frozenset(
-    {evicting.LEDGER, READABLE, NO_EXTENDER, PDB, ROLLOUT, NO_SURGE, gains.ABSENT, validation.DOOMED}
-)
+_TRANSIENT: Final = rails_with(Trait.PLAN_WAITS) | {gains.ABSENT, validation.DOOMED}
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,6 +53,7 @@ class PlanGuard:
     `policy_hash` identifies the policy the plan was made under. `good_until` (monotonic seconds) is when the
     measurements behind the plan become stale. `confirmed_until` returns a later deadline if newer measurements call for
     the same relief. `requested_for` is the purpose of the plan's request, which may know more than its trigger says.
+    `find_rival` is `RivalSearch.find`; it may solve, and so take seconds.
     """
 
     deps: PlanDependencies
@@ -65,6 +62,7 @@ class PlanGuard:
     good_until: float = math.inf
     confirmed_until: Callable[[], float] = lambda: -math.inf
     requested_for: PlanPurpose | None = None
+    find_rival: Callable[..., str | None] = lambda *_, **__: None
 
     @property
     def purpose(self) -> PlanPurpose:
@@ -95,11 +93,9 @@ class PlanGuard:
         return None if silent is None else StopReason(word="replicas", reason=silent)
 
     def check_process(self) -> StopReason | None:
-        """Check for shutdown, a lost lease, a changed or rejected policy and stale signals."""
-        if self.deps.stopping():
-            return StopReason(word="stopping", reason="the descheduler is shutting down")
-        if not self.deps.leads():
-            return StopReason(word="lease", reason="this process does not hold the lease")
+        """Check for shutdown, a lost lease, a more urgent move, a changed or rejected policy and stale signals."""
+        if (stop_reason := self.check_may_wait()) is not None:
+            return stop_reason
         if self.deps.policy().hash != self.policy_hash:
             return StopReason(word="policy-changed", reason="the policy has changed")
         if (rejection := self.deps.rejection()) is not None:
@@ -110,6 +106,15 @@ class PlanGuard:
                 word=STALE, reason=f"the measurements of the contended nodes are more than {old:.0f} s old"
             )
         return None
+
+    def check_may_wait(self) -> StopReason | None:
+        """Check for shutdown, a lost lease and a more urgent move, which also end a plan that evicts no more."""
+        if self.deps.stopping():
+            return StopReason(word="stopping", reason="the descheduler is shutting down")
+        if not self.deps.leads():
+            return StopReason(word="lease", reason="this process does not hold the lease")
+        why = self.deps.gate.ending
+        return StopReason(word=YIELDED, reason=f"it made way for {why}", overtaken=True) if why else None
 
     def check_not_halted(self) -> StopReason | None:
         """Reread the controls, and check for a halt or a lasting stop."""
@@ -249,9 +254,7 @@ class GuardedEvictor:
         candidate = Candidate(pod=pod, node=pod.node or "", rule=rule_of(self.guard.plan), reason="")
         refusal = deps.controls.check(candidate, deps.policy().policy)
         if refusal is not None:
-            self.stop_reason = StopReason(
-                word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT_RAILS
-            )
+            self.stop_reason = StopReason(word=refusal.rail, reason=refusal.message, passing=refusal.rail in _TRANSIENT)
         return refusal
 
     def _barred(self) -> str | None:
@@ -264,7 +267,7 @@ class PlanEvictions:
 
     `guard` is None if the plan is only observed. `overtaken` reports cluster changes that invalidate the plan; it is
     called before every try, because a step may have waited for a budget. This class starts a surge but does not finish
-    it: the surge's record is stored in `detached` under the pod's UID.
+    it: the surge's record is stored in `detached` under the pod's UID. `plan` shrinks when steps fail.
     """
 
     def __init__(  # its collaborators
@@ -279,7 +282,7 @@ class PlanEvictions:
     ) -> None:
         self._purpose = purpose or (purpose_of(plan.trigger) if guard is None else guard.purpose)
         self._deps = deps
-        self._plan = plan
+        self.plan = plan
         self._loaded = loaded
         self._guard = guard
         self._guarded: GuardedEvictor | None = None
@@ -299,11 +302,11 @@ class PlanEvictions:
             observing=self._guard is None,
             evictor=guarded or RecordingEvictor(deps.api),
             retry_for=_RETRY_FOR,
-            waited_for=_TRANSIENT_RAILS,
+            waited_for=_TRANSIENT,
             good_for=float("inf"),
             draft=lambda chosen: evicting.draft_record(chosen, policy_hash=self._loaded.hash),
             mover=deps.mover() if step.surge else None,
-            plan=self._plan.name,
+            plan=self.plan.name,
         )
         eviction_deps = EvictionDependencies(
             keeper=deps.keeper,
@@ -313,6 +316,7 @@ class PlanEvictions:
             pause=deps.pause,
             clock=deps.clock,
             rng=deps.rng,
+            lock=nullcontext if self._guard is None else partial(deps.gate.step, deps.pause),
         )
         (attempt,) = evicting.evict_victims([victim], options=options, deps=eviction_deps, revalidate=self._revalidate)
         stop_reason = None if guarded is None else guarded.stop_reason
@@ -323,7 +327,7 @@ class PlanEvictions:
     def _judged(self, step: PlanEntry, attempt: EvictionAttempt) -> StopReason | None:
         refusal, answer = attempt.refusal, attempt.answer
         if refusal is not None:
-            passing = refusal.rail in _TRANSIENT_RAILS and attempt.record is None
+            passing = refusal.rail in _TRANSIENT and attempt.record is None
             reason = f"{step} not evicted: {refusal}"
             overtaken = refusal.rail in _OVERTAKEN | self._purpose.overtaken_by
             return StopReason(word=refusal.rail, reason=reason, passing=passing, overtaken=overtaken)
@@ -345,17 +349,15 @@ class PlanEvictions:
         stop_reason = self._overtaken()
         if stop_reason is not None:
             return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-        try:
-            fresh = self._deps.reader.fresh(victim)
-        except api.ApiError as error:
-            return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
-        cluster, ledger = on_one_clock(fresh, ledger)
+        context = self._deps.reread(victim, ledger, self._loaded.policy, observing=self._guard is None)
+        if isinstance(context, Refusal):
+            return context
+        context, cluster = replace(context, victims=tuple(self._done)), context.cluster
         step = self._steps[victim.candidate.pod.uid]
-        context = self._context(cluster, ledger)
         refusal = (
-            validation.validate_step(self._plan, step, context, purpose=self._purpose)
-            or gains.check_absent_pods(self._plan, cluster)
-            or validation.validate_later_steps(self._plan, step, context, purpose=self._purpose)
+            validation.validate_step(self.plan, step, context, purpose=self._purpose)
+            or gains.check_absent_pods(self.plan, cluster)
+            or validation.validate_later_steps(self.plan, step, context, purpose=self._purpose)
         )
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:
@@ -370,18 +372,6 @@ class PlanEvictions:
         if stop_reason is None:
             return None
         return Refusal(READABLE if stop_reason.passing else stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-
-    def _context(self, cluster: Cluster, ledger: Ledger) -> EvictionContext:
-        return EvictionContext(
-            cluster=cluster,
-            policy=self._loaded.policy,
-            observing=self._guard is None,
-            records=ledger.records,
-            victims=tuple(self._done),
-            own_namespace=self._deps.namespace,
-            measured=self._deps.measured_nodes(),
-            controls=self._deps.controls.read(self._loaded.policy),
-        )
 
 
 def victim_of(step: PlanEntry, pod: Pod, *, rule: str) -> Victim:

@@ -1,4 +1,4 @@
-"""Install a plan: acquire the eviction lock, take the slot and wait for the extender replicas to acknowledge it."""
+"""Install a plan: make it the running one, take the slot and wait for the extender replicas to acknowledge it."""
 
 from typing import Final
 
@@ -21,7 +21,7 @@ _INSTALL_POLL: Final = 0.25
 
 
 def enter_gate(deps: PlanDependencies, name: str) -> bool:
-    """Acquire the eviction lock for a plan, waiting up to 5 s if a cycle is evicting."""
+    """Make a plan the running one, waiting up to 5 s if a cycle is claiming a move."""
     ends = deps.clock.monotonic() + _GATE_WITHIN
     while not deps.gate.enter(name):
         if deps.clock.monotonic() >= ends or deps.pause(_INSTALL_POLL):

@@ -16,7 +16,8 @@ from numpy.typing import NDArray
 
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
-from policies.eviction.forecast import awaiting_replacement, representative_pod
+from policies.eviction.forecast import ClusterForecast, awaiting_replacement, representative_pod
+from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.occupancy import (
@@ -37,7 +38,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.index import ClusterIndex
 from policies.values.plans import RELIEF, RULE
-from policies.values.pods import Phase, Pod
+from policies.values.pods import ExpectedPod, Phase, Pod
 from policies.values.resources import CPU, MEMORY, Resources, total
 from policies.values.volumes import Claim
 
@@ -149,6 +150,10 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
     why = _state(pod, context.now) or scope.explained(pod)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
+    records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
+    undone = (one for one in records if one.surge and context.now - one.at < UNSCHEDULABLE_FOR)  # it is about to go
+    if any(one.surging for one in records) or any(one.verification.replacement_uid == pod.uid for one in undone):
+        return Refusal(NOT_PLACED, f"{pod}: is the spare pod of a surge, which is undone if it finds no node")
     if not context.policy.plan.serves(pod.priority):
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is negative and plan.forNegativePriority is off")
     if pod.devices:
@@ -203,8 +208,9 @@ def expected_replacements(context: EvictionContext) -> Iterator[Pod]:
         pod = representative_pod(record, context)
         if waiting[record.workload] > 0:
             waiting[record.workload] -= 1
-        elif pod is not None and record.destination in context.cluster.nodes:
-            yield replace(replacements.of(pod), uid=f"{record.name}+", node=record.destination, terminating=False)
+        elif pod is not None and record.destination and record.destination in context.cluster.nodes:
+            new = replace(replacements.of(pod), terminating=False)
+            yield ExpectedPod.like(new, node=record.destination, replaces=record.name)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -252,6 +258,13 @@ class ProblemLayout:
     def occupancy(self) -> Occupancy:
         """The nodes' current occupancy, including the pods that the plan may move."""
         return self.context.new_occupancy()
+
+    @cached_property
+    def forecast(self) -> ClusterForecast:
+        """What the verdict knows of the nodes."""
+        return ClusterForecast(
+            context=self.context, standings=self.context.standings, troubled=(), occupancy=self.occupancy
+        )
 
     @cached_property
     def ground(self) -> Occupancy:

@@ -2,14 +2,13 @@
 
 import logging
 import math
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from descheduler import evictor
-from descheduler.consolidation.handover import HandoverKeeper
 from descheduler.ledger.keeper import SETTLES_AFTER, Ledger, LedgerUnreadable
 from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
@@ -19,6 +18,7 @@ from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
 from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, StopOnRequest
+from descheduler.plans.rivals import RivalSearch
 from descheduler.plans.solving import (
     BUSY,
     CANCELLED,
@@ -41,13 +41,10 @@ from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
-from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
+from policies.values.plans import Plan, PlanPhase
 from policies.values.pods import Pod
 from policies.values.status import State
 from sources.kube import api
-
-if TYPE_CHECKING:
-    from descheduler.consolidation.emptying import Consolidator
 
 _LOG: Final = logging.getLogger("descheduler.planning.attempt")
 
@@ -286,6 +283,7 @@ class PlanRun:
             good_until=until,
             confirmed_until=partial(self._confirmed_until, plan),
             requested_for=purpose,
+            find_rival=RivalSearch(self.inquiry).find,
         )
 
     def _confirmed_until(self, plan: Plan) -> float:
@@ -303,13 +301,15 @@ class PlanRun:
 
 @dataclass(slots=True)
 class Planner:
-    """Runs planning attempts one at a time and keeps state between them."""
+    """Runs planning attempts one at a time and keeps state between them.
+
+    `controllers` serve the requests of their triggers themselves, and submit the moves that they decide on.
+    """
 
     deps: PlanDependencies
     solver: PlanSolver
-    handover: HandoverKeeper | None = None
+    controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]] = field(default_factory=dict)
     memory: PlannerState = field(init=False)
-    _consolidator: "Consolidator | None" = field(default=None, init=False)
     _explains_from: float = field(default=-math.inf, init=False)
     _unplanned: tuple[Pod, ...] = field(default=(), init=False)
 
@@ -363,8 +363,8 @@ class Planner:
             ledger=ledger,
             queue=queue,
         )
-        if purpose.name == CONSOLIDATION:
-            return self._consolidate(inquiry)
+        if (serve := self.controllers.get(request.trigger)) is not None:
+            return serve(inquiry)
         attempt = PlanRun(inquiry)
         blocks = loaded.policy.plan.blocking and not observing and purpose.may_hold
         return attempt.blocking() if blocks else attempt.plain()
@@ -376,20 +376,6 @@ class Planner:
         if purpose.background and recovery.failed_lately(now, request.trigger):
             return f"a plan for {purpose.setting} failed less than {format_duration(purpose.rest_after_failure)} ago"
         return None
-
-    def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
-        """Take the next step of consolidation, which is a plan only while a closed node has pods that may move."""
-        from descheduler.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
-
-        if self.handover is None:
-            return PlanningResult(outcome=UNWANTED, detail="this planner cannot close nodes")
-        consolidator = self._consolidator = self._consolidator or Consolidator(self.handover)
-        decided = consolidator.decide(inquiry)
-        if isinstance(decided, PlanningResult):
-            return decided
-        result = PlanRun(replace(inquiry, request=replace(inquiry.request, purpose=decided))).plain()
-        consolidator.learn(result, by_hand=self.memory.recovery.stopped_by_hand(self.deps.reader.now()))
-        return result
 
     def _check_controls(self, policy: Policy) -> PlanningResult | None:
         """Return a result that skips planning while the descheduler is halted. Observing makes plans too.

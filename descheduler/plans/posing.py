@@ -197,6 +197,8 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
     allowed = {budget.name: budget.allowed for budget in problem.budgets}
     allowed |= {gang.name: gang.least for gang in problem.gangs}
     closed = (site.name for site in problem.sites if not site.accepts)
+    # These change with time alone: a node comes of age, or a pod may go back to one.
+    allowed["sites"] = sum(len(problem.eligibility[item.eligible]) for item in problem.items)
     return state_hash(
         built.context.cluster,
         SolveConditions(

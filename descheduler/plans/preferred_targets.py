@@ -12,8 +12,11 @@ from descheduler.plans.problem import BuiltProblem
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
+from policies.eviction.verdict.nodes import last_resorts
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
-from policies.feasibility.preferences import DECLARED_AIMS, PREFER_NO_SCHEDULE
+from policies.feasibility.preferences import preference_costs
 from policies.values.pods import Pod
 
 _MOST_CHECKS: Final = (
@@ -29,9 +32,10 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     """
     problem, assignment = built.problem, list(solution.assignment)
     arriving = {at: site for at, site in enumerate(assignment) if site is not None and site != problem.items[at].node}
-    if not arriving or built.preempts_up_to is not None or not _has_preferences(built):
+    if not arriving or built.preempts_up_to is not None:
         return solution
-    occupancy = Occupancy(built.context.view)
+    forecast = forecast_cluster(built.context, built.context.standings, ())
+    occupancy = built.context.new_occupancy()
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
@@ -44,7 +48,9 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         able = np.zeros(len(accepts), np.bool_)
         able[list(problem.eligibility[item.eligible])] = True
         able &= accepts & (spare >= item.requests).all(axis=1) & ~occupancy.rows.named([pod.node or ""])
-        assignment[at] = best = _best_site(pod, site, able, occupancy)
+        assignment[at] = best = _best_site(
+            pod, site, able, occupancy, last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast)
+        )
         if best != site and at in entangled:
             checks -= 1
             if checks < 0 or check(problem, tuple(assignment), options):
@@ -57,18 +63,11 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     return solution if unchanged else replace(solution, assignment=changed)
 
 
-def _has_preferences(built: BuiltProblem) -> bool:
-    cluster = built.context.cluster
-    tainted = any(taint.effect == PREFER_NO_SCHEDULE for node in cluster.nodes.values() for taint in node.taints)
-    return tainted or any(pod.constraints.preferences is not None for pod in cluster.pods.values())
-
-
-def _best_site(pod: Pod, planned: int, able: Mask, occupancy: Occupancy) -> int:
+def _best_site(pod: Pod, planned: int, able: Mask, occupancy: Occupancy, last_resort: Mask) -> int:
     """Return the site with the lowest costs, comparing the most important first. The planned site wins a tie."""
     best = able.copy()
     best[planned] = True
-    for aim in DECLARED_AIMS if able.any() else ():
-        cost = aim.cost(pod, occupancy)
+    for cost in (last_resort, *preference_costs(pod, occupancy)) if able.any() else ():
         best &= cost == cost[best].min()
     return planned if best[planned] else int(best.argmax())
 

@@ -29,7 +29,6 @@ PROOFS: Final[Mapping[Proof, str]] = {
     Proof.NOTHING_FOUND: "nothing better found within the time limit",
 }
 
-_NOT_PLACED_PREFIX: Final = f"{NOT_PLACED}: "  # a prefix that would repeat the line's own label
 _PROVEN: Final = frozenset({Proof.IMPROVED_PROVEN, Proof.NOTHING_BETTER})
 
 _TERMINAL_WIDTH: Final = 80  # the default terminal width
@@ -310,9 +309,7 @@ def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterat
     built, solution = computed.built, computed.solution
     yield from (f"left pending: {pod} of priority {pod.priority}" for pod in waiting(computed))
     if built is not None:
-        yield from (
-            f"not placed: {str(refusal).removeprefix(_NOT_PLACED_PREFIX)}" for refusal in built.left_out.values()
-        )
+        yield from (f"not placed: {one.message if one.rail == NOT_PLACED else one}" for one in built.left_out.values())
         yield from _stay(built)
     if solution is not None:
         yield from (f"trouble: {trouble}" for trouble in solution.troubles)

@@ -32,13 +32,15 @@ from descheduler.plans.layout import (
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import forecast_cluster
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.verdict.intents import KEEP_ROOM, MAKE_ROOM, PLACE_PENDING
+from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
 from policies.model.policy import move_cost
 from policies.plans.reservations import kind_of
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal
@@ -77,10 +79,8 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
-    """Return whether each node accepts new pods. Nodes with buoyancy below the filter's threshold do not."""
-    least = layout.context.policy.buoyancy.filter_below
-    standings = (measured.standings.get(node.name) for node in layout.rows.nodes)
-    return tuple(standing is None or rate_node(standing, filter_below=least).below is None for standing in standings)
+    """Return whether each node accepts any pod at all. One that is congested, for example, does not."""
+    return tuple(allowed_nodes(PLACE_PENDING, forecast_cluster(layout.context, measured.standings, ()))(None).tolist())
 
 
 def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
@@ -162,6 +162,7 @@ def build(
     instead of the pending pods. A placeholder that already has a node stays there. `misplaced` maps the UIDs of pods
     that break a constraint to the reason; if given, they must leave their nodes, and pending pods are left out.
     """
+    context, intent = replace(context, standings=measured.standings), KEEP_ROOM if placeholders else MAKE_ROOM
     partition = partition_pods(
         context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None
     )
@@ -181,14 +182,14 @@ def build(
     else:
         highest = None
     layout = ProblemLayout.of(context, partition)
-    demand = ResourceDemand.of(layout)
-    eligible = eligibility(layout, demand)
+    demand, allowed = ResourceDemand.of(layout), allowed_nodes(intent, layout.forecast)
+    eligible = eligibility(layout, demand, allowed=allowed)
     unplaceable = _too_large(layout, demand.amounts, eligible)
     unplaceable |= incomplete_gangs(layout.without(unplaceable))
     if unplaceable:
         layout = layout.without(unplaceable)
         demand = ResourceDemand.of(layout)
-        eligible = eligibility(layout, demand)
+        eligible = eligibility(layout, demand, allowed=allowed)
     amounts = demand.amounts.plus(load_amounts(layout, measured))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))

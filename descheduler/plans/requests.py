@@ -9,11 +9,12 @@ from typing import Final
 
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.model.loading import LoadedPolicy
-from policies.plans.purposes.base import PlanPurpose
+from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
 from policies.values.plans import RELIEF
 from policies.values.pods import Pod
+from policies.values.signals import NodeStanding
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
 
@@ -63,12 +64,18 @@ class PlanRequestQueue:
     _computing: str = ""
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
     _busy: bool = False
-    _measured_nodes: Container[str] = field(default=(), init=False)
+    _interruptible: bool = field(default=False, init=False)
+    _standings: tuple[Mapping[str, NodeStanding], float] = field(default=({}, -math.inf), init=False)
 
     @property
     def busy(self) -> bool:
         """Whether a request is queued or an attempt is running."""
         return self._busy or bool(self._waiting)
+
+    @property
+    def defers_pods(self) -> bool:
+        """Whether a request for pending pods would only wait. It would not behind a plan that can be interrupted."""
+        return self.busy and not self._interruptible
 
     @property
     def waits(self) -> bool:
@@ -80,20 +87,29 @@ class PlanRequestQueue:
         """The trigger of the solve that is running, empty while there is none."""
         return self._computing
 
+    def in_order(self) -> list[PlanRequest]:
+        """Return the waiting requests, the most urgent first."""
+        return sorted(self._waiting.copy().values(), key=lambda request: request.purpose.rank)
+
     def tell(self, measured: LoadMeasurements, *, at: float) -> None:
         """Store the latest measurements, for the requests that do not bring their own."""
-        self._measured, self._measured_nodes = (measured, at), measured.standings
+        self._measured, self._standings = (measured, at), (measured.standings, at)
 
     def measured_nodes(self) -> Container[str]:
         """Return the nodes that the latest cycle measured."""
-        return self._measured_nodes
+        return self._standings[0]
+
+    def standings(self, since: float) -> Mapping[str, NodeStanding]:
+        """Return the scores of those nodes, or none if they were measured before `since` (monotonic seconds)."""
+        standings, at = self._standings
+        return standings if at >= since else {}
 
     def ask(self, request: PlanRequest) -> None:
         """Queue a request, replacing any earlier request with the same trigger."""
         with self._lock:
             self._waiting[request.trigger] = request
             if request.purpose.expires:
-                self._measured_nodes = request.measured.standings
+                self._standings = request.measured.standings, request.at
             self._requested.set()
             self.cancel_background()
 
@@ -109,16 +125,22 @@ class PlanRequestQueue:
             self._requested.clear()
             if not self._waiting or stop.is_set():
                 return None
-            trigger = min(self._waiting, key=lambda one: self._waiting[one].purpose.rank)
             self._cancelled.clear()
             self._busy = True
-            request = self._waiting.pop(trigger)
+            return self.with_measurements(self._waiting.pop(self.in_order()[0].trigger))
+
+    def admit_pods(self) -> None:
+        """Let the triggers add requests for pending pods until the current attempt is done."""
+        self._interruptible = True
+
+    def with_measurements(self, request: PlanRequest) -> PlanRequest:
+        """Return a request with the latest measurements, unless it brings its own."""
         measured, at = self._measured
         return request if request.purpose.expires else replace(request, measured=measured, at=at)
 
     def done(self) -> None:
         """Mark the current attempt as finished."""
-        self._busy = False
+        self._busy = self._interruptible = False
         self._computing = ""
 
     def solving(self, trigger: str) -> None:
@@ -154,14 +176,17 @@ class StopOnRequest:
         return self.queue.is_set() or self.queue.waits
 
 
-def relief_request(candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float) -> PlanRequest:
+def relief_request(
+    candidates: Sequence[Sequence[str]], measured: LoadMeasurements, *, at: float, rule: str = ""
+) -> PlanRequest:
     """Return a request to relieve nodes whose victims have no node to move to.
 
-    `candidates` has a list of pod UIDs for each node, with the best victim first.
+    `candidates` has a list of pod UIDs for each node, with the best victim first. The limits of `rule` apply.
     """
     most = max(map(len, candidates))
-    turns = [frozenset(uids[min(turn, len(uids) - 1)] for uids in candidates) for turn in range(most)]
-    return PlanRequest(trigger=RELIEF, relief=turns[0], otherwise=tuple(turns[1:]), measured=measured, at=at)
+    first, *others = (frozenset(uids[min(turn, len(uids) - 1)] for uids in candidates) for turn in range(most))
+    purpose = RelieveNodes(rule)
+    return PlanRequest(trigger=RELIEF, purpose=purpose, relief=first, otherwise=tuple(others), measured=measured, at=at)
 
 
 def pending(pods: Iterable[Pod]) -> frozenset[str]:
@@ -264,7 +289,7 @@ class Triggers:
         now, pace = self.clock.monotonic(), self.policy().policy.plan.interval
         if self._asked_at is None:
             self._asked_at = now
-        if now - self._asked_at >= pace and not self.queue.busy:
+        if now - self._asked_at >= pace and not self.queue.defers_pods:
             self._ask(PERIODIC)
 
     def _look_at_queue(self) -> None:
@@ -276,7 +301,7 @@ class Triggers:
                 _LOG.info("the set of pending pods changed; cancelling the running solve")
                 self.queue.cancel()
         patience = self.policy().policy.plan.stable_for
-        if seen and now - self._stable_since >= patience and not self.queue.busy:
+        if seen and now - self._stable_since >= patience and not self.queue.defers_pods:
             self._ask(STABLE_QUEUE)
             # The cluster may change while the same pods stay pending, so check again after the same delay.
             self._stable_since = now
@@ -284,7 +309,7 @@ class Triggers:
     def _look_at_failures(self) -> None:
         """Request a plan after a scheduling failure, and periodically while pods stay unschedulable."""
         now = self.clock.monotonic()
-        if self.queue.busy or not self._is_due(now):
+        if self.queue.defers_pods or not self._is_due(now):
             return
         heard, self._searched_at = self._failed.is_set(), now
         self._failed.clear()

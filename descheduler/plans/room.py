@@ -12,7 +12,8 @@ from descheduler.solver.problem import Budget
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import KeptRoom, placeholder
 from policies.eviction.placeholders import find_placeholders, looks_like_placeholder
-from policies.eviction.rails.order import WorkloadOnNode, under_plan
+from policies.eviction.rails.order import WorkloadOnNode
+from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.room import moved_lately, moves_left
 from policies.values.pods import Pod
 from policies.values.resources import NOTHING, Resources
@@ -85,4 +86,4 @@ def _under_room_limits(context: EvictionContext) -> EvictionContext:
         "price": "any",
     }
     plan = policy.plan.model_copy(update=changes)
-    return under_plan(replace(context, policy=policy.model_copy(update={"plan": plan})))
+    return KEPT_ROOM.with_limits(replace(context, policy=policy.model_copy(update={"plan": plan})))

@@ -9,15 +9,23 @@ from typing import Any, Final
 
 from prometheus_client import CollectorRegistry
 
-from descheduler.consolidation.handover import HandoverKeeper
 from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper
-from descheduler.moves.controls import StopTracker
 from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.rereading import StopTracker
 from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
 from descheduler.plans.planner import Planner
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers
-from descheduler.plans.solving import BUSY, OBSERVED, RESTING, STANDBY, UNREADABLE, PlanningResult, PlanSolver
+from descheduler.plans.solving import (
+    BUSY,
+    OBSERVED,
+    RESTING,
+    STANDBY,
+    UNREADABLE,
+    PlanningResult,
+    PlanSolver,
+    RequestSolver,
+)
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting.events import EventWriter, MutedEventWriter
 from descheduler.reporting.reporter import Reporter
@@ -57,7 +65,9 @@ class PlanLoop:
     _ready_at: float = float("-inf")
     _rests_until: float = float("-inf")
     _overtaken_state: str = ""
+    _failed_rank: int = field(default=0, init=False)
     pods: Callable[[], Mapping[str, Pod]] | None = None
+    awaits_cycle: Callable[[], bool] = lambda: False  # whether the nodes are about to be measured for the first time
 
     def run(self, stop: threading.Event) -> None:
         """Serve requests until `stop` is set. Run this under `supervise()`."""
@@ -75,8 +85,13 @@ class PlanLoop:
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
         """Wait for a request and serve it; None if there was none or the loop is backing off."""
         rest = self._rests_until - self.clock.monotonic()
-        if rest > 0:
+        # A plan for pending pods that keeps failing must not hold up a swap or relief.
+        urgent = rest > _WAIT and any(one.purpose.rank < self._failed_rank for one in self.queue.in_order())
+        if rest > 0 and not urgent:
             stop.wait(min(rest, timeout))
+            return None
+        if self.awaits_cycle():
+            stop.wait(min(_WAIT, timeout))
             return None
         request = self.queue.take(timeout, stop=stop)
         if request is None:
@@ -90,6 +105,7 @@ class PlanLoop:
                 self.queue.ask(request)  # the pods are still pending, and no new event may come
         if not request.purpose.background:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
+            self._failed_rank = request.purpose.rank if result.outcome in _FAILED else self._failed_rank
         if result.held_pods:  # the next solve may be due already, and would hold them again before they are scheduled
             self._rests_until = max(self._rests_until, self.clock.monotonic() + _WAIT)
         return result
@@ -154,7 +170,7 @@ class PlanServiceSettings:
     on_failed_event: Callable[[], None] = lambda: None
     rejection: Callable[[], str | None] = lambda: None
     installed: bool = True
-    handover: HandoverKeeper | None = None
+    controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]] = field(default_factory=dict)
     stops: StopTracker = field(default_factory=StopTracker)
 
 
@@ -172,10 +188,8 @@ class PlanService:
         self.planner = Planner(
             deps=self._deps(gate),
             solver=PlanSolver(solver=self._opened, clock=setting.clock),
-            handover=setting.handover,
+            controllers=setting.controllers,
         )
-        if setting.handover is not None:
-            setting.handover.on_work = self.continue_consolidation
         self.triggers = Triggers(queue=self.queue, policy=setting.policy, pods=setting.pods, clock=setting.clock)
         self.attempts = PlanLoop(
             queue=self.queue, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
@@ -204,6 +218,7 @@ class PlanService:
             metrics=self.metrics,
             gate=gate,
             measured_nodes=self.queue.measured_nodes,
+            standings=self.queue.standings,
             clock=setting.clock,
             leads=setting.leads,
             stopping=setting.stop.is_set,
@@ -276,6 +291,7 @@ class PlanService:
         return {
             "trigger": self._setting.policy().policy.plan.trigger,
             "solving": self.queue.computing,
+            "waiting": [request.trigger for request in self.queue.in_order()],
             "plan": None if plan is None else plan.name,
             "whyNone": self.planner.memory.why_none or None,
             "slot": None if held is None else held.plan,

@@ -322,15 +322,10 @@ class RequestSolver:
         if missing is not None:
             return PlanningResult(outcome=UNREADABLE, detail=f"{missing}: {seen.unreadable[missing]}")
         cluster, ledger = on_one_clock(seen, self.ledger)
-        context = EvictionContext(
-            cluster=cluster,
-            policy=self.loaded.policy,
-            observing=observing,
-            records=ledger.records,
-            own_namespace=deps.namespace,
-            measured=deps.measured_nodes(),
-            surge_obstacle=deps.mover().obstacle,
+        context = deps.load.context(
+            cluster, ledger, self.loaded.policy, own_namespace=deps.namespace, observing=observing
         )
+        context = replace(context, surge_obstacle=deps.mover().obstacle)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
         if not pending and self.request.trigger == PERIODIC:  # the usual case, and building the problem is expensive

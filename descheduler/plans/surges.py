@@ -1,20 +1,19 @@
 """Tracks the surges that a running plan has started. The `Mover` carries out their steps."""
 
 import math
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import replace
 from typing import Final
 
-from descheduler.ledger.keeper import Ledger, on_one_clock
+from descheduler.ledger.keeper import Ledger
 from descheduler.plans.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
-from policies.eviction.context import EvictionContext
-from policies.eviction.moves import PLAN_ACTIVE, last_refusal, surge_of
+from policies.eviction.moves import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
 from policies.eviction.rails.cluster import READABLE
+from policies.plans.validation import check_awaited_room
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry
-from policies.values.surges import Cause, SurgePhase
-from sources.kube import api
+from policies.values.surges import Cause, Surge, SurgePhase
 
 SURGE_FAILED: Final = "surge-failed"
 _REPLACED: Final = frozenset({SurgePhase.LANDED, SurgePhase.EVICTING})
@@ -24,14 +23,22 @@ _STEP_EVERY: Final = 2.0  # seconds; each step lists the workload's pods
 class PlanSurges:
     """Advances a plan's unfinished surges concurrently.
 
-    `evicted` is called with each step whose old pod was evicted.
+    `evicted` is called with each step whose old pod was evicted. `failed` is called with each that was undone, and
+    returns why the whole plan must stop, if it must. By default, any failure stops the plan.
     """
 
-    def __init__(self, guard: PlanGuard, *, evicted: Callable[[PlanEntry], None]) -> None:
+    def __init__(
+        self,
+        guard: PlanGuard,
+        *,
+        evicted: Callable[[PlanEntry], None],
+        failed: Callable[[PlanEntry, Surge, StopReason], StopReason | None] = lambda _step, _surge, why: why,
+    ) -> None:
         # Measurements decide whether a move begins, not whether it ends.
         self._guard = replace(guard, good_until=math.inf)
         self._deps = guard.deps
         self._evicted = evicted
+        self._failed = failed
         self._mover = guard.deps.mover()
         self._stepped_at = -math.inf
         self.open: dict[PlanEntry, EvictionRecord] = {}
@@ -43,23 +50,26 @@ class PlanSurges:
         self.begun = True
 
     def advance(self) -> StopReason | None:
-        """Advance the surges if that is due. Return a stop reason if one has failed or the plan must stop."""
+        """Advance the surges if that is due. Return a stop reason if the plan must stop."""
         now = self._deps.clock.monotonic()
         if now - self._stepped_at < _STEP_EVERY:
             return None
         self._stepped_at = now
         if (stop_reason := self._guard.check_process() or self._guard.check_not_halted()) is not None:
             return stop_reason
-        for step in list(self.open):
+        for step in filter(self.open.__contains__, list(self.open)):  # a failure may end others
             if (stop_reason := self._guard.check_process() or self._advance(step)) is not None:
                 return stop_reason
         return None
 
-    def give_back(self, why: str) -> None:
-        """Undo the unfinished surges. If that fails, a later cycle sees that their plan has ended and undoes them."""
-        while self.open:
-            _, record = self.open.popitem()
-            self._mover.give_back(record, Cause.PLAN_ENDED, f"the plan {self._guard.plan.name} has ended: {why}")
+    def give_back(self, why: str, *, keep: Collection[PlanEntry] = ()) -> bool:
+        """Undo the unfinished surges except `keep`. Return False if one is left for the cycles after the plan's end."""
+        text, undone = f"the plan {self._guard.plan.name} {'goes on without it' if keep else 'has ended'}: {why}", True
+        for step in [one for one in reversed(self.open) if one not in keep]:
+            record = self.open.pop(step)
+            cause = cause_of_ending(record, self._deps.policy().policy, now=self._deps.reader.now())
+            undone &= not self._mover.give_back(record, cause, text).surging
+        return undone
 
     def _advance(self, step: PlanEntry) -> StopReason | None:
         record = self.open[step] = self._mover.advance(
@@ -71,34 +81,30 @@ class PlanSurges:
         if surge.phase is SurgePhase.DONE:
             self._evicted(step)
         elif not record.surging or surge.phase is SurgePhase.GIVING_BACK:
-            return StopReason(word=SURGE_FAILED, reason=f"the surge of {step} ended: {surge.message}")
+            why = StopReason(word=SURGE_FAILED, reason=f"the surge of {step} ended: {surge.message}")
+            return why if record.surging else self._failed(step, surge, why)  # cycles retry an undo after the plan
         return None
+
+    def spare(self, steps: tuple[PlanEntry, ...]) -> None:
+        """Undo the surges that the plan no longer needs."""
+        for step in filter(self.open.__contains__, steps):
+            self._mover.give_back(self.open.pop(step), Cause.PLAN_ENDED, "no pod needs its room any more")
 
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
         """Check the plan's rails against fresh state before a surge evicts its pod.
 
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
         """
-        deps, policy = self._deps, self._deps.policy().policy
         if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
             return Refusal(PLAN_ACTIVE, why)
-        try:
-            fresh = deps.reader.fresh(Victim(candidate=candidate, destination=None))
-        except api.ApiError as error:
-            return Refusal(READABLE, f"the cluster could not be read again: {error}")
+        context = self._deps.reread(Victim(candidate=candidate, destination=None), ledger, self._deps.policy().policy)
+        if isinstance(context, Refusal):
+            return context
         if (stop_reason := self._guard.check_still_active()) is not None:
             return Refusal(READABLE, stop_reason.reason)
-        cluster, ledger = on_one_clock(fresh, ledger)
-        context = EvictionContext(
-            cluster=cluster,
-            policy=policy,
-            observing=False,
-            records=ledger.records,
-            own_namespace=deps.namespace,
-            measured=deps.measured_nodes(),
-            controls=deps.controls.read(policy),
-        )
-        return last_refusal(candidate, self._guard.purpose.with_limits(context))
+        plan, purpose = self._guard.plan, self._guard.purpose
+        context = purpose.with_limits(context)
+        return last_refusal(candidate, context) or check_awaited_room(plan, candidate.node, context, purpose)
 
     def _why_wait(self, uid: str) -> str | None:
         """Return why a pod of an indivisible plan must not be evicted yet, or None.

@@ -4,13 +4,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from operator import add
 
-import numpy as np
-
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
-from policies.feasibility.occupancy import Occupancy
 from policies.plans.purposes.violations import MisplacedPod
 
 
@@ -27,11 +24,7 @@ def build_for_violations(
     """
     reasons = {uid: one.candidate.reason for uid, one in misplaced.items()}
     built = build(context, measured=measured, resting=resting, misplaced=reasons)
-    occupancy, sites = Occupancy(context.view), list(built.problem.sites)
-    for one in misplaced.values():
-        for rejected in one.check.wrong_nodes(occupancy):
-            for row in np.flatnonzero(rejected.rows):
-                sites[row] = replace(sites[row], accepts=False)
+    sites = list(built.problem.sites)
     # The solver keeps the room of a pod that must leave, as relief needs. Here it is free, so two pods can swap.
     for item in built.problem.items:
         if item.must_leave and item.node is not None:

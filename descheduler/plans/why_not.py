@@ -94,7 +94,7 @@ class _BarrierSearch:
     def _forbidden(
         self, found: ComputedPlan, lifted: Collection[BarrierKind]
     ) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
-        seen = barriers(self.question.context, _entries(found))
+        seen = barriers(self.question.purpose.with_limits(self.question.context), _entries(found))
         return {bound: each for bound, each in seen.items() if bound in lifted}
 
     def _gained(self, computed: ComputedPlan) -> Counter[int]:

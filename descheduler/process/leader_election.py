@@ -10,11 +10,11 @@ import random
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from datetime import UTC, datetime
 from typing import Any, Final
 
 from sources.kube import api
 from sources.kube.api import ApiError, Conflict, KubeApi
+from sources.kube.decode_fields import rfc3339
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.elector")
@@ -198,7 +198,7 @@ class Elector:
         self._api.request("PUT", path, body=body, timeout=self.terms.retry)
 
     def _spec(self, old: Mapping[str, Any], *, holder: str) -> dict[str, Any]:
-        now = datetime.fromtimestamp(self._clock.now(), UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
+        now = rfc3339(self._clock.now())
         changes = old.get("holderIdentity") != holder
         return dict(old) | {
             "holderIdentity": holder,

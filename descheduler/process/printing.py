@@ -59,21 +59,7 @@ def as_json(result: CycleResult, planned: PlanningResult | None = None) -> str:
 
 
 def _row(line: EvictionDecision) -> dict[str, Any]:
-    return {
-        "decision": line.kind,
-        "rule": line.rule,
-        "trouble": line.trouble,
-        "node": line.node,
-        "pod": None if line.pod is None else str(line.pod),
-        "workload": None if line.workload is None else str(line.workload),
-        "destination": line.destination,
-        "reason": line.reason,
-        "rail": line.rail or None,
-        "message": line.message or None,
-        "answer": line.answer or None,
-        "evidence": dict(line.evidence),
-        "surge": line.surge,
-    }
+    return line.texts() | {"evidence": dict(line.evidence), "surge": line.surge}
 
 
 def _surge(record: EvictionRecord) -> dict[str, Any]:

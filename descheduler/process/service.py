@@ -17,13 +17,12 @@ from typing import TYPE_CHECKING, Any, Final, Protocol
 
 from descheduler.consolidation import closing
 from descheduler.consolidation.handover import HandoverDependencies, HandoverKeeper
-from descheduler.cycle.dependencies import ClusterSource, CycleDependencies
+from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.steps import Cycle
 from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper, crd_is_missing
-from descheduler.moves.controls import ControlsReader, StopTracker
 from descheduler.moves.evicting import EvictionGate
-from descheduler.moves.snapshots import ListedClusters, WatchedClusters
+from descheduler.moves.rereading import ClusterSource, ControlsReader, ListedClusters, StopTracker, WatchedClusters
 from descheduler.moves.undoing import Undoer
 from descheduler.plans.requests import PlanRequestQueue
 from descheduler.process.leader_election import Elector, LeaseSettings
@@ -39,11 +38,12 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.scoring.resource_scores import Measured
 from policies.values import cluster
 from policies.values.handover import OpenCause
-from policies.values.status import State, Status
+from policies.values.plans import CONSOLIDATION
+from policies.values.status import CauseKind, State, Status
 from sources.kube import custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.enrolment import EnrolmentReader
-from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
+from sources.kube.informers import NOT_LISTED, ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.opening import keeps_reader
@@ -52,8 +52,9 @@ from sources.signals.probing import Targets
 from sources.signals.reader import Inventory, OpenReader
 
 if TYPE_CHECKING:
+    from descheduler.consolidation.emptying import Consolidator
     from descheduler.plans.service import OpenSolver, PlanService, Task
-    from descheduler.plans.solving import PlanningResult
+    from descheduler.plans.solving import PlanningResult, RequestSolver
 
 _LOG: Final = logging.getLogger("descheduler.running")
 # Retries may hold up the loop for one interval or this many seconds, whichever is longer. That covers the Eviction
@@ -92,6 +93,11 @@ class CycleRunner:
     stop: Event
     interval: float | None = None
     listeners: list[Callable[[CycleResult], None]] = field(default_factory=list)
+    _standing_by: Event = field(default_factory=Event, init=False)
+
+    def is_taking_over(self) -> bool:
+        """Return whether this process has become leader, but has yet to measure the nodes."""
+        return self._standing_by.is_set() and self.elector.leads() and bool(self.policy().policy.signals.resources)
 
     def loop(self) -> None:
         """Run cycles until `stop` is set. If a cycle overruns the interval, the next one starts immediately."""
@@ -113,6 +119,7 @@ class CycleRunner:
         if loaded.policy.eviction.mode == "enforce" and not leads:
             self.metrics.cycles.labels("standby").inc()
             self.metrics.show_state(None)
+            self._standing_by.set()
             return None
         try:
             result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
@@ -120,6 +127,8 @@ class CycleRunner:
             _LOG.exception("the cycle failed; its remaining evictions are skipped")
             self.metrics.cycles.labels("failed").inc()
             return None
+        finally:
+            self._standing_by.clear()
         self.metrics.cycles.labels("done").inc()
         for listener in self.listeners:
             listener(result)
@@ -266,6 +275,7 @@ class Process:
         self._cycle: Cycle | None = None
         self._plans: PlanService | None = None
         self.handover = self._keep_handovers(None)
+        self._consolidator: Consolidator | None = None
         self.planned: PlanningResult | None = None
         self._reader: tuple[LoadedPolicy, OpenReader] | None = None
         self._inventory = Inventory()
@@ -368,7 +378,9 @@ class Process:
         watch = self._watch = ClusterWatch(api, settings=settings, on_change=self._on_change)
         self.handover = self._keep_handovers(watch)
         plans = self._plans = self._planning(watch)
-        return LoopComponents(watch=watch, plans=plans, runner=self._runner(WatchedClusters(watch), plans.queue))
+        runner = self._runner(WatchedClusters(watch), plans.queue)
+        plans.attempts.awaits_cycle = runner.is_taking_over
+        return LoopComponents(watch=watch, plans=plans, runner=runner)
 
     def _renewing(self, plans: PlanService | None, *, until: threading.Event) -> list[threading.Thread]:
         """Return the threads that renew the Lease and the plan slot. The caller must start them."""
@@ -487,10 +499,18 @@ class Process:
             on_failed_event=self.metrics.events_failed.inc,
             rejection=lambda: setting.policy.trouble,
             installed=self.installed,
-            handover=self.handover,
+            controllers={CONSOLIDATION: self._consolidate},
             stops=self._stops,
         )
-        return service.PlanService(made, self._gate)
+        plans = service.PlanService(made, self._gate)
+        self.handover.on_work = plans.continue_consolidation
+        return plans
+
+    def _consolidate(self, inquiry: RequestSolver) -> PlanningResult:
+        from descheduler.consolidation.emptying import Consolidator  # noqa: PLC0415  # few policies need it
+
+        self._consolidator = self._consolidator or Consolidator(self.handover)
+        return self._consolidator.serve(inquiry)
 
     def _keep_handovers(self, watch: ClusterWatch | None) -> HandoverKeeper:
         setting = self.setting
@@ -554,7 +574,8 @@ class Process:
                 if self.setting.policy.current.policy.scope.enrolment:
                     parts.runner.cycle.enrolment.fail_open()
                 parts.runner.cycle.report_blind(
-                    "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items())
+                    "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items()),
+                    kind=CauseKind.LISTING if {*troubles.values()} == {NOT_LISTED} else CauseKind.OTHER,
                 )
 
     def _thread(self, name: str, run: Callable[[], None], *, stop: threading.Event) -> threading.Thread:

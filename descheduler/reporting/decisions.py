@@ -8,12 +8,12 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Any, Final
 
+from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_benefit
 from policies.eviction.moves import surge_of
-from policies.eviction.rails.cluster import NO_EXTENDER
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Benefit,
@@ -28,7 +28,7 @@ from policies.values.evictions import (
     Verification,
 )
 from policies.values.pods import Pod
-from policies.values.status import State, Status
+from policies.values.status import CauseKind, State, Status
 from policies.values.surges import SurgePhase
 
 _LOG: Final = logging.getLogger("descheduler.telling")
@@ -81,8 +81,25 @@ class EvictionDecision:
     rail: str = ""
     message: str = ""
     answer: str = ""
+    answer_kind: AnswerKind | None = None
     evidence: Mapping[str, float] = field(default_factory=dict)
     surge: bool = False
+
+    def texts(self) -> dict[str, str | None]:
+        """Return the fields that the report and the JSON output share."""
+        return {
+            "decision": self.kind.value,
+            "rule": self.rule,
+            "trouble": self.trouble,
+            "node": self.node,
+            "pod": None if self.pod is None else str(self.pod),
+            "workload": None if self.workload is None else str(self.workload),
+            "destination": self.destination,
+            "reason": self.reason,
+            "rail": self.rail or None,
+            "message": self.message or None,
+            "answer": self.answer or None,
+        }
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -193,6 +210,7 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
         rail="" if refusal is None else refusal.rail,
         message="" if refusal is None else refusal.message,
         answer="" if answer is None else str(answer),
+        answer_kind=None if answer is None else answer.kind,
         evidence=candidate.evidence,
         surge=candidate.surge,
     )
@@ -351,7 +369,7 @@ class DecisionLogger:
     def _log_state(self, status: Status, result: CycleResult) -> None:
         """Log a new state. One that is normal just after the start becomes a warning only if it lasts."""
         self._warm_at = min(self._warm_at, result.at + self._warm_up)
-        waits = status.state is State.BLIND or status.cause.startswith(NO_EXTENDER)
+        waits = status.state is State.BLIND or status.kind is CauseKind.NO_EXTENDER
         starting = waits and not result.troubles and result.at < self._warm_at
         level = logging.INFO if status.state.healthy or starting else logging.WARNING
         if (status.state, level) != self._state:

@@ -33,7 +33,7 @@ from sources.runtime import Clock, SystemClock
 _LOG: Final = logging.getLogger("descheduler.reporting")
 NAME: Final = "descheduler"
 MOST_DECISIONS: Final = 100
-LONGEST_TEXT: Final = 512
+_LONGEST_TEXT: Final = 512
 _CONSOLIDATION: Final = "consolidation"
 _TRIES: Final = 3
 # A report is stale after three missed runs. A CronJob does not know its schedule, so the last interval is used.
@@ -85,7 +85,7 @@ class Reporter:
 
     def write_no_plan(self, why: str, *, trigger: str, at: float) -> bool:
         """Set `noPlan` to the reason why pending pods have no plan; False if the write failed."""
-        seen = {"at": rfc3339(at), "trigger": trigger, "reason": why[:LONGEST_TEXT]}
+        seen = {"at": rfc3339(at), "trigger": trigger, "reason": why[:_LONGEST_TEXT]}
         return self._change(lambda status: status | {"noPlan": seen})
 
     def withdraw_no_plan(self) -> bool:
@@ -173,13 +173,15 @@ def encode_state(status: Status, before: Mapping[str, Any], *, at: float) -> dic
             "type": kind,
             "status": value,
             "reason": _camel_case(shown),
-            "message": status.causes.get(state, "")[:LONGEST_TEXT],
+            "message": status.causes.get(state, "")[:_LONGEST_TEXT],
             "lastTransitionTime": since.get((kind, value)) or rfc3339(at),
         }
 
     return {
         "state": str(status.state),
-        "cause": status.cause[:LONGEST_TEXT],
+        "cause": status.cause[:_LONGEST_TEXT],
+        "causeKind": str(status.kind),
+        "pauseChecksum": status.pause,
         "conditions": [condition(state) for state in State],
         "updatedAt": rfc3339(at),
         "staleAt": rfc3339(at + _MISSED_RUNS * period),
@@ -199,7 +201,7 @@ def last_plan(plan: Plan) -> dict[str, Any]:
         "trigger": plan.trigger,
         "mode": "observe" if plan.observing else "enforce",
         "phase": str(plan.phase),
-        "reason": plan.reason[:LONGEST_TEXT],
+        "reason": plan.reason[:_LONGEST_TEXT],
         "placed": status["placed"],
         "moved": status["moved"],
         "evicted": status["evicted"],
@@ -214,30 +216,17 @@ def last_run(result: CycleResult) -> dict[str, Any]:
         "duration": round(result.duration, 3),
         "mode": result.mode,
         "policyHash": result.policy_hash,
-        "summary": result.summary()[:LONGEST_TEXT],
+        "summary": result.summary()[:_LONGEST_TEXT],
         "decisions": [_line(line) for line in lines[:MOST_DECISIONS]],
         "omitted": max(0, len(lines) - MOST_DECISIONS),
         "refusals": dict(result.refusals()),
         "rules": dict(Counter(line.rule for line in result.decisions)),
-        "troubles": {step: text[:LONGEST_TEXT] for step, text in result.troubles.items()},
+        "troubles": {step: text[:_LONGEST_TEXT] for step, text in result.troubles.items()},
     } | ({"topUsers": [*result.top_users]} if result.top_users else {})
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:
-    words = {
-        "decision": line.kind.value,
-        "rule": line.rule,
-        "trouble": line.trouble,
-        "node": line.node,
-        "pod": None if line.pod is None else str(line.pod),
-        "workload": None if line.workload is None else str(line.workload),
-        "destination": line.destination,
-        "reason": line.reason,
-        "rail": line.rail,
-        "message": line.message,
-        "answer": line.answer,
-    }
-    return {key: text[:LONGEST_TEXT] for key, text in words.items() if text}
+    return {key: text[:_LONGEST_TEXT] for key, text in line.texts().items() if text}
 
 
 def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, int]:

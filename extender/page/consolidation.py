@@ -4,8 +4,8 @@ from collections.abc import Iterable
 from operator import attrgetter
 
 from extender.page.timeline import Json
-from policies.values.cluster import Node
-from policies.values.handover import ConsolidationReport, closed_until, is_closed
+from policies.values.cluster import Node, is_closed
+from policies.values.handover import ConsolidationReport, closed_until
 
 
 def describe_consolidation(report: ConsolidationReport | None, nodes: Iterable[Node], *, mode: str) -> Json:

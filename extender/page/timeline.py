@@ -7,19 +7,20 @@ from typing import Any, Final, TypeAlias
 from extender.state import ReportStatus
 from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
 from policies.eviction.rails.limits import frees_at, limit_usage
+from policies.eviction.rails.order import Trait, rails_with
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.model.slos import Slo
 from policies.values.evictions import Action, EvictionRecord, RecordState, Verdict
 from policies.values.formatting import format_duration
-from policies.values.plans import CONSOLIDATION, Plan
+from policies.values.plans import Plan
 
 Json: TypeAlias = dict[str, Any]
 
 MAX_REFUSALS: Final = 200
 _MAX_REFUSED_PODS: Final = 20  # listed in one entry
 # These rails refuse after every eviction, until the pod is gone and its effect is measured.
-_AFTER_EVICTION: Final = frozenset({"terminating", "detached", "recorded", "fresh-samples"})
+_AFTER_EVICTION: Final = rails_with(Trait.AFTER_EVICTION) | {"fresh-samples"}
 _KINDS: Final = {RecordState.ACCEPTED: "evicted", RecordState.OBSERVED: "observed", RecordState.REFUSED: "refused"}
 _VERDICTS: Final = {Verdict.HELPED: "helped", Verdict.IN_VAIN: "in vain", Verdict.UNKNOWN: "not known"}
 _IN_SECONDS: Final = re.compile(r"_seconds(_bucket|_sum)?\b|^latency$")  # the latter is the simulator's
@@ -180,7 +181,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
         sections.append(("plan.consolidation", policy.plan.consolidation.limits, True))
     for section, limits, enforced in sections:
         counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
-        counted = [one for one in counted if one.rule != CONSOLIDATION or section == "plan.consolidation"]
+        counted = [one for one in counted if policy.own_limits_of(one.rule) in {None, section}]
         for limit in limits:
             sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
             yield {"section": section} | _budget(sized, counted, now)
@@ -192,7 +193,7 @@ def describe_rule_budgets(policy: Policy, records: Sequence[EvictionRecord], *, 
     made = [one for one in records if one.happened or one.uses_limits or (observing and _observed_in_scope(one))]
     for name, rule in policy.rules.items():
         for limit in rule.limits if rule.enabled else ():
-            yield {"section": f"rules.{name}"} | _budget(limit, [one for one in made if one.rule == name], now)
+            yield {"section": f"rules.{name}"} | _budget(limit, [one for one in made if one.is_for_rule(name)], now)
 
 
 def _observed_in_scope(record: EvictionRecord) -> bool:

@@ -13,6 +13,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Final
 
+from policies._compat.handover import add_handover
 from policies._compat.renames import add_old_names
 
 _PACKAGES: Final = ("bayplan.", "descheduler.", "extender.", "policies.", "simulator.", "sources.")
@@ -53,6 +54,7 @@ class _ModuleLoader(SourceFileLoader):
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
         add_old_names(module)
+        add_handover(module)
         vars(module).setdefault("__getattr__", partial(_resolve, self.name, path=vars(module).get("__path__")))
 
 

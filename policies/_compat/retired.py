@@ -7,11 +7,54 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.verdict.method import release_for_plan
-from policies.values.evictions import Candidate, ObstacleKind, Refusal
+from policies.values.evictions import (
+    DEFAULT_GRACE,
+    REQUEST_PREFIX,
+    Action,
+    Candidate,
+    ObstacleKind,
+    Refusal,
+    as_evidence,
+)
+from policies.values.resources import Resources
 
 # Both follow from the policy's `plan.blockFor` now.
 HOLDS_FOR: Final = 2.0
 SOLVED_WITHIN: Final = 1.25
+
+# Keys of `evidence`. Candidates and records have a typed attribute for each.
+ACTION_KEYS: Final = {Action.RESTART: "action.restart", Action.CLEAN_UP: "action.cleanUp"}
+NODE_PREFIX, POD_PREFIX = "node.", "pod."
+OPTIONAL, SWAP, UNREADY, ATTEMPT = "optional", "swap", "unready", "restart.attempt"
+GRACE, PRESSURE, WORKING_SET = "grace", "pressure", "workingSet"
+GAIN, PRICE, OUTSTANDING = "overload.gain", "overload.price", "set.outstanding"
+DESTINATION, PREEMPTS, RESERVED_FOR = "destination.headroom", "destination.preemptsUpTo", "destination.reservedSeconds"
+
+
+def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:
+    """Build a candidate's evidence from the node's scores, the pod's scores and any `figures` that are not None."""
+    known = {name: figure for name, figure in figures.items() if figure is not None}
+    return known | as_evidence(node_scores=node, pod_scores=pod)
+
+
+def grace_in(recorded: Mapping[str, float]) -> float:
+    """Return an evicted pod's grace period in seconds, from its record's evidence."""
+    return recorded.get(GRACE, DEFAULT_GRACE)
+
+
+def pod_scores_in(recorded: Mapping[str, float]) -> dict[str, float]:
+    """Return an evicted pod's scores by resource, from its record's evidence."""
+    return {name.removeprefix(POD_PREFIX): score for name, score in recorded.items() if name.startswith(POD_PREFIX)}
+
+
+def requests_of(requests: Resources) -> dict[str, float]:
+    """Return a pod's requests as evidence for its record."""
+    return as_evidence(requests={name: float(amount) for name, amount in requests.amounts.items()})
+
+
+def requests_in(recorded: Mapping[str, float]) -> dict[str, float]:
+    """Return what an evicted pod requested, by resource."""
+    return {name.removeprefix(REQUEST_PREFIX): one for name, one in recorded.items() if name.startswith(REQUEST_PREFIX)}
 
 
 def why_never_surges(candidate: Candidate, context: EvictionContext) -> str | None:

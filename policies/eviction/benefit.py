@@ -9,9 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.eviction.rules.departures import NODE_PREFIX, PRESSURE, SWAP, pod_scores_in
 from policies.model.policy import Policy
 from policies.scoring.contention import NOTABLE_SHARE
+from policies.scoring.overload import SMALL_SHARE
 from policies.scoring.resource_scores import capacity_ratio
 from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
@@ -141,8 +141,8 @@ def _is_over(record: EvictionRecord, cluster: Cluster) -> bool:
 
 def _contended(record: EvictionRecord) -> str | None:
     """Return the source node's most contended resource at the time of the move, or None for a plan's move."""
-    scores = {name: score for name, score in record.evidence.items() if name.startswith(NODE_PREFIX)}
-    return max(sorted(scores), key=scores.__getitem__).removeprefix(NODE_PREFIX) if scores else None
+    scores = record.node_scores
+    return max(sorted(scores), key=scores.__getitem__) if scores else None
 
 
 def _with_sample(record: EvictionRecord, sample: Mapping[str, float], *, now: float) -> Benefit:
@@ -174,14 +174,19 @@ def _overload_removed(
     """Return, by record name, how much more overload a move's two nodes would have now without it.
 
     The moves are undone one after the other, newest first, so the amounts add up to their joint effect. The moves of
-    one plan only help together, and share their amount equally.
+    one plan only help together, and share their amount equally. A source that is still nearly full gives the little
+    that was freed to the pods that wait, so it has gained nothing. Memory is not handed on like that.
     """
     loads, found = dict(use.nodes), dict[str, float]()
+    full_from = max(1.0 - policy.buoyancy.filter_below, 1.0 - SMALL_SHARE)
     for group in _together(moves):
+        before = {record.node: loads.get(record.node, math.nan) for record in group}
         amounts = {record.name: _undo(record, resource, loads, use.pods, cluster, policy) for record in group}
         known = [amount for amount in amounts.values() if amount is not None]
         if len(known) == len(group):
-            found |= dict.fromkeys(amounts, math.fsum(known) / len(group))
+            freed = {node: loads[node] - load for node, load in before.items() if resource != MEMORY}
+            unseen = (one for node, one in freed.items() if 0 < one < min(use.nodes[node] - full_from, SMALL_SHARE))
+            found |= dict.fromkeys(amounts, (math.fsum(known) - math.fsum(unseen)) / len(group))
     return found
 
 
@@ -200,8 +205,7 @@ def _together(moves: Sequence[EvictionRecord]) -> Iterator[list[EvictionRecord]]
 
 
 def _same_kind_of_plan(one: EvictionRecord, other: EvictionRecord) -> bool:
-    swapped = SWAP in one.evidence and SWAP in other.evidence
-    return one.rule == other.rule and (swapped or one.rule in _PLANS_FOR_LOAD)
+    return one.rule == other.rule and ((one.is_swap and other.is_swap) or one.rule in _PLANS_FOR_LOAD)
 
 
 def _undo(
@@ -220,7 +224,7 @@ def _undo(
     put_back = taken * capacity_ratio(cluster.nodes[target].allocatable, cluster.nodes[source].allocatable, resource)
     if resource == MEMORY:
         # The replacement starts small, but the old pod would have kept what it had.
-        put_back = max(put_back, pod_scores_in(record.evidence).get(resource, 0.0))
+        put_back = max(put_back, record.pod_scores.get(resource, 0.0))
     limit = 1.0 - policy.buoyancy.filter_below
     limits = {source: _source_limit(record, resource, limit), target: limit}
     with_move = sum(max(0.0, loads[node] - most) for node, most in limits.items())
@@ -235,8 +239,8 @@ def _source_limit(record: EvictionRecord, resource: str, limit: float) -> float:
     Pressure cannot be put back. If it overloaded the node at a use below `limit`, it is assumed to do so again at about
     that use.
     """
-    if PRESSURE not in record.evidence or resource != _contended(record):
+    if record.pressure is None or resource != _contended(record):
         return limit
-    used = record.evidence[NODE_PREFIX + resource] - record.evidence[PRESSURE]
-    overloaded = record.evidence[NODE_PREFIX + resource] > 1.0
+    used = record.node_scores[resource] - record.pressure
+    overloaded = record.node_scores[resource] > 1.0
     return used - NOTABLE_SHARE if overloaded and used < limit else limit

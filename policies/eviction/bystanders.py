@@ -14,16 +14,14 @@ from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rules.analysis import is_evictable_kind
-from policies.eviction.rules.departures import NODE_PREFIX
 from policies.scoring.resource_scores import above, below
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
 from policies.values.formatting import format_share
 
 BYSTANDER: Final = "bystander"
-OUTSTANDING: Final = "set.outstanding"  # evidence key: the load that the rest of the set must still remove
 SET_WITHIN: Final = 3600.0  # seconds; arbitrary: a node's load is rarely the same an hour later
 _NAMED: Final = 3
 _REASON_LENGTH: Final = 140  # three reasons must fit into an event's 1,024 bytes
@@ -66,7 +64,10 @@ def check_relief(
     If the victim is too small by itself, the load of smaller pods that could be evicted after it counts too. `check`
     says whether such a pod could be evicted. Without a `forecast`, those pods are assumed to fit on other nodes.
     """
-    candidate = victim.candidate
+    candidate, gain = victim.candidate, victim.candidate.gain
+    shortfall = gain.shortfall(candidate, forecast) if forecast and isinstance(gain, OverloadGain) else None
+    if shortfall is not None:  # the pods that wait take up the little that it frees, so pressure does not fall either
+        overload = replace(overload, needed=max(overload.needed, shortfall), leverage=1.0)
     if overload.suffices(candidate):
         return victim
     if not overload.additive:
@@ -78,10 +79,11 @@ def check_relief(
         if not below(closed, needed):
             return _in_set(victim, count=count, outstanding=needed - own)
     who = f"the {count} pods that can be evicted within an hour" if count > 1 else f"evicting {candidate.pod}"
-    wanted = context.policy.eviction.min_relief
-    text = f"{who} would remove {format_share(closed / overload.gap)} of the excess load"
-    text += f", eviction.minRelief is {format_share(wanted)}"
-    return _refusal(text, overload, check)
+    wanted = format_share(context.policy.eviction.min_relief)
+    text = f"remove {format_share(closed / overload.gap)} of the excess load, eviction.minRelief is {wanted}"
+    if shortfall is not None:
+        text = f"free {format_share(closed)} of the node, which stays overloaded unless {format_share(needed)} leaves"
+    return _refusal(f"{who} would {text}", overload, check)
 
 
 def _still_needed(candidate: Candidate, overload: Overload, context: EvictionContext) -> float:
@@ -93,8 +95,8 @@ def _still_needed(candidate: Candidate, overload: Overload, context: EvictionCon
     last = next(filter(context.counts, reversed(records)), None)
     if last is None or context.now - last.at > SET_WITHIN:
         return overload.needed
-    lowered = below(overload.score, last.evidence.get(NODE_PREFIX + overload.resource, -math.inf))
-    return min(overload.needed, last.evidence.get(OUTSTANDING, math.inf)) if lowered else overload.needed
+    lowered = below(overload.score, last.node_scores.get(overload.resource, -math.inf))
+    return min(overload.needed, last.outstanding) if lowered and last.outstanding is not None else overload.needed
 
 
 def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
@@ -104,8 +106,7 @@ def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
             victim, candidate=replace(candidate, reason=f"{candidate.reason}; no more evictions should be needed")
         )
     reason = f"{candidate.reason}, and {count - 1} more may follow"
-    evidence = {**candidate.evidence, OUTSTANDING: outstanding}
-    return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
+    return replace(victim, candidate=replace(candidate, reason=reason).noting(outstanding=outstanding))
 
 
 def _members(
@@ -172,7 +173,7 @@ class _SharedRoom:
         forecast, candidate = self._forecast, victim.candidate
         if forecast is None or forecast.context.policy.eviction.destination == "off":
             return True
-        occupancy = forecast.vacated if PREEMPTS in candidate.evidence else forecast.occupancy
+        occupancy = forecast.occupancy if candidate.preempts_up_to is None else forecast.vacated
         keep = forecast.context.policy.buoyancy.filter_below
         requests = forecast.replacements.of(candidate.pod).requests.without(occupancy.ignored).amounts
         scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]

@@ -1,7 +1,7 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
 from collections import Counter
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import filterfalse
@@ -9,14 +9,16 @@ from itertools import filterfalse
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.replacement import Replacements
+from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes, next_scheduler
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
-from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Victim
+from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Refusal, Urgency, Victim
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
+from policies.values.signals import NodeStanding
 
 
 class VictimIndex:
@@ -63,13 +65,14 @@ class EvictionContext:
 
     `own_namespace` is the namespace that Bayplan runs in. `section` is the policy section to name in refusal messages:
     `eviction`, or `plan.eviction` for plans. `per_workload` is how many evictions of one workload may be in flight at
-    once. Only plans may allow more than one.
+    once. Only plans may allow more than one. `purpose` names the plan's purpose, and `for_rule` the rule that asked for
+    a relief plan. `single_limits` keeps `eviction.limits` where the policy has those of plans in their place.
 
     `measured` holds the nodes known to have metrics. Fargate, virtual-kubelet and Windows nodes are ignored unless they
     are among these nodes. `controls` says whether evictions are paused, which extenders are live and whether the newest
     policy was rejected. `idle` names the workloads (`namespace/name`) that use almost no CPU. `surge_obstacle` looks
     for obstacles to a surge that are not visible in a snapshot. It is called only for pods that would otherwise be
-    chosen.
+    chosen. `beside_plan` narrows a candidate's destinations to those that the running plan leaves it.
     """
 
     cluster: Cluster
@@ -81,12 +84,20 @@ class EvictionContext:
     own_namespace: str = "bayplan-system"
     section: str = "eviction"
     per_workload: float = 1
+    purpose: str = ""
+    for_rule: str = ""
+    single_limits: tuple[Limit, ...] = ()
     hypothetical: bool = False
     controls: Controls = field(default_factory=Controls)
     measured: Container[str] = field(default=(), repr=False, compare=False)
+    standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
     idle: frozenset[str] = frozenset()
+    heating: frozenset[str] = frozenset()  # overloaded nodes whose debounce has yet to pass
     expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)
     surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
+    beside_plan: Callable[[Candidate, Sequence[str]], Sequence[str] | Refusal] | None = field(
+        default=None, repr=False, compare=False
+    )
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
     chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)
 
@@ -123,6 +134,10 @@ class EvictionContext:
         """Return a reference to the candidate's workload, or None for a bare pod or an unknown workload."""
         return candidate.workload or self.cluster.workload_of.get(candidate.pod.uid)
 
+    def urgency(self, candidate: Candidate) -> Urgency:
+        """Return the urgency of the plan that a candidate is checked for, or else that of its rule."""
+        return self.policy.urgency_of(self.purpose or candidate.rule)
+
     def is_steered(self, pod: Pod) -> bool:
         """Return whether a live extender would steer the pod's replacement."""
         scheduler = next_scheduler(pod, self.cluster)
@@ -153,7 +168,11 @@ class EvictionContext:
         The time this takes does not grow with the size of the workload.
         """
         ready = self.view.ready_in(self.ref(candidate)) if self.ref(candidate) else frozenset()
-        return len(ready) - len(ready & self.chosen.uids | ready & {candidate.pod.uid})
+        # Another thread may be about to evict the pod of a record that it has just written.
+        since = self.now - self.policy.eviction.landing_timeout
+        recent = (one for one in self.view.workload_records(self.ref(candidate)) if one.at > since and not one.surge)
+        leaving = {one.pod_uid for one in recent if one.state is RecordState.INTENT}
+        return len(ready) - len(ready & self.chosen.uids | ready & {candidate.pod.uid, *leaving})
 
     def unready_siblings(self, candidate: Candidate) -> Iterator[Pod]:
         """Yield the workload's other pods that are neither Ready nor terminating."""

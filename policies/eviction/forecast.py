@@ -11,13 +11,14 @@ import numpy as np
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
-from policies.eviction.rules.departures import pod_scores_in
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.replacement import Replacements
-from policies.scoring.assumed_load import full_capacity, with_load
-from policies.scoring.moves import BatchMoveScores
+from policies.scope import workload_of
+from policies.scoring.assumed_load import with_load
+from policies.scoring.moves import BatchMoveScores, headroom_with
 from policies.scoring.node_scores import Standings
-from policies.scoring.resource_scores import Anchors, amount, capacity
+from policies.scoring.ranking import rate_node
+from policies.scoring.resource_scores import Anchors, capacity
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Victim
 from policies.values.pods import Pod
@@ -79,6 +80,15 @@ class ClusterForecast:
         return self.occupancy.rows.named(self.measured)
 
     @cached_property
+    def congested(self) -> Mask:
+        """The mask of the nodes that the extender refuses to new pods, whether or not they are fully measured."""
+        least, table = self.context.policy.buoyancy.filter_below, self.standings
+        if isinstance(table, Standings):
+            return self.occupancy.rows.named(table.marked(least))
+        ratings = ((name, rate_node(one, filter_below=least)) for name, one in table.items())
+        return self.occupancy.rows.named(name for name, rating in ratings if rating.below is not None)
+
+    @cached_property
     def departing(self) -> frozenset[str]:
         """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
         context = self.context
@@ -138,6 +148,12 @@ class ClusterForecast:
             ratios={name: self._ratios(candidate.node, name) for name in pod},
         )
 
+    def headroom_with(self, candidate: Candidate) -> Floats:
+        """Return each node's headroom with the candidate's load; NaN for a node that is not fully measured."""
+        if not self.scores:
+            return np.full(len(self.whole), np.nan)
+        return headroom_with(self.scores, self._load_of(candidate.pod, candidate.scores, source=candidate.node))
+
     def memo(self, key: Hashable, compute: Callable[[], _Value]) -> _Value:
         """Compute a value once for as long as no further victim is expected."""
         if key not in self._memos:
@@ -160,7 +176,7 @@ class ClusterForecast:
         if victim.destination is not None and victim.destination in self.occupancy.rows.row:
             self.occupancy.place(self.replacements.of(candidate.pod), victim.destination)
             self.shifted.append((candidate.pod, victim.destination, 1))
-            self._load(victim.destination, self._rescaled(scores, source=candidate.node, node=victim.destination))
+            self._load(victim.destination, self._load_of(candidate.pod, scores, source=candidate.node))
 
     def expect_in_flight(self, record: EvictionRecord) -> None:
         """Add to the forecast a move from an earlier cycle whose replacement is not bound yet."""
@@ -174,8 +190,7 @@ class ClusterForecast:
         pod = self.replacements.of(pod)
         self.occupancy.place(pod, node)
         self.shifted.append((pod, node, 1))
-        scores = {name: score for name, score in pod_scores_in(record.evidence).items() if name in self.additive}
-        self._load(node, self._requested(pod, node) | self._rescaled(scores, source=record.node, node=node))
+        self._load(node, self._load_of(pod, record.pod_scores, source=record.node))
 
     def _column(self, resource: str) -> Floats:
         scores = (
@@ -196,23 +211,29 @@ class ClusterForecast:
         ratios = mine / self._capacities[resource]
         return np.where(np.isfinite(ratios), ratios, 1.0)
 
-    def _rescaled(self, scores: Mapping[str, float], *, source: str, node: str) -> dict[str, float]:
-        """Return a pod's scores, scaled to the destination's capacity."""
-        row = self.occupancy.rows.row[node]
-        return {name: score * float(self._ratios(source, name)[row]) for name, score in scores.items()}
-
-    def _requested(self, pod: Pod, node: str) -> dict[str, float]:
-        """Return a pod's requests as fractions of a node's capacity, skipping resources whose capacity is unknown."""
-        there, signals = self.context.cluster.nodes[node], self.context.policy.signals.resources
-        full = {
-            name: full_capacity(there, name, Anchors(signals[name].zero, signals[name].full)) for name in self.additive
+    def _load_of(self, pod: Pod, scores: Mapping[str, float], *, source: str) -> dict[str, Floats]:
+        """Return what a pod would add to each node's scores: by its own `scores`, or else by its expected use."""
+        return {
+            name: scores[name] * self._ratios(source, name)
+            if name in scores
+            else self.context.expected.present(pod, workload_of(pod), name) * self._per_unit[name]
+            for name in self.additive & self.scores.keys()
         }
-        return {name: amount(pod.requests, name) / room for name, room in full.items() if room > 0}
 
-    def _load(self, node: str, scores: Mapping[str, float]) -> None:
+    @cached_property
+    def _per_unit(self) -> Mapping[str, Floats]:
+        """The score that one core or byte adds to each node; 0 where the capacity is unknown."""
+        signals, found = self.context.policy.signals.resources, {}
+        for name in self.additive:
+            full = self._capacities[name] * Anchors(signals[name].zero, signals[name].full).span
+            found[name] = np.divide(1.0, full, out=np.zeros(len(full)), where=full > 0)
+        return found
+
+    def _load(self, node: str, added: Mapping[str, Floats]) -> None:
         self.expecting.add(node)
-        for name in scores.keys() & self.scores.keys():
-            self.scores[name][self.occupancy.rows.row[node]] += scores[name]
+        row = self.occupancy.rows.row[node]
+        for name, column in added.items():
+            self.scores[name][row] += column[row]
 
     def _unload(self, node: str, scores: Mapping[str, float]) -> None:
         row = self.occupancy.rows.row.get(node)

@@ -22,7 +22,6 @@ from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, Traces
 
-WORKING_SET: Final = "workingSet"  # in evidence: the pod's, in bytes
 GROWTH_SPAN: Final = 600.0  # seconds of a pod's past that show whether it keeps growing
 MOVE_TAKES: Final = 120.0  # seconds from a sample until a surge has freed the pod's memory, for a quick start
 _GROWTH_PARTS: Final = 5
@@ -139,7 +138,7 @@ def memory_outlook(
             size=size,
             requested=pod.requests[MEMORY],
             siblings=median_low(sizes) if sizes else None,
-            replaced=None if origin is None else origin.evidence.get(WORKING_SET),
+            replaced=None if origin is None else origin.working_set,
             moved_for_memory=origin is not None and origin.rule in rules,
             growing=str(pod) in growing,
             young=(pod.bound_at or 0.0) > cluster.now - _YOUNG_FOR,

@@ -11,18 +11,14 @@ from typing import Any, Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.eviction.optional_history import landed_badly
-from policies.eviction.rails import cluster as cluster_rails
-from policies.eviction.rails import failed_starts, history, limits
-from policies.eviction.rails import workload as workload_rails
-from policies.eviction.rails.failed_starts import FAILED_SURGE
-from policies.eviction.rails.history import RESTING
-from policies.eviction.rails.limits import WINDOW
-from policies.eviction.rails.order import rails_for
-from policies.eviction.rails.pod import DETACHED, VETOES, check_vetoes
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.order import Trait, rails_for, rails_with
+from policies.eviction.rails.pod import VETOES, check_vetoes
 from policies.eviction.rails.surge import why_opted_out, why_unavailable
-from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
+from policies.model.policy import Policy
+from policies.scope import sick_nodes
 from policies.values.cluster import Workload, why_unusable
 from policies.values.evictions import CLOCKS_APART, Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
 from policies.values.pods import Pod
@@ -30,30 +26,14 @@ from policies.values.surges import Cause, Detachment, Surge, SurgePhase
 
 # Seconds; arbitrary: long enough for a hold of the extender, too short for an autoscaler to add a node for nothing.
 UNSCHEDULABLE_FOR: Final = 30.0
-# These decide whether a move may begin. Once the replacement is Ready, the eviction costs nothing that they protect.
-_ONLY_AT_START: Final = frozenset(
-    {
-        DETACHED,
-        FAILED_SURGE,
-        workload_rails.SOURCE_NODE,
-        workload_rails.READY_FLOOR,
-        workload_rails.MIN_AGE,
-        history.REFUSED_LATELY,
-        history.IN_FLIGHT,
-        history.STARTING,
-        history.COOL_DOWN,
-        history.JUST_MOVED,
-        RESTING,
-        failed_starts.FAILED_REPLACEMENT,
-        limits.PER_CYCLE,
-        WINDOW,
-    }
+# Seconds after binding; arbitrary: by then the kubelet has retried four times.
+_BROKEN_FOR: Final = 120.0
+_BROKEN_STATES: Final = frozenset(
+    {"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError", "CrashLoopBackOff"}
 )
 EVICTION_API: Final = "eviction-api"
 PLAN_ACTIVE: Final = "plan-active"
-_TEMPORARY: Final = frozenset(
-    {limits.PDB, limits.LIMITS, cluster_rails.READABLE, workload_rails.ROLLOUT, EVICTION_API, PLAN_ACTIVE}
-)
+_TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE}
 
 _Reason: TypeAlias = tuple[Cause, str]
 
@@ -154,6 +134,16 @@ def after_refusal(record: EvictionRecord, refusal: Refusal, state: MoveState) ->
     return giving_back(record, Cause.REFUSED, f"the eviction was refused by {refusal}")
 
 
+def cause_of_ending(record: EvictionRecord, policy: Policy, *, now: float) -> Cause:
+    """Return the cause to record for a surge that ends with its plan. An overdue replacement counts as a failure."""
+    seen = record.verification
+    if seen.ready_at is not None or now - surge_of(record).started_at < policy.eviction.landing_timeout:
+        return Cause.PLAN_ENDED
+    if seen.replacement_uid is None:
+        return Cause.NOT_CREATED
+    return Cause.UNSCHEDULABLE if seen.node is None else Cause.NOT_READY
+
+
 def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Return why a detached pod must not be evicted now, or None if it may be.
 
@@ -161,9 +151,10 @@ def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | No
     """
     pod = context.cluster.pods.get(candidate.pod.uid)
     if pod is None or pod.detached is None:
-        return Refusal(cluster_rails.READABLE, f"the cluster does not show {candidate.pod} as detached")
+        return Refusal(READABLE, f"the cluster does not show {candidate.pod} as detached")
     candidate = replace(candidate, pod=pod, surge=False, needs_extender=False)
-    refusals = (rail.check(candidate, context) for rail in rails_for(candidate) if rail.name not in _ONLY_AT_START)
+    rails = (rail for rail in rails_for(candidate) if Trait.ONLY_AT_START not in rail.traits)
+    refusals = (rail.check(candidate, context) for rail in rails)
     vetoes = (
         Refusal(VETOES, f"PDB {pdb} never allows an eviction") for pdb in context.view.pdbs_of(pod) if pdb.never_allows
     )
@@ -176,7 +167,7 @@ def _check_spread(candidate: Candidate, context: EvictionContext) -> Refusal | N
     placed = None if new is None else Replacements(context.cluster, context.policy.scheduler).of(new)
     if placed is None or not placed.constraints.spread:
         return None
-    occupancy = Occupancy(context.view)
+    occupancy = context.new_occupancy()
     occupancy.leave(candidate.pod)
     there = occupancy.rows.named([placed.node or ""])
     if not any((rejected.rows & there).any() for rejected in filter_spread(placed, occupancy)):
@@ -316,7 +307,10 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
     if name == record.node and record.action is Action.MOVE:
         return Cause.BAD_NODE, f"the replacement landed on the same node, {name}"
     node = state.context.cluster.nodes.get(name)
-    if why := ("gone" if node is None else why_unusable(node)):
+    why = "gone" if node is None else why_unusable(node)
+    if node is not None and sick_nodes({name: node}, state.context.policy):
+        why = "in a condition that a rule evicts for"
+    if why:
         return Cause.BAD_NODE, f"the replacement landed on {name}, which is {why}"
     if landed_badly(record, name):
         return Cause.BAD_NODE, f"the replacement landed on {name}, where it gains nothing"
@@ -346,6 +340,9 @@ def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
     if new is None:
         failure = state.failure
         return None if failure is None else (Cause.NOT_CREATED, f"the ReplicaSet cannot create a pod: {failure}")
+    states = [one.state for one in new.health.of({"main", "init"}) if one.state in _BROKEN_STATES] if new.health else []
+    if states and not new.ready and new.bound_at is not None and state.context.now - new.bound_at >= _BROKEN_FOR:
+        return Cause.NOT_READY, f"{new.name} is in {states[0]}"
     stuck_since = None if new.node or new.nominated_node else new.unschedulable_since
     if stuck_since is None or state.context.now - stuck_since < UNSCHEDULABLE_FOR:
         return None

@@ -101,9 +101,12 @@ class EvictionVerdict:
 def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     """Evaluate every rule and rail for a bound pod, as if it were the first candidate of a cycle."""
     ranked = [(one, rank) for proposal in case.proposals for rank, one in enumerate(proposal.candidates, 1)]
-    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked))
+    heating = case.context.heating if case.analysis is None else case.analysis.contention.heating
+    context = replace(case.context, proposed=frozenset(one.pod.uid for one, _ in ranked), heating=heating)
     wanted = tuple(pair for pair in ranked if pair[0].pod.uid == uid)
-    candidate = replace(wanted[0][0], pod=context.cluster.pods[uid]) if wanted else unproposed_candidate(case, uid)
+    candidate = unproposed_candidate(case, uid)
+    if wanted:  # a rule that reads no signals gives no scores
+        candidate = replace(wanted[0][0], pod=candidate.pod, scores=wanted[0][0].scores or candidate.scores)
     ref, destination = context.ref(candidate), None
     refusals = tuple(_refusals(case, context, candidate))
     overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)

@@ -4,7 +4,6 @@ They count for as long as the ledger keeps their records, which is twice `evicti
 """
 
 from collections.abc import Collection, Iterator
-from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.packed_nodes import packed_nodes
@@ -15,15 +14,13 @@ from policies.model.rules.violations import PodAffinityRule, PodAntiAffinityRule
 from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RELIEF
 
-OPTIONAL: Final = "optional"  # the key in `evidence` that marks such a move
-
 
 def landed_badly(record: EvictionRecord, node: str | None) -> bool:
     """Return whether the replacement of an optional move is on a node where it gains nothing.
 
     A record lists only the best destinations. If its list is full, any node but the source may be a good one.
     """
-    if OPTIONAL not in record.evidence or node is None or node in record.alternatives:
+    if not record.is_optional or node is None or node in record.alternatives:
         return False
     return node == record.node or len(record.alternatives) < MAX_ALTERNATIVES
 
@@ -31,7 +28,7 @@ def landed_badly(record: EvictionRecord, node: str | None) -> bool:
 def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Collection[str]]]:
     """Yield each reason in the ledger not to send a pod to some nodes, with the names of those nodes."""
     view = context.view
-    relieved = view.memo(OPTIONAL, lambda: {one.node for one in view.records if _made_room(one, context)})
+    relieved = view.memo(_made_room, lambda: {one.node for one in view.records if _made_room(one, context)})
     yield "relieved by an earlier move", relieved
     if packed := packed_nodes(context):
         yield "that consolidation took pods off", view.memo(_consolidated, lambda: _consolidated(context) & packed)
@@ -57,7 +54,7 @@ def _made_room(record: EvictionRecord, context: EvictionContext) -> bool:
 def _bars_return(record: EvictionRecord, context: EvictionContext) -> bool:
     """Return whether a pod may not go back. It may if its node was at fault, as with a taint, and has since changed."""
     between_pods = PodAntiAffinityRule | PodAffinityRule | TopologySpreadRule
-    return OPTIONAL in record.evidence or isinstance(context.policy.rules.get(record.rule), between_pods)
+    return record.is_optional or isinstance(context.policy.rules.get(record.rule), between_pods)
 
 
 def _has_same_controller(candidate: Candidate, record: EvictionRecord) -> bool:

@@ -7,14 +7,12 @@ constraint, so the moves come to an end. The ledger keeps them from reversing a 
 import math
 from collections.abc import Callable, Iterator
 from dataclasses import replace
-from functools import partial
 from typing import Final, TypeAlias
 
 import numpy as np
 
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.optional_history import OPTIONAL, ruled_out_by_history
-from policies.eviction.packed_nodes import empty_packed_nodes
+from policies.eviction.optional_history import ruled_out_by_history
 from policies.eviction.rails.surge import detached_labels
 from policies.eviction.rules.analysis import is_evictable_kind
 from policies.eviction.rules.rule import RuleInput
@@ -31,9 +29,7 @@ from policies.feasibility.violations.base import is_movable
 from policies.feasibility.violations.landing import possible_nodes
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.soft import DuplicatesRule
-from policies.scope import next_scheduler, workload_of
-from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import Anchors
+from policies.scope import next_scheduler
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action, Candidate, Gain, Refusal, Victim
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
@@ -59,7 +55,7 @@ def may_propose(pod: Pod, given: RuleInput) -> bool:
 
 def optional_candidate(pod: Pod, reason: str, given: RuleInput, *, gain: Gain | None = None) -> Candidate:
     """Return the candidate for an optional move."""
-    return given.candidate(pod, reason, gain=gain, **{OPTIONAL: 1.0})
+    return given.candidate(pod, reason, gain=gain).noting(is_optional=True)
 
 
 def gain_in(aim: Aim) -> ForecastGain:
@@ -108,35 +104,10 @@ def _harmful(candidate: Candidate, forecast: ClusterForecast) -> Iterator[Reject
     pod, occupancy = candidate.pod, forecast.occupancy
     replacement = forecast.replacements.of(pod)
     yield RejectedNodes("without room unless a pod is preempted", ~preferences.with_room(replacement, occupancy))
-    if forecast.context.policy.signals.resources:
-        yield RejectedNodes("not fully measured", ~forecast.whole)
-        yield RejectedNodes("that the pod's load would congest", _congested_by(pod, forecast))
     yield from nodes_that_break_affinity(pod, replacement, occupancy)
     yield from nodes_that_break_spread(pod, replacement, occupancy)
-    if empty := empty_packed_nodes(forecast.context):
-        yield RejectedNodes("empty, and left for the autoscaler to remove", occupancy.rows.named(empty))
     for reason, names in ruled_out_by_history(candidate, forecast.context):
         yield RejectedNodes(reason, occupancy.rows.named(names))
-
-
-def _congested_by(pod: Pod, forecast: ClusterForecast) -> Mask:
-    """Return the nodes that would have less headroom than `filterBelow` with this pod and the others on their way."""
-    context, rows = forecast.context, forecast.occupancy.rows
-    congested = rows.named(())
-    for name in forecast.additive & forecast.scores.keys():
-        use = np.full(len(rows.nodes), context.expected.present(pod, workload_of(pod), name))
-        for other in forecast.occupancy.planned_pods():
-            use[forecast.occupancy.row_of(other)] += context.expected.present(other, workload_of(other), name)
-        full = context.view.memo((full_capacity, name), partial(_full_capacities, name, forecast))
-        added = np.divide(use, full, out=np.zeros(len(use)), where=full > 0)
-        congested |= forecast.scores[name] + added > 1 - context.policy.buoyancy.filter_below
-    return congested
-
-
-def _full_capacities(resource: str, forecast: ClusterForecast) -> Floats:
-    signal = forecast.context.policy.signals.resources[resource]
-    anchors = Anchors(signal.zero, signal.full)
-    return np.array([full_capacity(node, resource, anchors) for node in forecast.occupancy.rows.nodes])
 
 
 def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
@@ -181,7 +152,7 @@ def _unsteered(why: str) -> Refusal:
 
 def _may_land_anywhere(victim: Victim) -> bool:
     """Return whether a victim's replacement may land elsewhere than the forecast expects, if only by a tie."""
-    certain = OPTIONAL in victim.candidate.evidence and len(victim.alternatives) == 1
+    certain = victim.candidate.is_optional and len(victim.alternatives) == 1
     return victim.candidate.action is not Action.CLEAN_UP and not certain
 
 

@@ -24,8 +24,6 @@ if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
 
 NOT_WORTH_MOVING: Final = "not-worth-moving"
-GAIN: Final = "overload.gain"  # evidence keys
-PRICE: Final = "overload.price"
 _MOST_COMPARED: Final = 8  # pods of one node that have a destination; later ones relieve it less
 
 
@@ -103,6 +101,16 @@ class OverloadGain:
             f"but a move must gain {price:.3f}",
         )
 
+    def shortfall(self, candidate: Candidate, forecast: "ClusterForecast") -> float | None:
+        """Return the share of its node that must leave together with a pod, or None if the pod matters by itself.
+
+        That much takes the node clearly below the limit, now and for most of the time.
+        """
+        nodes, row = self.nodes(forecast), forecast.occupancy.rows.row[candidate.node]
+        if overload.matters(nodes, row, self.use(candidate, forecast)):
+            return None
+        return float(max(nodes.load[row, 0], np.median(nodes.load[row]))) - self.model.limit + self.model.error
+
     def explain(self, victim: Victim, forecast: "ClusterForecast") -> Victim:
         """Return the victim with the deciding numbers in its reason and evidence."""
         candidate, rows = victim.candidate, forecast.occupancy.rows.row
@@ -116,13 +124,13 @@ class OverloadGain:
             f"{candidate.reason}; the expected time above {format_share(self.model.limit)} goes from {here} on "
             f"{candidate.node} and from {there} on {victim.destination}{'' if known else ' (no history of its use)'}"
         )
-        evidence = {**candidate.evidence, GAIN: gain, PRICE: price}
-        return replace(victim, candidate=replace(candidate, reason=reason, evidence=evidence))
+        candidate = candidate.noting(overload_gain=gain, overload_price=price)
+        return replace(victim, candidate=replace(candidate, reason=reason))
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
         moved = _recently_moved(context) | {
-            one.candidate.pod.uid for one in context.victims if GAIN in one.candidate.evidence
+            one.candidate.pod.uid for one in context.victims if one.candidate.overload_gain is not None
         }
         pods = len(context.cluster.pods)
         return overload.move_price(self.model, recent_moves=len(moved - {candidate.pod.uid}), pods=pods)
@@ -171,7 +179,7 @@ def _recently_moved(context: EvictionContext) -> frozenset[str]:
 
     def find() -> frozenset[str]:
         recent = (record for record in context.records if record.at > context.now - overload.PRICE_WINDOW)
-        return frozenset(record.pod_uid for record in recent if GAIN in record.evidence and context.counts(record))
+        return frozenset(one.pod_uid for one in recent if one.overload_gain is not None and context.counts(one))
 
     return context.view.memo((_recently_moved, context.observing, context.hypothetical), find)
 

@@ -20,7 +20,6 @@ from policies.values.pods import Pod
 from policies.values.signals import Grid
 
 PLACEHOLDER: Final = "placeholder"
-PREEMPTS: Final = "destination.preemptsUpTo"  # in a record's evidence: the highest priority that may be preempted
 IDLE_CORES: Final = 0.01  # arbitrary: more than `sleep` uses, less than a process that polls or serves
 
 

@@ -1,21 +1,19 @@
 """The reservation of a single move's destination: which pod it waits for, and for how long.
 
-A reservation is part of the move's eviction record. Its duration is stored in `evidence`, whose keys are free, so an
-older CRD does not prune it and an older extender ignores it.
+A reservation is part of the move's eviction record.
 """
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.placeholders import PREEMPTS
+from policies.eviction.verdict.intents import intent_for
 from policies.scope import STEERING_STATES
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Verification
 from policies.values.pods import Pod
 
-RESERVED_FOR: Final = "destination.reservedSeconds"
 _BINDS_WITHIN: Final = 60.0  # seconds; twice the default `eviction.retryFor`, for which an eviction may be delayed
 
 
@@ -28,11 +26,13 @@ def reserve_destination(draft: EvictionRecord, pod: Pod, context: EvictionContex
     policy = context.policy
     if not policy.steering.reserve_destination or context.observing or draft.destination is None:
         return draft
-    if pod.owner is None or PREEMPTS in draft.evidence or not context.is_steered(pod):
+    if not intent_for(draft.rule, draft.action, policy).reserves:
+        return draft
+    if pod.owner is None or draft.preempts_up_to is not None or not context.is_steered(pod):
         return draft
     # Only a ReplicaSet is known to create the replacement before the old pod has ended.
     ending = 0.0 if pod.owner.kind == "ReplicaSet" else min(pod.grace_seconds, policy.eviction.landing_timeout)
-    return replace(draft, evidence={**draft.evidence, RESERVED_FOR: ending + _BINDS_WITHIN})
+    return draft.noting(reserved_for=ending + _BINDS_WITHIN)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,9 +47,9 @@ class Reservation:
     def of(record: EvictionRecord) -> "Reservation | None":
         """Return a record's reservation, or None if it has none or no longer waits for a replacement."""
         awaited = record.state in STEERING_STATES and record.verification.node is None
-        if not awaited or record.destination is None or RESERVED_FOR not in record.evidence:
+        if not awaited or record.destination is None or record.reserved_for is None:
             return None
-        return Reservation(record, record.destination, record.at + record.evidence[RESERVED_FOR])
+        return Reservation(record, record.destination, record.at + record.reserved_for)
 
     def accepts(self, pod: Pod) -> bool:
         """Return whether a pod may be the replacement.

@@ -10,22 +10,20 @@ from typing import Final, TypeAlias
 import numpy as np
 
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.overload_gain import GAIN, PRICE, OverloadGain
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
-from policies.eviction.rules.departures import NODE_PREFIX, SWAP
-from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
+from policies.eviction.verdict.intents import LOAD, NO_DESTINATION, NO_USEFUL_MOVE, SWAP_PARTNER
 from policies.eviction.verdict.method import release_for_plan, surge_or_evict
-from policies.eviction.verdict.nodes import nodes_that_cause_repairs
+from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
-from policies.model.policy import Policy
-from policies.model.rules.expected_overload import ExpectedOverloadRule
-from policies.scope import steered_nodes
+from policies.model.policy import Policy, swapping_rules
 from policies.scoring import overload
-from policies.scoring.moves import UNCOUNTABLE_MARGIN
-from policies.values.evictions import POD_PREFIX, Candidate, Outcome, Proposal, Refusal, Victim
+from policies.scoring.moves import UNCOUNTABLE_MARGIN, headroom_with
+from policies.scoring.resource_scores import below
+from policies.values.evictions import Candidate, Outcome, Proposal, Refusal, Victim, as_evidence
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY, NOTHING
@@ -34,7 +32,6 @@ from policies.values.resources import MEMORY, NOTHING
 _HOT_NODES: Final = 8
 _PODS_PER_NODE: Final = 8
 _PARTNER_NODES: Final = 5
-_MOVES: Final = 2
 
 Measure: TypeAlias = Callable[[Collection[Pod]], Mapping[str, Candidate]]
 """Returns these pods as candidates by UID, with their scores for every additive resource that has a value."""
@@ -55,14 +52,6 @@ class Swap:
     def targets(self) -> Mapping[str, str]:
         """The new node of both pods by UID, the pod of the oversubscribed node first."""
         return {self.leaving.pod.uid: self.partner.node, self.partner.pod.uid: self.leaving.node}
-
-
-def swapping_rules(policy: Policy) -> frozenset[str]:
-    """Return the names of the policy's rules that may swap pods."""
-    if policy.plan.max_disruptions < _MOVES:
-        return frozenset()
-    rules = policy.rules.items()
-    return frozenset(name for name, one in rules if isinstance(one, ExpectedOverloadRule) and one.enabled and one.swaps)
 
 
 def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) -> list[Proposal]:
@@ -149,7 +138,8 @@ class _SwapSearch:
             if uid not in protected:
                 protected[uid] = not self._may_be_partner(pair[1])
             if not protected[uid] and self._fit(*pair) and (self._has_order(*pair) or self._has_order(*pair[::-1])):
-                return self._describe(*pair, {GAIN: float(gains[row, column]), PRICE: float(prices[row, column])})
+                gained, price = float(gains[row, column]), float(prices[row, column])
+                return self._describe(*pair, as_evidence(overload_gain=gained, overload_price=price, is_swap=True))
         return None
 
     def _may_be_partner(self, candidate: Candidate) -> bool:
@@ -161,8 +151,7 @@ class _SwapSearch:
     def _coolest_nodes(self) -> list[str]:
         forecast, policy = self._forecast, self._forecast.context.policy
         usable = np.logical_or.reduce([self._allowed_nodes(one) for one in self._candidates])
-        usable &= forecast.whole & ~forecast.young & ~self._rows.named(forecast.troubled)
-        usable &= ~self._rows.named({*forecast.giving, *forecast.expecting, *forecast.unsized})
+        usable &= ~self._rows.named({*forecast.giving, *forecast.expecting})
         usable &= self._loads.load[:, 0] < self._gain.model.limit
         if policy.buoyancy.include_slack == "filter":
             usable &= forecast.slack >= policy.buoyancy.filter_below
@@ -174,12 +163,9 @@ class _SwapSearch:
         """Return the nodes that could take a pod if they had room, without putting more of its replicas together."""
         if candidate.pod.uid not in self._allowed:
             forecast, context = self._forecast, self._forecast.context
-            records = context.view.records_of.get(context.ref(candidate), ())
-            steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
-            among = ~self._rows.named([candidate.node, *context.crowded_nodes(candidate), *steered])
+            among = allowed_nodes(LOAD if candidate.node == self._hot else SWAP_PARTNER, forecast)(candidate.pod)
+            among = among & ~self._rows.named([candidate.node, *context.crowded_nodes(candidate)])
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
-            for rejected in nodes_that_cause_repairs(candidate.pod, forecast):
-                among &= ~rejected.rows
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
         return self._allowed[candidate.pod.uid]
 
@@ -187,7 +173,7 @@ class _SwapSearch:
         """Return whether the difference between two pods meets `eviction.minRelief`, as a single pod would have to."""
         resource, capacity = self._gain.resource, self._loads.capacity
         coming = partner.scores[resource] * capacity[self._rows.row[partner.node]] / capacity[self._rows.row[self._hot]]
-        difference = replace(leaving, evidence={POD_PREFIX + resource: leaving.scores[resource] - coming})
+        difference = leaving.noting(pod_scores={resource: leaving.scores[resource] - coming})
         return self._excess is None or self._excess.suffices(difference)
 
     def _fit(self, leaving: Candidate, partner: Candidate) -> bool:
@@ -210,18 +196,19 @@ class _SwapSearch:
         Its memory must also hold both pods at once, because one may arrive before the other has left.
         """
         forecast, row = self._forecast, self._rows.row[going.node]
-        limit = 1.0 - forecast.context.policy.buoyancy.filter_below
+        keep, now = (
+            forecast.context.policy.buoyancy.filter_below,
+            {name: one[[row]] for name, one in forecast.scores.items()},
+        )
         added = {name: coming.scores[name] * ratios[row] for name, ratios in forecast.moves(coming).ratios.items()}
-        if MEMORY in added and MEMORY in forecast.scores and forecast.scores[MEMORY][row] + added[MEMORY] > 1.0:
+        if MEMORY in added and MEMORY in now and now[MEMORY] + added[MEMORY] > 1.0:
             return False
-        for name, scores in forecast.scores.items():
-            if name in added and name in going.scores:
-                too_full = added[name] > going.scores[name] and scores[row] + added[name] - going.scores[name] > limit
-            else:
-                too_full = scores[row] > limit - UNCOUNTABLE_MARGIN
-            if too_full and name != self._gain.resource:
-                return False
-        return True
+        net = {
+            name: added[name] - going.scores[name] if name in added and name in going.scores else UNCOUNTABLE_MARGIN
+            for name in now
+        }
+        rising = {name: now[name] for name in now if net[name] > 0 and name != self._gain.resource}
+        return not below(headroom_with(rising, net), keep).any()
 
     def _has_order(self, first: Candidate, second: Candidate) -> bool:
         """Return whether the rails let two pods move in this order. The second one always finds room to surge."""
@@ -238,7 +225,7 @@ class _SwapSearch:
 
         return isinstance(surge_or_evict(first, context, check, surge_first=True), Victim)
 
-    def _describe(self, leaving: Candidate, partner: Candidate, figures: Mapping[str, float]) -> Swap:
+    def _describe(self, leaving: Candidate, partner: Candidate, both: Mapping[str, float]) -> Swap:
         """Return the swap, with the reasons and evidence for its two records."""
         gain, forecast, loads = self._gain, self._forecast, self._loads
         shift = gain.use(leaving, forecast) - gain.use(partner, forecast)
@@ -250,14 +237,9 @@ class _SwapSearch:
         effect = f"the expected time above {format_share(gain.model.limit)} goes {' and '.join(changes)}"
         share = format_share(partner.scores[gain.resource])
         proposed = next(one for one in self._candidates if one.pod.uid == leaving.pod.uid)
-        both = {**figures, SWAP: 1.0}
         # The partner's move is judged by the oversubscribed node's resource and headroom, not by its own node's.
-        own = {
-            name: value
-            for name, value in partner.evidence.items()
-            if name.startswith(POD_PREFIX) or name == NODE_PREFIX + gain.resource
-        }
-        headroom = {name: value for name, value in proposed.evidence.items() if name == "headroom"}
+        on_node = {name: score for name, score in partner.node_scores.items() if name == gain.resource}
+        own = as_evidence(node_scores=on_node, pod_scores=partner.pod_scores, headroom=proposed.headroom)
         return Swap(
             leaving=replace(
                 proposed,
@@ -268,7 +250,7 @@ class _SwapSearch:
             partner=replace(
                 partner,
                 reason=f"it swaps with {leaving.pod} to relieve {gain.resource} on {leaving.node}: {effect}",
-                evidence=own | headroom | both,
+                evidence={**own, **both},
             ),
             surge_only=frozenset(
                 one.pod.uid for one in (leaving, partner) if first_plan_refusal(one, forecast.context)

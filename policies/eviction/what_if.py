@@ -4,6 +4,7 @@ The effect of a change is not predicted. Each change is applied to a copy of the
 evaluated again.
 """
 
+import itertools
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
@@ -14,9 +15,10 @@ from pydantic.alias_generators import to_snake
 
 from policies.eviction.obstacles import EvictionCase, judge_eviction, unproposed_candidate
 from policies.eviction.rails.failed_starts import check_failed_replacement
-from policies.eviction.rails.limits import evictions_in_window, sized_limit
+from policies.eviction.rails.limits import evictions_in_window, kept_places, sized_limit
 from policies.eviction.rails.pod import VETO_KEYS, check_vetoes
 from policies.eviction.rules.registry import rules_for
+from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
@@ -283,12 +285,16 @@ def _more_scratch_space(case: EvictionCase, pod: Pod) -> _Variation:
 
 
 def _higher_limits(case: EvictionCase, pod: Pod) -> _Variation:
-    limits, candidate = case.context.policy.eviction.limits, unproposed_candidate(case, pod.uid)
-    needed = [(one, len(evictions_in_window(candidate, one, case.context)) + 1) for one in limits]
-    raised = tuple(
-        one if count <= sized_limit(one, candidate, case.context).max else _updated(one, "max", count)
-        for one, count in needed
-    )
+    context, limits = case.context, case.context.policy.eviction.limits
+    proposed = (one for proposal in case.proposals for one in proposal.candidates if one.pod.uid == pod.uid)
+    candidate = next(proposed, None) or unproposed_candidate(case, pod.uid)
+
+    def raise_limit(limit: Limit) -> Limit:
+        used, now = len(evictions_in_window(candidate, limit, context)), sized_limit(limit, candidate, context).max
+        enough = next(most for most in itertools.count(now) if most - kept_places(most, candidate, context) > used)
+        return limit if enough == now else _updated(limit, "max", enough)
+
+    raised = tuple(map(raise_limit, limits))
     texts = (f"{one.max} per {one.scope} in {duration_text(one.window)}" for one in raised if one not in limits)
     return _Variation(f"eviction.limits allows {' and '.join(texts)}", partial(_set, "eviction.limits"), (raised,))
 

@@ -8,20 +8,21 @@ therefore improves it for the cluster as a whole, and moves cannot go in circles
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from functools import partial
+from functools import partial, reduce
 from typing import Final, Generic, TypeAlias, TypeVar
 
 import numpy as np
 
 from policies.feasibility.node_filters import node_affinity_mask, tolerated
 from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
-from policies.feasibility.pod_filters import eligible_nodes
+from policies.feasibility.pod_filters import eligible_nodes, filter_volumes
 from policies.feasibility.violations.base import remains
 from policies.values.cluster import Node, Taint
 from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
 from policies.values.resources import Label, LabelSelector, NodeSelectorTerm
 
 PREFER_NO_SCHEDULE: Final = "PreferNoSchedule"
+ZONE: Final = "topology.kubernetes.io/zone"
 NO_PREFERENCES: Final = Preferences()
 _HARD_AFFINITY_WEIGHT: Final = 1  # the default of InterPodAffinity's hardPodAffinityWeight
 
@@ -191,6 +192,19 @@ def allowed_nodes(pod: Pod, occupancy: Occupancy) -> Mask:
     return occupancy.mask(key, allowed)
 
 
+def nodes_that_could_help(pod: Pod, occupancy: Occupancy) -> Mask:
+    """Return the nodes that could take a pod if other pods made way.
+
+    A volume that rules out every node, perhaps because too little is known of it, is ignored.
+    """
+    large = (
+        occupancy.allocatable(name) >= amount
+        for name, amount in pod.requests.without(occupancy.ignored).amounts.items()
+    )
+    reached = (~rejected.rows for rejected in filter_volumes(pod, occupancy) if not rejected.rows.all())
+    return reduce(np.logical_and, (*large, *reached), allowed_nodes(pod, occupancy))
+
+
 @dataclass(frozen=True, slots=True)
 class Aim:
     """A kind of soft constraint. `cost` says how badly each node would meet it for a pod, once all moves have ended."""
@@ -209,6 +223,19 @@ POD_AFFINITY: Final = Aim("preferred pod affinity", _pod_affinity_cost)
 SPREAD: Final = Aim("soft topology spread", spread_excess)
 DUPLICATES: Final = Aim("duplicates", duplicate_excess)
 DECLARED_AIMS: Final = (TAINTS, NODE_AFFINITY, POD_AFFINITY, SPREAD)  # by pods and nodes; the most important first
+
+
+def preference_costs(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:
+    """Yield how badly each node suits a pod, the most important first: by its declared aims, then by zones."""
+    yield from (aim.cost(pod, occupancy) for aim in DECLARED_AIMS)
+    ref, rows = occupancy.cluster.workload_of.get(pod.uid), occupancy.rows
+    if ref is not None and pod.node in rows.row:
+        planned = (one for one in occupancy.planned_pods() if _controller(one) == _controller(pod))
+        others = (
+            one for one in (*occupancy.view.pods_in(ref), *planned) if one.uid != pod.uid and one.node in rows.row
+        )
+        covered = count_by_domain((one for one in others if remains(one, occupancy)), ZONE, occupancy) > 0
+        yield covered & ~covered[occupancy.row_of(pod)]  # the workload would be in fewer zones
 
 
 def _zeros(occupancy: Occupancy) -> Counts:

@@ -12,7 +12,7 @@ from typing import Any, Final, NoReturn
 
 import yaml
 
-from policies.model.fields import Location, shown, without_login
+from policies.model.fields import Location, OnlyWith, shown, without_login
 from policies.values.formatting import printable
 
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")  # a YAML escape can produce one, but it cannot be encoded
@@ -29,7 +29,8 @@ _CORE: Final = (
 class PolicyProblem:
     """One error or warning. `path` is the YAML path (`slos[0].window`), empty for the document as a whole.
 
-    `chosen` is as in `Remark`. `policy check` warns of such a setting; for the services and `doctor` it is a note.
+    `chosen` and `only_with` are as in `Remark`. `policy check` warns of a chosen setting; for the services and `doctor`
+    it is a note.
     """
 
     file: str
@@ -37,6 +38,7 @@ class PolicyProblem:
     path: str
     message: str
     chosen: bool = False
+    only_with: OnlyWith | None = None
 
     def __str__(self) -> str:
         place = f"{self.path}: " if self.path else ""

@@ -295,6 +295,7 @@ HeaderName = Annotated[
 ]
 HeaderValue = Annotated[str, AfterValidator(Matching(r"[\x20-\x7e\t]*", "header value", "one line of printable ASCII"))]
 
+OnlyWith: TypeAlias = Literal["single-run", "other-schedulers"]
 Location: TypeAlias = tuple[str | int, ...]
 
 
@@ -304,12 +305,14 @@ class Remark:
 
     `about` lists the locations that the remark depends on. If the value at one of them is invalid, the remark is
     suppressed. `chosen` marks the price of a setting that has no other purpose, so that nobody sets it by mistake.
+    `only_with` names what the warning presumes, if a policy cannot show it.
     """
 
     at: Location
     message: str
     about: tuple[Location, ...] = ()
     chosen: bool = False
+    only_with: OnlyWith | None = None
 
     def within(self, prefix: Location) -> "Remark":
         """Return the remark with its locations relative to the parent section."""

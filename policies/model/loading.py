@@ -274,7 +274,10 @@ def validate_document(document: YamlDocument, root: type[_Root]) -> _Root:
 
 
 def _placed(remarks: Iterable[Remark], document: YamlDocument) -> tuple[PolicyProblem, ...]:
-    problems = (replace(document.problem(one.at, one.message, about=one.about), chosen=one.chosen) for one in remarks)
+    problems = (
+        replace(document.problem(one.at, one.message, about=one.about), chosen=one.chosen, only_with=one.only_with)
+        for one in remarks
+    )
     return tuple(sorted(problems, key=lambda problem: problem.line))
 
 

@@ -16,10 +16,13 @@ from policies.model.fields import Location, Remark, Section, duration_text, seco
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
+from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
 from policies.model.scope import Scheduler, Scope, Selector
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, samples_wanted, window_text
 from policies.model.slos import Slo
+from policies.values.evictions import Urgency
+from policies.values.plans import CONSOLIDATION, KEEP_ROOM, VIOLATIONS
 from policies.values.pods import Pod, asks_to_go_last, is_stateful
 from policies.values.resources import MEMORY
 
@@ -39,6 +42,8 @@ _OF_NODES: Final = ("node", "pressure")
 
 # Marks the warnings that concern only a descheduler that runs once.
 NOT_WITH_ONCE: Final = "with --once no pod is evicted"
+_PLANS_THAT_CAN_WAIT: Final = {VIOLATIONS: Urgency.REPAIR, KEEP_ROOM: Urgency.OPTIONAL, CONSOLIDATION: Urgency.OPTIONAL}
+_PLANS_WITH_OWN_LIMITS: Final = {CONSOLIDATION: "plan.consolidation"}
 
 
 class Policy(Section):
@@ -105,6 +110,15 @@ class Policy(Section):
         """Return whether the named rule needs no extender, so that `scope.schedulerNames` does not restrict it."""
         settings = self.rules.get(rule)
         return settings is not None and not settings.needs_steering
+
+    def urgency_of(self, name: str) -> Urgency:
+        """Return the urgency of the moves of the named rule or purpose of plans."""
+        settings = self.rules.get(name)
+        return _PLANS_THAT_CAN_WAIT.get(name, Urgency.LOAD) if settings is None else settings.urgency
+
+    def own_limits_of(self, name: str) -> str | None:
+        """Return the section whose limits alone count the moves of the named rule or purpose; None if all limits do."""
+        return _PLANS_WITH_OWN_LIMITS.get(name)
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""
@@ -232,14 +246,20 @@ class Policy(Section):
     def _no_history(self) -> Iterator[Remark]:
         why = needs_loop(self.signals)
         if self.signals.source == "kubelet":
-            yield Remark(at=("signals", "source"), message=why)
+            yield Remark(at=("signals", "source"), message=why, only_with="single-run")
         if self.signals.source != "metrics-server":
             return
         consecutive, lasting = self.eviction.consecutive, self.buoyancy.deschedule_after
         if consecutive > 1:
-            yield Remark(at=("eviction", "consecutive"), message=f"set to {consecutive}, but {why}")
+            yield Remark(
+                at=("eviction", "consecutive"), message=f"set to {consecutive}, but {why}", only_with="single-run"
+            )
         if lasting > 0:
-            yield Remark(at=("buoyancy", "descheduleAfter"), message=f"set to {duration_text(lasting)}, but {why}")
+            yield Remark(
+                at=("buoyancy", "descheduleAfter"),
+                message=f"set to {duration_text(lasting)}, but {why}",
+                only_with="single-run",
+            )
 
     def _without_effect(self) -> Iterator[Remark]:
         memory = self.signals.resources.get("memory")
@@ -273,7 +293,7 @@ class Policy(Section):
         if DEFAULT_SCHEDULER not in self.scope.scheduler_names:
             named = ", ".join(self.scope.scheduler_names)
             message = f"scope.schedulerNames lists only {named}: any pods of {DEFAULT_SCHEDULER} {end}"
-            yield Remark(at=at, message=message)
+            yield Remark(at=at, message=message, only_with="other-schedulers")
         if self.scope.namespaces.include:
             message = f"scope.namespaces.include is set: pods in other namespaces {end}"
             yield Remark(at=at, message=message)
@@ -408,3 +428,11 @@ def memory_rules(policy: Policy) -> dict[str, MemoryRule]:
     if signal is None or not signal.additive or signal.pod_per != "allocatable":
         return {}
     return {name: one for name, one in policy.rules.items() if isinstance(one, MemoryRule) and one.enabled}
+
+
+def swapping_rules(policy: Policy) -> frozenset[str]:
+    """Return the names of the policy's rules that may swap pods."""
+    if policy.plan.max_disruptions <= 1:  # a swap takes two
+        return frozenset()
+    rules = policy.rules.items()
+    return frozenset(name for name, one in rules if isinstance(one, ExpectedOverloadRule) and one.enabled and one.swaps)

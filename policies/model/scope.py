@@ -91,7 +91,7 @@ class Selector(Section):
             by_key.setdefault(requirement.key, []).append(requirement)
         for about_key in by_key.values():
             if _contradict(about_key):
-                words = " and ".join(_words(requirement) for requirement in about_key)
+                words = " and ".join(map(str, about_key))
                 yield Remark(at=(), message=f"{words} contradict each other: the selector matches no pod")
 
     def compiled(self) -> LabelSelector:
@@ -110,11 +110,6 @@ def _contradict(requirements: Iterable[Requirement]) -> bool:
     values = {unnamed, *(value for requirement in requirements for value in requirement.values)}
     states: list[dict[str, str]] = [{}, *({key: value} for value in values)]
     return not any(all(requirement.matches(labels) for requirement in requirements) for labels in states)
-
-
-def _words(requirement: Requirement) -> str:
-    named = f" ({', '.join(requirement.values)})" if requirement.values else ""
-    return f"{requirement.key} {requirement.operator}{named}"
 
 
 class Scheduler(Section):

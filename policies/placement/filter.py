@@ -1,8 +1,8 @@
 """The filter decision: which of the requested nodes a pod may use, and why the others are refused.
 
-Exempt pods pass everywhere. A pod that the active plan places gets its planned node regardless of other checks. For any
-other pod, its nominated node always passes. The other nodes go through `CHECKS` in order, and each check sees only the
-nodes that have passed so far.
+Exempt pods pass everywhere. A pod that the active plan places gets its planned node regardless of other checks, if
+kube-scheduler offers it. For an unplanned pod, its nominated node always passes. The other nodes go through `CHECKS` in
+order, and each check sees only the nodes that have passed so far.
 """
 
 import math
@@ -40,6 +40,7 @@ class Reason(StrEnum):
     LEFT_OUT = "left-out"
     DESTINATION = "destination"
     AWAITING = "awaiting"
+    CONDITION = "condition"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -58,6 +59,7 @@ TEXTS: Final = {
     Reason.LEFT_OUT: "node(s) were not measured by Bayplan, which recently evicted a pod of this workload",
     Reason.DESTINATION: "node(s) were not the destination that Bayplan checked for this replacement",
     Reason.AWAITING: "node(s) were reserved by Bayplan for the replacement of another pod",
+    Reason.CONDITION: "node(s) had a condition for which Bayplan evicts pods",
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})
@@ -99,6 +101,7 @@ class PlacementView:
     confined_to: frozenset[str] = frozenset()
     reserved: ReservedNodes = NOTHING_RESERVED
     gathering: Gathering | None = None
+    congests: Callable[[Pod, str], bool] = lambda _pod, _node: False  # with the pod's expected load
 
     @property
     def planned(self) -> bool:
@@ -145,17 +148,20 @@ def hold_left(*, max_hold: float, held_for: float | None, unschedulable_for: flo
     return max(0.0, max_hold - longest)
 
 
-def check_destination(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def check_destination(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse every node except the one that the plan chose for the pod.
 
-    A pod is `spare` if enough pods like it are already waiting for the planned places. For a spare pod, nothing is
-    refused if the request contains no planned node.
+    If that node is not offered, the pod need not wait for it, unless kube-scheduler's sampling has merely skipped it.
+    A replacement still stays off the nodes where it would undo its move and, until `maxHold`, those it would congest.
     """
-    if view.plan is None or not view.plan.planned:
+    plan = view.plan
+    if plan is None or not plan.planned:
         return Reason.PLANNED, []
-    destination = view.plan.destination(field.left)
-    free = destination is None and view.plan.spare
-    return Reason.PLANNED, [] if free else [name for name in field.left if name != destination]
+    destination = plan.destination(field.left)
+    if destination is None and (plan.spare or view.hold_over or plan.left_out(len(field.left)) is None):
+        back, weighed = set(plan.no_way_back(field.left)), plan.is_replacement and not view.hold_over
+        return Reason.PLANNED, [name for name in field.left if name in back or (weighed and view.congests(pod, name))]
+    return Reason.PLANNED, [name for name in field.left if name != destination]
 
 
 def check_hold(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
@@ -197,6 +203,8 @@ def check_congestion(_pod: Pod, field: CandidateNodes, view: PlacementView) -> t
 
 
 def _refusal_limit(field: CandidateNodes, view: PlacementView) -> int:
+    if view.plan is not None and view.plan.is_replacement and not view.hold_over:
+        return len(field.left)  # its planned node is about to have room
     share = view.buoyancy.max_refused_nodes
     most = most_refusals(field.asked, share=share)
     if field.safe or may_empty(share=share, hold_over=view.hold_over):
@@ -232,6 +240,14 @@ def check_left_out(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
     if not (view.steered and left_out) or all(name in left_out or name in below for name in field.left):
         return Reason.LEFT_OUT, []
     return Reason.LEFT_OUT, [name for name in field.left if name in left_out]
+
+
+def check_conditions(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Refuse the nodes that a rule would evict the pod from, if another uncongested node is left."""
+    sick, below = view.ratings.sick, view.ratings.below
+    if not sick or all(name in sick or name in below for name in field.left):
+        return Reason.CONDITION, []
+    return Reason.CONDITION, [name for name in sorted(sick) if name in field.left]
 
 
 def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
@@ -276,7 +292,7 @@ def check_awaiting(pod: Pod, field: CandidateNodes, view: PlacementView) -> tupl
     return Reason.AWAITING, [name for name in sorted(awaiting) if name in field.left]
 
 
-# Order matters: a pod that the active plan places gets only the first check. `special_nodes` must cover every check.
+# Order matters: a pod that is offered its planned node gets only the first check. `special_nodes` must cover them all.
 CHECKS: Final[tuple[Check, ...]] = (
     check_destination,
     check_hold,
@@ -286,6 +302,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_steering,
     check_surge,
     check_left_out,
+    check_conditions,
     check_congestion,
     check_kept_room,
     check_checked_node,
@@ -293,7 +310,6 @@ CHECKS: Final[tuple[Check, ...]] = (
 )
 _USUAL_CHECKS: Final = CHECKS[:-2]  # while no destination is reserved
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
-_SPARE_POD_CHECKS: Final = (check_reservations, check_plan_anti_affinity)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -327,7 +343,14 @@ def special_nodes(pod: Pod, view: PlacementView) -> list[str] | None:
     if plan is not None and (plan.planned or plan.held or pod.constraints.anti_affinity or plan.force.repelling):
         return None
     planned = () if plan is None else (*plan.force.promised, *plan.force.nodes)
-    return [*view.steered, *view.kept_room, *view.reserved.others, *planned, *filter(None, [pod.nominated_node])]
+    return [
+        *view.steered,
+        *view.kept_room,
+        *view.ratings.sick,
+        *view.reserved.others,
+        *planned,
+        *filter(None, [pod.nominated_node]),
+    ]
 
 
 def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, asked: int | None = None) -> FilterDecision:
@@ -358,14 +381,9 @@ def decide_filter(pod: Pod, names: Collection[str], view: PlacementView, *, aske
 
 
 def _checks(view: PlacementView, offered: Collection[str]) -> tuple[Check, ...]:
-    """Return the filter checks that apply to a pod.
-
-    A pod that the plan has no place left for (`spare`) may go elsewhere, but must not use room reserved for other pods.
-    """
-    if view.plan is None or not view.planned:
-        return _USUAL_CHECKS if view.reserved is NOTHING_RESERVED else CHECKS
-    elsewhere = view.plan.spare and view.plan.destination(offered) is None
-    return _SPARE_POD_CHECKS if elsewhere else _PLANNED_POD_CHECKS
+    if view.plan is not None and view.plan.planned and view.plan.destination(offered) is not None:
+        return _PLANNED_POD_CHECKS
+    return _USUAL_CHECKS if view.reserved is NOTHING_RESERVED else CHECKS
 
 
 def _set_aside(nominated: str | None, left: dict[str, None]) -> bool:

@@ -4,18 +4,17 @@ from collections.abc import Iterable
 from typing import Final, NamedTuple, TypeVar
 
 from policies.eviction.rails.pod import JOB
+from policies.feasibility.preferences import ZONE
 from policies.model.policy import Policy
 from policies.placement.gathering import Gathering
 from policies.plans.consolidation.immovable import ImmovablePods
 from policies.plans.consolidation.nodes import evened_out_by, why_never_emptied
 from policies.scope import workload_of
-from policies.values.cluster import Node, why_unusable
+from policies.values.cluster import Node, is_closed, why_unusable
 from policies.values.consolidation import StayReason
-from policies.values.handover import is_closed
 from policies.values.pods import Pod
 
 T = TypeVar("T")
-_ZONE: Final = "topology.kubernetes.io/zone"
 _PROTECTED_WEIGHT: Final = 1000  # more than the pods of any node
 
 
@@ -48,7 +47,7 @@ class PinnedNodes:
 
     def set_node(self, name: str, node: Node | None) -> None:
         """Record a new or changed node, or a deleted one if `node` is None."""
-        _set(self._zones, name, None if node is None else node.labels.get(_ZONE))
+        _set(self._zones, name, None if node is None else node.labels.get(ZONE))
         _set(self._own_weight, name, None if node is None else self._weight_of(node))
         self._weigh(name)
 

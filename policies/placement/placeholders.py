@@ -8,8 +8,6 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from policies.eviction.placeholders import PREEMPTS
-from policies.eviction.rules.departures import grace_in
 from policies.scope import STEERING_STATES
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
@@ -35,6 +33,6 @@ def expected_preemption(pod: Pod, records: Iterable[EvictionRecord], *, now: flo
         return None
     for record in records:
         awaited = record.state in STEERING_STATES and record.verification.node is None
-        if awaited and PREEMPTS in record.evidence and now < record.at + grace_in(record.evidence) + _PREEMPTS_WITHIN:
-            return ExpectedPreemption(frozenset(record.alternatives), int(record.evidence[PREEMPTS]))
+        if awaited and record.preempts_up_to is not None and now < record.gone_by + _PREEMPTS_WITHIN:
+            return ExpectedPreemption(frozenset(record.alternatives), int(record.preempts_up_to))
     return None

@@ -16,7 +16,7 @@ from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reas
 from policies.placement.gathering import Gathering
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, pinned_node_for
-from policies.scope import PodScope, confining_nodes, owners, steered_nodes
+from policies.scope import PodScope, confining_nodes, owners, sick_nodes, steered_nodes
 from policies.scoring.ranking import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
 from policies.values.formatting import format_share
@@ -89,7 +89,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     return PlacementView(
         scope=PodScope.of(policy.scope, context.own_namespace),
         buoyancy=policy.buoyancy,
-        ratings=replace(ratings, left_out=left_out),
+        ratings=replace(ratings, left_out=left_out, sick=sick_nodes(context.cluster.nodes, policy)),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),
         kept_room=kept_room(context).closed_to(pod) if pod is not None and policy.plan.keep_room else (),
         preemption=None if pod is None else expected_preemption(pod, records, now=context.now),

@@ -9,30 +9,25 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Any, Final
+from typing import Any, Final, TypeVar
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history
-from policies.eviction.rails.limits import (
-    LimitKey,
-    budgets_of,
-    evictions_in_window,
-    exempt_from_pdb,
-    limit_key_of,
-    sized_for_key,
-)
+from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
 from policies.eviction.rails.order import under_plan
 from policies.model.eviction import Limit
 from policies.model.fields import duration_text
-from policies.model.plan import MOST_ENTRIES
+from policies.model.plan import MOST_ENTRIES, PlanEviction
 from policies.model.policy import move_cost
+from policies.model.rules.base import RuleSettings
 from policies.values.cluster import ready_for
-from policies.values.evictions import Candidate
+from policies.values.evictions import Candidate, Victim
 from policies.values.formatting import format_count
 from policies.values.plans import PlanEntry
 
 _PLENTY: Final = 10**6  # disruptions that a PDB allows once it is lifted
 _ONE_BY_ONE: Final = "StatefulSet"
+_Limited = TypeVar("_Limited", PlanEviction, RuleSettings)
 
 
 class BarrierKind(StrEnum):
@@ -87,9 +82,9 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
     """
     plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
-    eviction["limits"] = tuple(limit for limit in plan.eviction.limits if BarrierKind(limit.scope) not in bounds)
     changes = {name: value for bound, (name, value) in _OF_PLAN.items() if bound in bounds}
-    section = plan.model_copy(update=changes | {"eviction": plan.eviction.model_copy(update=eviction)})
+    changes["eviction"] = _without_limits(plan.eviction, bounds).model_copy(update=eviction)
+    section = plan.model_copy(update=changes)
     cluster = context.cluster
     if BarrierKind.PDB in bounds:
         known = (
@@ -97,7 +92,12 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
             for pdb in cluster.pdbs
         )
         cluster = replace(cluster, pdbs=tuple(known))
-    return replace(context, cluster=cluster, policy=context.policy.model_copy(update={"plan": section}))
+    rules = {name: _without_limits(rule, bounds) for name, rule in context.policy.rules.items()}
+    return replace(context, cluster=cluster, policy=context.policy.model_copy(update={"plan": section, "rules": rules}))
+
+
+def _without_limits(section: _Limited, bounds: Collection[BarrierKind]) -> _Limited:
+    return section.model_copy(update={"limits": tuple(one for one in section.limits if one.scope not in bounds)})
 
 
 def barriers(context: EvictionContext, entries: Iterable[PlanEntry]) -> Mapping[BarrierKind, tuple[Barrier, ...]]:
@@ -135,12 +135,7 @@ class _BarrierFinder:
         """Yield the plan's violations of one kind of restriction."""
         plan, victims = self.context.policy.plan, self.victims
         if bound in _SCOPES:
-            yield from (
-                barrier
-                for limit in plan.eviction.limits
-                if limit.scope == bound.value
-                for barrier in self._limit(limit)
-            )
+            yield from self._limits(bound)
         elif bound is BarrierKind.PDB:
             yield from self._pdbs()
         elif bound is BarrierKind.FLOOR:
@@ -168,22 +163,18 @@ class _BarrierFinder:
         if bound is BarrierKind.AGE and min(ages, default=math.inf) < plan.eviction.min_pod_age:
             yield _spans("plan.eviction.minPodAge", plan.eviction.min_pod_age, max(0, math.floor(min(ages))))
 
-    def _limit(self, limit: Limit) -> Iterator[Barrier]:
-        groups = Counter[LimitKey]()
-        used: dict[LimitKey, int] = {}
+    def _limits(self, scope: str) -> Iterator[Barrier]:
+        context, needed = self.context, dict[tuple[str, float], tuple[Limit, int]]()
         for victim in self.victims:
-            member = limit_key_of(victim, limit, self.context)
-            groups[member] += 1
-            used.setdefault(member, len(evictions_in_window(victim, limit, self.context)))
-        totals = {member: count + used[member] for member, count in groups.items()}
-        over = (
-            total for member, total in totals.items() if total > sized_for_key(limit, member, self.context.view).max
-        )
-        needed = max(over, default=0)
-        if needed > limit.max:
-            where = "in total" if limit.scope == "cluster" else f"per {limit.scope}"
-            says = f"allow {format_count(limit.max, 'eviction')} {where} in {duration_text(limit.window)}"
-            yield Barrier(name="plan.eviction.limits", allowed=str(limit.max), enough=str(needed), says=says)
+            for limit, section, rule, kept in allowances(victim, context):
+                count = len(evictions_in_window(victim, limit, context, rule=rule)) + kept + 1
+                if limit.scope == scope and count > max(limit.max, needed.get((section, limit.window), (limit, 0))[1]):
+                    needed[section, limit.window] = limit, count
+            context = context.plus(Victim(candidate=victim, destination=None))
+        where = "in total" if scope == "cluster" else f"per {scope}"
+        for (section, window), (limit, count) in needed.items():
+            says = f"allow {format_count(limit.max, 'eviction')} {where} in {duration_text(window)}"
+            yield Barrier(name=f"{section}.limits", allowed=str(limit.max), enough=str(count), says=says)
 
     def _pdbs(self) -> Iterator[Barrier]:
         drawn = Counter(

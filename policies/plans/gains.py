@@ -1,4 +1,4 @@
-"""Trim a plan after some of its pods were deleted or scaled away.
+"""Trim a plan after some of its pods were deleted, were scaled away or found room elsewhere.
 
 Steps that only made room for those pods are dropped. Pods with the same controller and requests (a `PodKind`) are
 interchangeable, so this module also chooses on which nodes to give up their reserved places. It also detects missing
@@ -23,7 +23,7 @@ from policies.plans.tallies import ControllerTally, tallies
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
-from policies.values.plans import RELIEF, Headcount, Plan, PlanEntry, Quota
+from policies.values.plans import RELIEF, SWAP, Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
 
 NOBODY: Final = "the pods that the plan makes room for are no longer waiting"
@@ -80,15 +80,16 @@ def _least(group: Group, members: int, placed: int) -> int | None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanLoss:
-    """The parts of a plan that became obsolete because pods were deleted or scaled away.
+    """The parts of a plan that became obsolete because pods were deleted, were scaled away or found room elsewhere.
 
-    `gone` holds the UIDs of deleted bare pods, `fallen` counts the pods that are no longer expected, by node and
-    `PodKind`, and `dropped` lists the steps that are no longer needed.
+    `gone` holds the UIDs of such bare pods, `fallen` counts the pods that are no longer expected, by node and
+    `PodKind`, and `dropped` lists the steps that are no longer needed. `undone` are such steps whose surge has begun.
     """
 
     gone: frozenset[str] = frozenset()
     fallen: Counter[KindOnNode] = field(default_factory=Counter)
     dropped: tuple[PlanEntry, ...] = ()
+    undone: tuple[PlanEntry, ...] = ()
 
 
 def reduce_plan(plan: Plan, loss: PlanLoss, counted: Mapping[WorkloadRef, ControllerTally]) -> Plan:
@@ -136,12 +137,13 @@ def _headcount(headcount: Headcount, loss: PlanLoss, counted: Mapping[WorkloadRe
     controller, of = headcount.controller, kind(headcount.controller, headcount.requests)
     lost = sum(count for place, count in loss.fallen.items() if place.kind.controller == controller)
     lost = min(lost, counted[controller].excused)
+    strayed = min(counted[controller].strayed, sum(count for place, count in loss.fallen.items() if place.kind == of))
     staying = sum(
         entry.target is None and entry.controller is not None and kind(entry.controller, entry.requests) == of
         for entry in loss.dropped
     )
-    replicas = None if headcount.replicas is None else headcount.replicas - lost
-    return replace(headcount, replicas=replicas, unplaced=headcount.unplaced - staying)
+    replicas = None if headcount.replicas is None else headcount.replicas - max(0, lost - counted[controller].strayed)
+    return replace(headcount, replicas=replicas, unplaced=headcount.unplaced - staying + strayed)
 
 
 def why_step_is_needless(plan: Plan, step: PlanEntry, cluster: Cluster, *, left: Plan | None = None) -> str | None:
@@ -168,18 +170,22 @@ def left_by_itself(plan: Plan, step: PlanEntry, cluster: Cluster) -> bool:
 def still_wanted(plan: Plan, cluster: Cluster, *, counted: Mapping[WorkloadRef, ControllerTally] | None = None) -> Plan:
     """Return the plan without its lost pods and without the steps that only made room for them.
 
-    A pod is lost if it was deleted or scaled away. While no pod is lost, all steps are kept, since a step may clear a
-    topology domain rather than a node. After a loss, a step is kept only if it helps to make room on the target node of
-    a remaining pod. A node whose pods found room early is not cleared further. Relief steps, and plans that place no
-    pod, are not trimmed in this way. `counted` is the result of `tallies`, if the caller already has it.
+    A pod is lost if it was deleted, was scaled away or found room elsewhere. While no pod is lost, all steps are kept,
+    since a step may clear a topology domain rather than a node. After a loss, a step is kept only if it helps to make
+    room on the target node of a remaining pod. A node whose pods found room early is not cleared further. Relief, and
+    plans that place no pod, lose only the steps that made room for a pod that went elsewhere. `counted` is the result
+    of `tallies`, if the caller already has it.
     """
     counted = tallies(plan, cluster) if counted is None else counted
-    return reduce_plan(plan, _loss(plan, cluster, counted), counted)
+    return reduce_plan(plan, find_loss(plan, cluster, counted), counted)
 
 
-def _loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanLoss:
+def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, ControllerTally]) -> PlanLoss:
+    """Return what has become obsolete, as `still_wanted` describes it."""
     ways = _MoveGraph.of(plan, cluster)
-    gone = frozenset(uid for uid in plan.pins if uid not in cluster.pods or cluster.pods[uid].ended)
+    pins = [(entry, cluster.pods.get(uid)) for uid, entry in plan.pins.items()]
+    strays = {entry.uid for entry, pod in pins if pod is not None and pod.node not in {None, entry.target}}
+    gone = frozenset(entry.uid for entry, pod in pins if pod is None or pod.ended or entry.uid in strays)
     pinned = {entry.target or "" for uid, entry in plan.pins.items() if uid not in gone and _waits(uid, cluster)}
     awaited = _awaited(counted, ways.standing)
     lost = bool(gone) or any(tally.excused for tally in counted.values())
@@ -189,8 +195,18 @@ def _loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Controller
     receiving = {*pinned, *(place.node for place in kept)}
     if receiving and not lost:
         receiving |= ways.sources - _reached(plan, ways)
-    dropped = _dropped(plan, counted, ways, ways.reach(receiving))
-    return PlanLoss(gone=gone, fallen=awaited - kept, dropped=dropped)
+    fallen = awaited - kept
+    spared = {place.node for place in fallen if counted[place.kind.controller].strayed}
+    if not spared and not strays:
+        return PlanLoss(gone=gone, fallen=fallen, dropped=_dropped(plan, counted, ways, ways.reach(receiving)))
+    if plan.trigger == RELIEF or plan.entries == plan.disruptions:
+        # These moves are wanted for their own sake. Which of a swap's is, only its purpose knows.
+        receiving |= ways.all.keys() - (() if plan.trigger == SWAP else ways.reach(spared))
+    cleared = ways.reach(receiving)
+    needless = [entry for entry in plan.disruptions if entry.source not in cleared]
+    dropped = tuple(entry for entry in needless if victim_is_running(entry, cluster))
+    undone = tuple(entry for entry in needless if _is_surging(entry, cluster))
+    return PlanLoss(gone=gone, fallen=fallen, dropped=dropped, undone=undone)
 
 
 def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, ...]:
@@ -200,7 +216,7 @@ def at_stake(plan: Plan, step: PlanEntry, cluster: Cluster) -> tuple[PlanEntry, 
     the same placements. If no pod has been lost, or the step cannot be attributed to a placement, all remaining entries
     count.
     """
-    loss = _loss(plan, cluster, tallies(plan, cluster))
+    loss = find_loss(plan, cluster, tallies(plan, cluster))
     if not loss.gone and not loss.fallen:
         return plan.entries
     ways, gains = _MoveGraph.of(plan, cluster), tuple(_gains(plan, loss))
@@ -236,6 +252,11 @@ def victim_is_running(entry: PlanEntry, cluster: Cluster) -> bool:
     """Return whether a step's pod exists and has not begun to leave: it is neither ending nor detached by a surge."""
     pod = cluster.pods.get(entry.uid)
     return pod is not None and not pod.ended and not pod.terminating and not (entry.surge and pod.detached)
+
+
+def _is_surging(entry: PlanEntry, cluster: Cluster) -> bool:
+    pod = cluster.pods.get(entry.uid)
+    return pod is not None and pod.detached is not None and not pod.terminating
 
 
 def _waits(uid: str, cluster: Cluster) -> bool:

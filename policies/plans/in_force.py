@@ -14,6 +14,7 @@ from policies.plans.reservations import (
     PlannedPodKey,
     PodKind,
     Reservation,
+    move_sources,
     node_reservations,
     plan_victim_uids,
     ports_clash,
@@ -128,6 +129,7 @@ class PlanInForce:
         self._victims: dict[str, list[str]] = {}
         for entry in plan.disruptions:
             self._victims.setdefault(entry.source or "", []).append(entry.uid)
+        self.sources = move_sources(plan)
         self._awaited: dict[PlannedPodKey, dict[str, int]] = {
             promise.reservation_key: {} for share in self._shares.values() for promise in share.promises
         }

@@ -10,7 +10,7 @@ from policies.plans.claims import Claims, PlacementClaim, claim_place, claim_roo
 from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import NO_AMOUNTS, Amounts, KindOnNode, PlannedPodKey, PodKind
 from policies.values import cluster
-from policies.values.cluster import Cluster, Node
+from policies.values.cluster import Cluster, Node, is_closed
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import Resources, total
@@ -142,6 +142,19 @@ class PodPlanView:
         """
         return self.planned and self.rivals >= sum(self.open.values())
 
+    @property
+    def is_replacement(self) -> bool:
+        """Whether the pod is taken for the replacement of one that the plan moves."""
+        moved = self.kind in self.force.sources and not self.spare
+        return moved and all(entry.uid != self.pod.uid for entry in self.plan.entries)
+
+    def no_way_back(self, offered: Iterable[str]) -> list[str]:
+        """Return the nodes that a replacement may not use instead of its planned one: its source, and closed nodes."""
+        if self.kind is None or not self.is_replacement:
+            return []
+        sources, nodes = self.force.sources[self.kind], self.nodes
+        return [name for name in offered if name in sources or ((node := nodes.get(name)) and is_closed(node))]
+
     def destination(self, offered: Container[str]) -> str | None:
         """Return the node that a planned pod should go to; None if kube-scheduler offers none of its planned nodes.
 
@@ -185,13 +198,12 @@ class PodPlanView:
     def kept_by_claims(self, closed: Iterable[str]) -> list[str]:
         """Return the nodes in `closed` that the pod could use if other pods had not claimed them.
 
-        For a planned pod, these are the planned nodes where other pods have claimed all its places, even if
+        For a planned pod, these include the planned nodes where other pods have claimed all its places, even if
         kube-scheduler did not offer those nodes.
         """
-        if self.planned and not self.spare:
-            return [name for name in self.awaited if name not in self.open]
-        reserves = ((name, self.force.promised[name]) for name in closed)
-        return [
+        taken = [name for name in self.awaited if name not in self.open] if self.planned and not self.spare else []
+        reserves = ((name, self.force.promised[name]) for name in closed if name not in taken)
+        return taken + [
             name
             for name, reserve in reserves
             if name in self.awaited

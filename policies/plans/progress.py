@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.plans.gains import still_wanted
+from policies.plans.gains import find_loss, reduce_plan
 from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import (
     KindOnNode,
@@ -145,7 +145,7 @@ class Progress:
     """A plan's progress; `counts` goes into its status.
 
     `standing` holds the victims not yet evicted, and `ending` holds the terminating ones. `waiting` describes what is
-    missing. `abort` is why the plan must end at once, or None.
+    missing. `abort` is why the plan must end at once, or None. `needless` holds the surges to give back.
     """
 
     counts: PlanProgress
@@ -153,6 +153,7 @@ class Progress:
     ending: tuple[PlanEntry, ...] = ()
     waiting: tuple[str, ...] = ()
     abort: str | None = None
+    needless: tuple[PlanEntry, ...] = ()
 
     @property
     def done(self) -> bool:
@@ -178,8 +179,9 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
         waiting = tuple(f"could not be read: {each}" for each in unread)
         return Progress(counts=plan.progress, standing=plan.disruptions, waiting=waiting, abort=_requested_abort(plan))
     planned = tallies(plan, now)
-    # Do not wait for pods that were scaled away, or for steps that only served them.
-    left = still_wanted(plan, now, counted=planned)
+    # Do not wait for pods that were scaled away or went elsewhere, or for steps that only served them.
+    loss = find_loss(plan, now, planned)
+    left = reduce_plan(plan, loss, planned)
     counted = planned if left is plan else tallies(left, now)
     standing = tuple(entry for entry in left.disruptions if _runs(entry, now, terminating=False))
     return Progress(
@@ -192,6 +194,7 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
             *(reason for tally in counted.values() if not tally.settled for reason in _unsettled(tally)),
         ),
         abort=next(_aborts(plan, left, counted, before=before, now=now), None),
+        needless=loss.undone,
     )
 
 
@@ -215,10 +218,10 @@ def _runs(entry: PlanEntry, now: Cluster, *, terminating: bool) -> bool:
 
 
 def _unbound(plan: Plan, now: Cluster) -> Iterator[PlanEntry]:
-    """Yield the bare pods that are not bound to their planned node. A pod that finished there counts as bound."""
+    """Yield the bare pods that are not bound. A pod that has finished counts as bound."""
     for uid, entry in plan.pins.items():
         pod = now.pods.get(uid)
-        if pod is None or pod.node != entry.target:
+        if pod is None or pod.node is None:
             yield entry
 
 
@@ -303,5 +306,3 @@ def _lost_pods(plan: Plan, now: Cluster) -> Iterator[str]:
         pod = now.pods.get(entry.uid)
         if pod is None or pod.terminating or pod.ended:
             yield f"{entry}, to be placed on {entry.target}, was deleted"
-        elif pod.node is not None:
-            yield f"{entry} was bound to {pod.node}, but the plan places it on {entry.target}"

@@ -128,6 +128,15 @@ def plan_victim_uids(plan: Plan) -> frozenset[str]:
     return frozenset(entry.uid for entry in plan.disruptions)
 
 
+def move_sources(plan: Plan) -> Mapping[PodKind, set[str | None]]:
+    """Return the nodes that the plan moves pods off, by their `PodKind`."""
+    found: dict[PodKind, set[str | None]] = {}
+    for entry in plan.disruptions:
+        if (place := place_for(entry)) is not None:
+            found.setdefault(place.kind, set()).add(entry.source)
+    return found
+
+
 def live(pod: Pod) -> bool:
     """Return whether a pod is bound and has neither ended nor begun to terminate."""
     return pod.node is not None and not pod.ended and not pod.terminating

@@ -1,10 +1,11 @@
 """Decides when pods may be moved to make the spare room that `plan.keepRoom` asks for."""
 
-from collections.abc import Container
+from collections.abc import Container, Iterable
 from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import KeptRoom, placeholder, suits
+from policies.feasibility.preferences import nodes_that_could_help
 from policies.model.fields import duration_text
 from policies.model.plan import DAY
 from policies.scope import PodScope
@@ -17,15 +18,23 @@ from policies.values.pods import Pod
 _PENDING_FIRST_FOR: Final = 600.0
 
 
-def newly_unschedulable(context: EvictionContext, *, besides: Container[WorkloadRef | None] = ()) -> Pod | None:
-    """Return a pod in scope that became unschedulable in the last ten minutes, except from workloads in `besides`."""
+def newly_unschedulable(
+    context: EvictionContext, *, besides: Container[WorkloadRef | None] = (), near: Iterable[str] | None = None
+) -> Pod | None:
+    """Return a pod in scope that became unschedulable in the last ten minutes, except from workloads in `besides`.
+
+    With `near`, the pod must be able to use one of those nodes.
+    """
     scope, cluster = PodScope.of(context.policy.scope, context.own_namespace), context.cluster
+    occupancy = context.new_occupancy()
+    nodes = None if near is None else occupancy.rows.named(near)
     for pod in cluster.pods.values():
         if pod.node is not None or pod.ended or pod.terminating or pod.unschedulable_since is None:
             continue
         recent = context.now - pod.unschedulable_since < _PENDING_FIRST_FOR
         served = context.policy.plan.serves(pod.priority) and scope.exemption(pod) is None
-        if recent and served and cluster.workload_of.get(pod.uid) not in besides:
+        counts = recent and served and cluster.workload_of.get(pod.uid) not in besides
+        if counts and (nodes is None or nodes_that_could_help(pod, occupancy)[nodes].any()):
             return pod
     return None
 
@@ -33,23 +42,24 @@ def newly_unschedulable(context: EvictionContext, *, besides: Container[Workload
 def why_not_quiet(context: EvictionContext, room: KeptRoom) -> str | None:
     """Return why a `keepRoom` plan must wait, or None if it may start.
 
-    It must wait while a newly unschedulable pod is pending. It must also wait for `plan.room.quietFor` after a pod was
-    bound to a node that could provide the missing room.
+    Only the nodes that could provide the missing room count. It waits while a newly unschedulable pod could use one,
+    and for `plan.room.quietFor` after a pod was bound to one.
     """
-    if (waiting := newly_unschedulable(context)) is not None:
-        return f"{waiting} is pending and takes precedence"
     quiet_for, cluster = context.policy.plan.room.quiet_for, context.cluster
     short = [
         placeholder(entry, room.node_terms)
         for entry, count in zip(room.entries, room.counts, strict=True)
         if count < entry.count
     ]
+    suitable = {name for name, node in cluster.nodes.items() if any(suits(node, one) for one in short)}
+    suitable -= context.view.left_out.keys()
+    if (waiting := newly_unschedulable(context, near=suitable)) is not None:
+        return f"{waiting} is pending and takes precedence"
     for pod in cluster.pods.values():
         age = max(0.0, context.now - (pod.bound_at or pod.created_at))
-        node = None if pod.node in context.view.left_out else cluster.nodes.get(pod.node or "")
-        if age < quiet_for and node is not None and any(suits(node, one) for one in short):
+        if age < quiet_for and pod.node in suitable:
             ago = format_duration(age)
-            return f"{pod} was bound to {node.name} {ago} ago, plan.room.quietFor is {duration_text(quiet_for)}"
+            return f"{pod} was bound to {pod.node} {ago} ago, plan.room.quietFor is {duration_text(quiet_for)}"
     return None
 
 

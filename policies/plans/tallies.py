@@ -4,15 +4,17 @@ A pod is counted only if `Plan.headcounts` lists its controller and requests; po
 """
 
 from collections import Counter
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Container, Mapping
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final
 
 from policies.plans.reservations import (
     KindOnNode,
     PlanKinds,
+    PodKind,
     kinds_of,
+    move_sources,
     plan_victim_uids,
     wanted_counts,
 )
@@ -85,7 +87,8 @@ class ControllerTally:
 
     `bound` counts live pods by node and `PodKind`, excluding victims, and `pending` counts unbound pods. `unplaced`
     pods get no node from the plan. `grown` is the change in replicas since the plan was made. `by_number` is False for
-    a controller with no replica count and no victims, whose pods run to completion.
+    a controller with no replica count and no victims, whose pods run to completion. `sources` are the nodes that the
+    plan moves pods off.
     """
 
     controller: WorkloadRef
@@ -95,6 +98,7 @@ class ControllerTally:
     unplaced: int
     grown: int
     by_number: bool
+    sources: Mapping[PodKind, Container[str | None]] = field(default_factory=dict)
 
     @cached_property
     def missing(self) -> Mapping[KindOnNode, int]:
@@ -104,14 +108,24 @@ class ControllerTally:
 
     @property
     def excused(self) -> int:
-        """The number of planned pods that are no longer expected, usually because of a scale-down.
+        """The number of planned pods that are no longer expected: they were scaled away or found room elsewhere.
 
         A scale-down is assumed to remove first the pods that the plan gives no node. For a controller without a replica
         count, all planned pods existed already, so only pending ones are expected.
         """
         if not self.by_number:
             return max(0, sum(self.missing.values()) - self.pending)
-        return max(0, -self.grown - self.unplaced)
+        return max(0, self._elsewhere - self.grown - self.unplaced)
+
+    @property
+    def strayed(self) -> int:
+        """The number of planned pods that did not wait for their planned node, because another had room."""
+        return max(0, self._elsewhere - self.may_wait)
+
+    @cached_property
+    def _elsewhere(self) -> int:
+        away = (place for place in self.bound if place.node not in self.sources.get(place.kind, ()))
+        return sum(max(0, self.bound[place] - self.wanted.get(place, 0)) for place in away)
 
     @property
     def may_wait(self) -> int:
@@ -140,6 +154,7 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
     for each in plan.headcounts:
         headcounts.setdefault(each.controller, []).append(each)
     losing, workloads = {entry.controller for entry in plan.disruptions}, workloads_by_controller(plan)
+    sources = move_sources(plan)
     return {
         controller: ControllerTally(
             controller=controller,
@@ -150,6 +165,7 @@ def tallies(plan: Plan, now: Cluster) -> Mapping[WorkloadRef, ControllerTally]:
             # Headcounts of one controller carry the same number of replicas: that of all its pods.
             grown=replica_change(counted[0], workloads, now),
             by_number=controller in losing or any(each.replicas is not None for each in counted),
+            sources=sources,
         )
         for controller, counted in headcounts.items()
     }

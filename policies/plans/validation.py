@@ -9,8 +9,11 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import ClusterForecast
 from policies.eviction.placeholders import only_placeholders_up_to
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
+from policies.eviction.verdict.intents import PLACE_PENDING
+from policies.eviction.verdict.nodes import closed_nodes
 from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import NO_NODE, check_end_state
 from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
@@ -29,9 +32,9 @@ from policies.plans.reservations import (
 )
 from policies.plans.surges import check_target_is_free, why_order_fails
 from policies.values import cluster
-from policies.values.cluster import Cluster, ready_for
+from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim
-from policies.values.formatting import format_count, format_duration
+from policies.values.formatting import format_count
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
@@ -68,7 +71,7 @@ def validate_plan(
         or check_end_state(plan, context.cluster, scheduler=context.policy.scheduler)
         or _order_overtaken(plan, context)
         or purpose.check_plan(plan, context)
-        or _closed_target(plan.disruptions, context)
+        or _closed_target((*plan.disruptions, *_waiting(plan, context.cluster)), _forecast(context), purpose)
         or _refused(plan, context, resting or {}, purpose)
     )
 
@@ -90,7 +93,7 @@ def validate_step(
         or _placeholders_changed(plan, context)
         or _still_possible(plan, entry, context)
         or purpose.check_step(plan, context)
-        or _closed_target((entry,), context)
+        or _closed_target((entry, *_waiting(plan, context.cluster)), _forecast(context), purpose)
         or _still_worth(plan, entry, context)
         or first_plan_refusal(purpose.candidate(entry, context.cluster.pods[entry.uid]), context)
         or check_target_is_free(plan, entry, context)
@@ -114,25 +117,46 @@ def validate_later_steps(
     context = context.plus(
         Victim(candidate=purpose.candidate(entry, cluster.pods[entry.uid]), destination=entry.target)
     )
+    forecast = _forecast(context)
     for step in later:
         candidate = purpose.candidate(step, cluster.pods[step.uid])
-        refusal = first_plan_refusal(candidate, context) or _closed_target((step,), context)
+        refusal = first_plan_refusal(candidate, context) or _closed_target((step,), forecast, purpose)
         if refusal is not None:
             return Refusal(DOOMED, f"a later step, evicting {step}, would be refused: {refusal}", refusal.scope)
         context = context.plus(Victim(candidate=candidate, destination=step.target))
     return None
 
 
-def _closed_target(steps: tuple[PlanEntry, ...], context: EvictionContext) -> Refusal | None:
-    """Refuse a move to a node that was excluded after the plan was solved, or has only just become Ready."""
-    least = context.policy.eviction.min_pod_age
+def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose: PlanPurpose) -> Refusal | None:
+    """Refuse to make room on a node that has been closed meanwhile to the pending pod that waits for it."""
+    waiting = tuple(entry for entry in _waiting(plan, context.cluster) if entry.target == node)
+    return _closed_target(waiting, _forecast(context), purpose) if waiting else None
+
+
+def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
+    """Yield the entries of the pending pods that are still to be placed, if the plan disrupts pods for them."""
+    pending = (entry for entry in plan.entries if entry.source is None) if plan.disruptions else ()
+    return (entry for entry in pending if (pod := cluster.pods.get(entry.uid)) and pod.node is None)
+
+
+def _forecast(context: EvictionContext) -> ClusterForecast:
+    return ClusterForecast(context=context, standings=context.standings, troubled=(), occupancy=context.new_occupancy())
+
+
+def _closed_target(steps: tuple[PlanEntry, ...], forecast: ClusterForecast, purpose: PlanPurpose) -> Refusal | None:
+    """Refuse a step whose target has been closed to it since the plan was solved."""
     for step in steps:
-        node = context.cluster.nodes.get(step.target or "")
-        if node is not None and (why := context.view.left_out.get(node.name)):
-            return Refusal(NO_NODE, f"{node.name}, the target of {step}, is left out ({why})", Scope.NODE)
-        if node is not None and (age := ready_for(node, context.now)) < least:
-            problem = f"{node.name}, the target of {step}, has been Ready for {format_duration(age)}"
-            return Refusal(NO_NODE, f"{problem}, {context.section}.minPodAge is {format_duration(least)}", Scope.NODE)
+        row, intent = (
+            forecast.occupancy.rows.row.get(step.target or ""),
+            purpose.intent if step.source else PLACE_PENDING,
+        )
+        for closed in (
+            closed_nodes(forecast.context.cluster.pods[step.uid], intent, forecast) if row is not None else ()
+        ):
+            if closed.rows[row]:
+                left_out = forecast.context.view.left_out.get(step.target or "")
+                why = f"left out ({left_out})" if left_out else f"ruled out: {closed.reason}"
+                return Refusal(NO_NODE, f"{step.target}, the target of {step}, is {why}", Scope.NODE)
     return None
 
 

@@ -248,6 +248,11 @@ class LoadEstimator(ExpectedUse):
                     uses[resource] += requested * ratios.get((workload, resource), 1.0)
         return {resource: use / rooms[resource] for resource, use in uses.items() if use > 0}
 
+    def shares(self, pod: Pod, workload: str, node: str) -> dict[str, float]:
+        """Return how much a new pod is expected to add to a node's score for each additive resource."""
+        rooms = self._rooms_on(node)
+        return {name: self.present(pod, workload, name) * per_unit(name) / room for name, room in rooms.items()}
+
     def most(self, pods: Sequence[WorkloadPod], node: str) -> float:
         """Return the largest drop in any resource's score, an upper bound on the headroom gained."""
         # The largest value of `relief`, without its dictionaries: a call may offer 1,000 nodes.

@@ -116,7 +116,7 @@ class ResourceArithmetic:
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class DepartedLoad:
-    """The recent scores of a pod that left a node without being evicted by Bayplan.
+    """The recent scores of a pod that has left a node. `evicted` means that a `Departure` stands for it too.
 
     The scores are measured, so they end when the pod's samples do. The first score is also used for all earlier
     evaluations.
@@ -125,6 +125,7 @@ class DepartedLoad:
     node: str
     resource: str
     scores: Floats
+    evicted: bool = False
 
 
 def without_departed(
@@ -138,34 +139,39 @@ def without_departed(
 
     For an additive resource, an evicted pod's score is subtracted from the evaluations before the eviction; for other
     resources, those evaluations are dropped. After the eviction, the correction fades over the rate window, as assumed
-    load does. `gone` is the measured load of pods that left without being evicted by Bayplan.
+    load does. `gone` is the measured load of pods that have left. For evicted pods the larger amount counts, because
+    a record's score is too low if the pod's rate was still rising.
     """
     evicted = [departure for departure in departures if departure.node in saturation.row]
     left = [one for one in gone if one.node in saturation.row and len(one.scores)]
     if not (evicted or left) or not len(saturation.times):
         return saturation
-    taken = np.zeros(saturation.scores.shape)
+    recorded, measured, others, peak = np.zeros((4, *saturation.scores.shape))
     for departure in evicted:
         row = saturation.row[departure.node]
         for k, resource in enumerate(saturation.resources):
             share = _unseen(saturation, k, row, departure.at, window=arithmetic.rate_windows.get(resource, 0.0))
             part = departure.scores.get(resource) if resource in arithmetic.additive else None
-            taken[k, row] += _taken(share, part)
+            recorded[k, row] += _taken(share, part)
+            peak[k, row] += _taken(np.ceil(share), part)
     for one in left:
-        taken[saturation.resources.index(one.resource), saturation.row[one.node]] += _since_first(one, saturation)
-    return _subtract_load(saturation, taken)
+        at, scores = (saturation.resources.index(one.resource), saturation.row[one.node]), _since_first(one, saturation)
+        (measured if one.evicted else others)[at] += scores
+        peak[at] += 0.0 if one.evicted else np.where(scores > 0, np.maximum.accumulate(scores), 0.0)
+    taken = np.maximum(recorded, measured) + others
+    return _subtract_load(saturation, taken, peak=np.maximum(peak, taken))
 
 
-def _subtract_load(saturation: Saturation, taken: Floats) -> Saturation:
+def _subtract_load(saturation: Saturation, taken: Floats, *, peak: Floats) -> Saturation:
     """Subtract load from the saturation; NaN means an unknown amount and drops the evaluation.
 
     Pressure is not additive. It is discarded if the remaining usage is below the level at which pressure starts to
     count. It is also discarded if a load of at least `NOTABLE_SHARE` has left, since that load may have caused the
-    stalls.
+    stalls. That goes by the load's `peak`, as the stalls stay in the rate for as long as any of the load does.
     """
     use = saturation.scores - saturation.pressure
     left = np.where(taken != 0, np.maximum(use - taken, 0.0), use)
-    eased = (taken != 0) & (below(left - saturation.gates[:, None, None], 0.0) | ~below(taken, NOTABLE_SHARE))
+    eased = (taken != 0) & (below(left - saturation.gates[:, None, None], 0.0) | ~below(peak, NOTABLE_SHARE))
     pressure = np.where(eased, 0.0, saturation.pressure)
     scores = np.where(taken != 0, left + pressure, saturation.scores)  # avoid rounding errors on nodes that no pod left
     return replace(saturation, scores=scores, pressure=pressure, whole=saturation.whole & np.isfinite(scores))
@@ -251,6 +257,11 @@ class NodeContention:
     def hot(self) -> tuple[str, ...]:
         """The nodes whose newest headroom is below the threshold, without debouncing."""
         return tuple(self.saturation.nodes[at] for at in np.flatnonzero(self.yes))
+
+    @property
+    def heating(self) -> frozenset[str]:
+        """The nodes that are overloaded, but not yet for long enough that a rule relieves them."""
+        return frozenset(self.hot) - self.troubled if self.remembers else frozenset()
 
     @property
     def oversubscribed(self) -> tuple[str, ...]:

@@ -138,17 +138,21 @@ class BatchMoveEffects:
     gains: Flags
 
 
+def headroom_with(scores: Mapping[str, Floats], added: Mapping[str, Floats | float]) -> Floats:
+    """Return each node's headroom in its most contended resource once load is added; NaN if it is not measured."""
+    highest = np.full(len(next(iter(scores.values()), ())), np.nan)
+    for name, column in scores.items():
+        highest = np.fmax(highest, column + added.get(name, 0.0))
+    return 1.0 - highest
+
+
 def move_effects(moves: BatchMoveScores, *, keep: float) -> BatchMoveEffects:
     """Predict the effect of moving a pod to each node, where a destination must keep a headroom of `keep`."""
     after = {name: _after(moves, name) for name in moves.destinations}
     count = len(next(iter(after.values()), ()))
-    highest, fits = np.full(count, np.nan), np.ones(count, np.bool_)
-    for name, scores in after.items():
-        wanted = keep if name in moves.pod else keep + UNCOUNTABLE_MARGIN
-        fits &= np.isnan(scores) | ~below(1.0 - scores, wanted)
-        highest = np.fmax(highest, scores)
-    known = _known(moves, count)
-    headroom = np.where(np.isnan(highest), 0.0, 1.0 - highest)
+    uncountable = dict.fromkeys(after.keys() - moves.pod.keys(), UNCOUNTABLE_MARGIN)
+    fits, known = ~below(headroom_with(after, uncountable), keep), _known(moves, count)
+    headroom = np.nan_to_num(headroom_with(after, {}))
     return BatchMoveEffects(headroom=headroom, fits=fits & known, gains=known & _gains_by_node(moves, after, count))
 
 

@@ -22,6 +22,7 @@ IncludeSlack: TypeAlias = Literal["off", "score", "filter"]
 # With the extender weight of 4 in existing configurations, kube-scheduler turns each point into 40. Users' soft
 # preferences give 200 (spread, affinity) or 300 (taints) and must win, so use at most 4 of the 10 points (160).
 HIGHEST_SCORE: Final = 4
+EXTENDER_POINTS: Final = 40
 
 
 def filter_buoyancy(headroom: Floats, slack: Floats, include: IncludeSlack) -> Floats:

@@ -18,6 +18,8 @@ from policies.values.signals import Floats
 
 PRICE_WINDOW: Final = 86400.0  # seconds for which a move makes later ones dearer
 _FEWEST_PODS: Final = 100  # in a smaller cluster, the first few moves would price out all others
+SMALL_SHARE: Final = 0.1  # of a node; the pods that wait on a full node easily take up this much
+_NOTABLE_FALL: Final = 0.2  # of a node's time above the limit; arbitrary
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -34,7 +36,7 @@ class RiskModel:
     error: float = 0.03
     present: float = 0.1
     price: float = DEFAULT_PRICE
-    doubling: float = 0.07
+    doubling: float = 0.05
 
     def weights(self, scenarios: int) -> Floats:
         """Return the probability of each scenario. The first one is the present."""
@@ -127,6 +129,17 @@ def relief(nodes: NodeLoads, source: int, use: Floats) -> Floats:
     return np.asarray(nodes.overload[source] - expected_overload(after, nodes.model, crowding=nodes.crowding[source]))
 
 
+def matters(nodes: NodeLoads, source: int, use: Floats) -> Flags:
+    """Return for each row of `use` whether the node `source` would be noticeably better off without it.
+
+    Any pod lowers the expected load above the limit by its own size, which can pay the price of a move. A small one
+    must also shorten the time above the limit.
+    """
+    load, share = nodes.load[source], use / nodes.capacity[source]
+    shorter = time_over_limit(load - share, nodes.model) <= (1.0 - _NOTABLE_FALL) * time_over_limit(load, nodes.model)
+    return np.asarray(shorter | (share[..., 0] >= SMALL_SHARE))
+
+
 def added_overload(nodes: NodeLoads, use: Floats) -> Floats:
     """Return how far each node's expected overload rises with a pod: one value per node for each row of `use`."""
     after = nodes.load + use[..., None, :] / nodes.capacity[:, None]
@@ -150,14 +163,15 @@ def swap_gains(
 ) -> Floats:
     """Return the fall in expected overload on both nodes, for each pod of `source` (rows) and partner (columns).
 
-    The two pods trade places. The gain is minus infinity in the same cases as in `move_gains`.
+    The two pods trade places. The gain is minus infinity in the same cases as in `move_gains`, and unless their
+    difference `matters`.
     """
     shift = use[:, None, :] - partner_use
     there = nodes.load[partner_nodes] + shift / nodes.capacity[partner_nodes, None]
     after = expected_overload(there, nodes.model, crowding=nodes.crowding[partner_nodes])
     gains = relief(nodes, source, shift) + nodes.overload[partner_nodes] - after
     stays_cool = (there[..., 0] <= nodes.model.limit) & (partner_nodes != source)
-    return np.where(stays_cool & np.isfinite(gains), gains, -np.inf)
+    return np.where(stays_cool & matters(nodes, source, shift) & np.isfinite(gains), gains, -np.inf)
 
 
 class Choice(NamedTuple):

@@ -178,6 +178,7 @@ class Ratings:
     capped: dict[str, int] = field(default_factory=dict)
     left_out: Mapping[str, str] = field(default_factory=dict)  # nodes that get no rating, with the reason
     ranking: RiskRanking | None = field(default=None, repr=False, compare=False)
+    sick: frozenset[str] = frozenset()  # nodes with a condition for which a rule evicts
 
 
 @dataclass(frozen=True, slots=True)

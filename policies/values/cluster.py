@@ -103,6 +103,15 @@ class Node:
     conditions: tuple[NodeCondition, ...] = ()
 
 
+# Cluster Autoscaler leaves taints with this prefix out of its templates, so it still grows the node's group.
+CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
+
+
+def is_closed(node: Node) -> bool:
+    """Return whether a node has Bayplan's taint."""
+    return any(taint.key == CLOSED_TAINT.key for taint in node.taints)
+
+
 def why_unusable(node: Node) -> str | None:
     """Return why a node can be neither source nor destination of a move, or None if it is usable."""
     keys = {taint.key for taint in node.taints}

@@ -1,5 +1,6 @@
 """Conditions outside the active policy that can halt evictions: a pause, a rejected policy or a missing extender."""
 
+import zlib
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
@@ -20,6 +21,11 @@ class Pause:
     def __str__(self) -> str:
         when = "" if self.at is None else datetime.fromtimestamp(self.at, UTC).strftime(" at %Y-%m-%dT%H:%M:%SZ")
         return f"paused by {self.by or 'an unknown user'}{when}: {self.reason or 'no reason given'}"
+
+    @property
+    def checksum(self) -> str:
+        """A short value that tells this pause from an earlier one."""
+        return f"{zlib.crc32(ascii((self.by, int(self.at or 0), self.reason)).encode()):08x}"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

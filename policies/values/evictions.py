@@ -1,9 +1,9 @@
 """The types for each stage of an eviction: proposal, candidate, refusal, victim and ledger record."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from enum import StrEnum
-from typing import Final, Protocol
+from dataclasses import dataclass, field, replace
+from enum import IntEnum, StrEnum
+from typing import Final, Protocol, Self
 
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
@@ -13,7 +13,8 @@ from policies.values.surges import FINAL_PHASES, Cause, Surge
 CLOCKS_APART: Final = 2.0
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
-POD_PREFIX: Final = "pod."  # prefix of a pod's own scores in evidence
+DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period
+REQUEST_PREFIX: Final = "request."  # in evidence; the rest of such a key is the user's word, which snapshots mask
 _LARGE_SHARE: Final = 0.25  # a pod that uses this much of its node is a cause of any overload
 
 
@@ -69,10 +70,104 @@ class Action(StrEnum):
     CLEAN_UP = "clean-up"  # a pod that has ended is removed, and nothing replaces it
 
 
-# Evidence keys, each with the value 1. A record without any of them is a move of a pod that was Ready.
-ACTION_KEYS: Final = {Action.RESTART: "action.restart", Action.CLEAN_UP: "action.cleanUp"}
-UNREADY: Final = "unready"
-_CLEAN_UP: Final = ACTION_KEYS[Action.CLEAN_UP]
+class Urgency(IntEnum):
+    """How soon a move is needed. Lower values are served first."""
+
+    MEMORY = 0  # a node is about to run out of it
+    LOAD = 1  # also objectives, and pods that wait
+    REPAIR = 2  # a broken constraint
+    OPTIONAL = 3
+
+    @property
+    def can_wait(self) -> bool:
+        """Whether such a move leaves part of the limits to others."""
+        return self > Urgency.LOAD
+
+    def ends(self, plan: "Urgency") -> bool:
+        """Return whether such a move ends a running plan that is in its way."""
+        return self < plan and not self.can_wait
+
+
+@dataclass(frozen=True, slots=True)
+class _Flag:
+    """A fact that holds if the evidence has its key."""
+
+    key: str
+
+    def __get__(self, owner: "_Facts", _: type) -> bool:
+        return self.key in owner.evidence
+
+
+@dataclass(frozen=True, slots=True)
+class _Figure:
+    """A number in the evidence, or None."""
+
+    key: str
+
+    def __get__(self, owner: "_Facts", _: type) -> float | None:
+        return owner.evidence.get(self.key)
+
+
+@dataclass(frozen=True, slots=True)
+class _Figures:
+    """Numbers by name, whose keys in the evidence all begin with `key`."""
+
+    key: str
+
+    def __get__(self, owner: "_Facts", _: type) -> dict[str, float]:
+        return {name.removeprefix(self.key): one for name, one in owner.evidence.items() if name.startswith(self.key)}
+
+
+class _Facts:
+    """The typed facts of a candidate or record, and the only place that knows their keys in `evidence`.
+
+    They are stored in that map because its keys are free: an older CRD does not prune them, and an older service
+    ignores them.
+    """
+
+    __slots__ = ()
+    evidence: Mapping[str, float]
+
+    is_restart = _Flag("action.restart")
+    is_clean_up = _Flag("action.cleanUp")
+    is_optional = _Flag("optional")  # the move evens out requests, or meets a soft constraint better
+    is_swap = _Flag("swap")  # the pod trades places with another
+    was_unready = _Flag("unready")
+    for_rules = _Figures("forRule.")  # the rule that asked for a relief plan
+    attempt = _Figure("restart.attempt")  # 1, plus the number of restarts in a row before that did not help
+    node_scores = _Figures("node.")
+    pod_scores = _Figures("pod.")
+    requests = _Figures(REQUEST_PREFIX)
+    headroom = _Figure("headroom")  # of the pod's node
+    slack = _Figure("slack")
+    pressure = _Figure("pressure")  # the part of the highest node score that is pressure
+    working_set = _Figure("workingSet")  # the pod's, in bytes
+    grace = _Figure("grace")  # the pod's grace period, in seconds
+    outstanding = _Figure("set.outstanding")  # the load that the rest of a set of evictions must still remove
+    overload_gain = _Figure("overload.gain")
+    overload_price = _Figure("overload.price")
+    destination_headroom = _Figure("destination.headroom")  # of the best destination, after the move
+    preempts_up_to = _Figure("destination.preemptsUpTo")  # the highest priority that the replacement may preempt
+    reserved_for = _Figure("destination.reservedSeconds")
+
+    def noting(self, **facts: bool | float | Mapping[str, float] | None) -> Self:
+        """Return a copy with more facts."""
+        evidence = {**self.evidence, **as_evidence(**facts)}
+        return replace(self, evidence=evidence)  # type: ignore[type-var]  # both subclasses are dataclasses
+
+
+def as_evidence(**facts: bool | float | Mapping[str, float] | None) -> dict[str, float]:
+    """Return facts of a candidate or record as they are stored. Those that are None or False are left out."""
+    stored: dict[str, float] = {}
+    for name, value in facts.items():
+        key = vars(_Facts)[name].key
+        if isinstance(value, Mapping):
+            stored |= {key + part: figure for part, figure in value.items()}
+        elif isinstance(value, bool):
+            stored |= {key: 1.0} if value else {}
+        elif value is not None:
+            stored[key] = value
+    return stored
 
 
 class Gain(Protocol):
@@ -96,7 +191,7 @@ class PlacementGain:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Candidate:
+class Candidate(_Facts):
     """A bound pod that a rule proposes to evict.
 
     `rule` is the rule's name (`soft-slo`, `buoyancy`). `reason` is one sentence with the deciding numbers, and
@@ -122,6 +217,7 @@ class Candidate:
     action: Action = Action.MOVE
     surge: bool = False
     replacement: str | None = None
+    memory_lasts: float | None = None  # seconds until its node runs out of memory, at the present rate
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -145,7 +241,7 @@ class Overload:
 
     def share(self, candidate: Candidate) -> float:
         """Return a candidate's score for the node's most contended resource."""
-        return candidate.evidence[POD_PREFIX + self.resource]
+        return candidate.pod_scores[self.resource]
 
     def relief(self, candidate: Candidate) -> float:
         """Return how far the node's score is expected to fall if the candidate is evicted."""
@@ -265,7 +361,7 @@ class Verification:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class EvictionRecord:
+class EvictionRecord(_Facts):
     """The ledger's record of one attempted eviction.
 
     `name` is the pod's UID, with a suffix such as `-2` after a refusal and the prefix `observed-` in observe mode. `at`
@@ -303,7 +399,16 @@ class EvictionRecord:
     @property
     def action(self) -> Action:
         """What the eviction was meant to achieve."""
-        return next((action for action, key in ACTION_KEYS.items() if key in self.evidence), Action.MOVE)
+        return Action.RESTART if self.is_restart else Action.CLEAN_UP if self.is_clean_up else Action.MOVE
+
+    @property
+    def gone_by(self) -> float:
+        """When the pod's grace period ends."""
+        return self.at + (DEFAULT_GRACE if self.grace is None else self.grace)
+
+    def is_for_rule(self, rule: str) -> bool:
+        """Return whether the eviction counts against a rule's own limits."""
+        return self.rule == rule or rule in self.for_rules
 
     @property
     def surging(self) -> bool:
@@ -323,7 +428,7 @@ class EvictionRecord:
     @property
     def counts(self) -> bool:
         """Whether a live pod may have been evicted. Refused and observed evictions and clean-ups do not count."""
-        return self.happened and _CLEAN_UP not in self.evidence
+        return self.happened and not self.is_clean_up
 
     @property
     def hypothetical(self) -> bool:

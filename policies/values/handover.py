@@ -9,11 +9,9 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Final
 
-from policies.values.cluster import REMOVAL_TAINTS, Node, Taint
+from policies.values.cluster import REMOVAL_TAINTS, Node
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
 
-# Cluster Autoscaler leaves taints with this prefix out of its templates, so it still grows the node's group.
-CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
 # Cluster Autoscaler's soft taint, on a node that it will remove if the node stays unneeded.
 DELETION_CANDIDATE: Final = "DeletionCandidateOfClusterAutoscaler"
 _HOUR: Final = 3600.0
@@ -46,11 +44,6 @@ _NODE_RESTS: Final[Mapping[str, float]] = {
     OpenCause.CANNOT_EMPTY: 6 * _HOUR,
 }
 LONGEST_REST: Final = max(_NODE_RESTS.values())
-
-
-def is_closed(node: Node) -> bool:
-    """Return whether a node has Bayplan's taint."""
-    return any(taint.key == CLOSED_TAINT.key for taint in node.taints)
 
 
 def is_being_removed(node: Node) -> bool:

@@ -7,9 +7,8 @@ from functools import cached_property
 from operator import attrgetter
 from typing import Any, Final, TypeVar, cast
 
-from policies.values.cluster import Cluster, Pdb, WorkloadRef, why_unusable
+from policies.values.cluster import Cluster, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
-from policies.values.handover import is_closed
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import Label
 from policies.values.volumes import Claim

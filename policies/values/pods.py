@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from enum import StrEnum
 from typing import Final
 
@@ -337,3 +337,16 @@ def is_stateful(pod: Pod) -> bool:
 def asks_to_go_last(pod: Pod) -> bool:
     """Return whether the pod has the annotation `prefer-no-eviction`."""
     return pod.annotations.get(PREFER_NO_EVICTION, "false") != "false"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ExpectedPod(Pod):
+    """A pod that is not on its node yet, and is expected there instead of the pod whose UID is `replaces`."""
+
+    replaces: str
+
+    @staticmethod
+    def like(pod: Pod, *, node: str, replaces: str) -> "ExpectedPod":
+        """Return a copy of a pod on a node, with a UID that no real pod has."""
+        values = {one.name: getattr(pod, one.name) for one in fields(Pod)}
+        return ExpectedPod(**values | {"uid": f"{replaces}+", "node": node}, replaces=replaces)

@@ -185,6 +185,9 @@ class Requirement:
     operator: Operator
     values: tuple[str, ...] = ()
 
+    def __str__(self) -> str:
+        return f"{self.key} {self.operator}" + (f" ({', '.join(self.values)})" if self.values else "")
+
     def matches(self, labels: Mapping[str, str]) -> bool:
         """Return whether the labels meet the requirement; an absent label meets `NotIn` and `DoesNotExist`."""
         value = labels.get(self.key)

@@ -1,7 +1,7 @@
 """The descheduler's state, as shown in its report, its metrics and the web page."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
 
@@ -27,11 +27,26 @@ class State(StrEnum):
         return self in {State.RESTING, State.OBSERVING, State.ACTING}
 
 
+class CauseKind(StrEnum):
+    """The causes of a state that call for an answer of their own."""
+
+    PAUSE_COMMAND = "pause-command"  # rather than `eviction.paused`
+    LISTING = "listing"  # the first lists are under way, and none has failed
+    NO_HISTORY = "no-history"
+    NO_EXTENDER = "no-extender"
+    OTHER = "other"
+
+
 @dataclass(frozen=True, slots=True)
 class Status:
-    """All states that currently apply to the descheduler, each with its cause. There is always at least one."""
+    """All states that currently apply to the descheduler, each with its cause. There is always at least one.
+
+    `pause` is the checksum of the pause by `bayplan pause`, if there is one.
+    """
 
     causes: Mapping[State, str]
+    kinds: Mapping[State, CauseKind] = field(default_factory=dict, compare=False)
+    pause: str = field(default="", compare=False)
 
     @property
     def state(self) -> State:
@@ -42,6 +57,11 @@ class Status:
     def cause(self) -> str:
         """The cause of the displayed state."""
         return self.causes[self.state]
+
+    @property
+    def kind(self) -> CauseKind:
+        """The kind of `cause`."""
+        return self.kinds.get(self.state, CauseKind.OTHER)
 
     def __str__(self) -> str:
         return f"{self.state}: {self.cause}"

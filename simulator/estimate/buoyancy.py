@@ -1,21 +1,19 @@
 """The extender and the rule `buoyancy` in the fast model, for CPU alone."""
 
 import math
-from typing import Final
 
 import numpy as np
 
+from policies.eviction.verdict.nodes import NO_RETURN_FOR
 from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
-from policies.scoring.moves import BatchMoveScores, move_effects
-from policies.scoring.node_scores import node_scores
+from policies.scoring.moves import BatchMoveEffects, BatchMoveScores, move_effects
+from policies.scoring.node_scores import EXTENDER_POINTS, node_scores
 from policies.scoring.resource_scores import Flags, below, gated
 from policies.values.signals import Floats
 from simulator.estimate.cluster import ModelCluster, Strategy
 from simulator.estimate.rails import ModelRails
 from simulator.loads import CPU, cpu_pressure
-
-EXTENDER_POINTS: Final = 40  # what kube-scheduler makes of one point, with the weight in deploy/base
 
 
 class ExtenderStrategy(Strategy):
@@ -41,6 +39,35 @@ class ExtenderStrategy(Strategy):
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:  # noqa: ARG002  # as the base class
         """Add the extender's points for headroom."""
         return cluster.least_allocated(pod) + EXTENDER_POINTS * node_scores(1.0 - self.cpu_scores(cluster.load))
+
+    def effects(self, cluster: ModelCluster, pod: int) -> BatchMoveEffects:
+        """Return the effect of moving a pod to each node, by the verdict's own arithmetic."""
+        source, scores = cluster.node[pod], self.cpu_scores(cluster.load)
+        moves = BatchMoveScores(
+            source={CPU: scores[source]},
+            pod={CPU: cluster.use[pod] / cluster.cores[source]},
+            contested=CPU,
+            destinations={CPU: scores},
+            ratios={CPU: cluster.cores[source] / cluster.cores},
+        )
+        return move_effects(moves, keep=self.policy.buoyancy.filter_below)
+
+    def open_nodes(self, cluster: ModelCluster, pod: int) -> Flags:
+        """Return the nodes that neither a pod nor its workload was moved off too recently to go there."""
+        found, workload = np.ones(len(cluster.cores), np.bool_), cluster.history.workload
+        for move in reversed(cluster.moves):
+            age = (cluster.now - move.slot) * cluster.history.step
+            if age >= max(NO_RETURN_FOR, self.policy.steering.avoid_source):
+                break
+            steered = workload[move.pod] == workload[pod] and age < self.policy.steering.avoid_source
+            found[move.source] &= not (steered or (move.pod == pod and age < NO_RETURN_FOR))
+        return found
+
+    def destinations(self, cluster: ModelCluster, pod: int) -> Flags:
+        """Return the nodes that the verdict allows a pod that moves for load."""
+        effects = self.effects(cluster, pod)
+        gains = effects.gains | (self.policy.eviction.net_gain != "required")
+        return np.asarray(effects.fits & gains & cluster.fits(pod) & self.open_nodes(cluster, pod))
 
     def oversubscribed(self, cluster: ModelCluster) -> Flags:
         """Return the nodes that have been below `buoyancy.descheduleBelow` for `descheduleAfter`."""
@@ -68,14 +95,7 @@ class BuoyancyStrategy(ExtenderStrategy):
 
     def _destination(self, cluster: ModelCluster, pod: int) -> int | None:
         """Return the node that would have the most headroom with the pod, or None if no node would have enough."""
-        source, scores = cluster.node[pod], self.cpu_scores(cluster.load)
-        moves = BatchMoveScores(
-            source={CPU: scores[source]},
-            pod={CPU: cluster.use[pod] / cluster.cores[source]},
-            contested=CPU,
-            destinations={CPU: scores},
-            ratios={CPU: cluster.cores[source] / cluster.cores},
+        suitable = self.destinations(cluster, pod)
+        return (
+            int(np.where(suitable, self.effects(cluster, pod).headroom, -np.inf).argmax()) if suitable.any() else None
         )
-        effects = move_effects(moves, keep=self.policy.buoyancy.filter_below)
-        suitable = effects.fits & effects.gains & cluster.fits(pod)
-        return int(np.where(suitable, effects.headroom, -np.inf).argmax()) if suitable.any() else None

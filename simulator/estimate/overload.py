@@ -7,10 +7,11 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.scoring import overload
 from policies.scoring.expected_use import deviations, expected_use, history_times
+from policies.scoring.node_scores import EXTENDER_POINTS
 from policies.scoring.overload import NodeLoads, RiskModel
-from policies.scoring.resource_scores import Flags
+from policies.scoring.resource_scores import Flags, below
 from policies.values.signals import Floats
-from simulator.estimate.buoyancy import EXTENDER_POINTS, ExtenderStrategy
+from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import Indices
 from simulator.estimate.rails import ModelRails
@@ -72,6 +73,9 @@ class OverloadStrategy(ExtenderStrategy):
         points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible]).astype(np.intp)
         return points
 
+    def _congested(self, cluster: ModelCluster) -> Flags:
+        return below(1.0 - self.cpu_scores(cluster.load), self.policy.buoyancy.filter_below)
+
     def _use(self, cluster: ModelCluster) -> tuple[Floats, Floats]:
         self._expected = self._expected or self.forecast(cluster)
         return self._expected
@@ -83,7 +87,8 @@ class OverloadStrategy(ExtenderStrategy):
     def _worth_moving(self, cluster: ModelCluster, source: int, *, price: float) -> Indices:
         """Return the pods whose leaving alone would relieve their node by more than the price, the best first."""
         pods = cluster.pods_on(source)
-        relief = overload.relief(self._nodes(cluster), source, self._use(cluster)[0][pods])
+        nodes, use = self._nodes(cluster), self._use(cluster)[0][pods]
+        relief = np.where(overload.matters(nodes, source, use), overload.relief(nodes, source, use), 0.0)
         return pods[np.argsort(-relief, kind="stable")[: np.count_nonzero(relief > price)]]
 
     def _move(self, cluster: ModelCluster, source: int, pods: Indices, *, price: float) -> bool:
@@ -92,7 +97,8 @@ class OverloadStrategy(ExtenderStrategy):
         gains = overload.move_gains(self._nodes(cluster), source, self._use(cluster)[0][pods])
         replicas = cluster.siblings[cluster.history.workload[pods]]
         crowded = replicas >= replicas[:, [source]]
-        choice = overload.best_choice(gains, prices=np.where(crowded, 2 * price, price), allowed=cluster.fits(pods))
+        allowed = np.stack([self.destinations(cluster, pod) for pod in pods.tolist()])
+        choice = overload.best_choice(gains, prices=np.where(crowded, 2 * price, price), allowed=allowed)
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
         return choice is not None
@@ -101,11 +107,13 @@ class OverloadStrategy(ExtenderStrategy):
         if not len(pods):
             return
         nodes, use = self._nodes(cluster), self._use(cluster)[0]
-        cool = np.flatnonzero(nodes.load[:, 0] < self.model.limit)
+        cool = np.flatnonzero((nodes.load[:, 0] < self.model.limit) & ~self._congested(cluster))
         coolest = cool[np.argsort(nodes.overload[cool], kind="stable")[:_PARTNER_NODES]]
         partners = rails.evictable(np.flatnonzero(np.isin(cluster.node, coolest)), together=2)
         there = cluster.node[partners]
         gains = overload.swap_gains(nodes, source, use[pods], partner_use=use[partners], partner_nodes=there)
         allowed = cluster.can_swap(pods, partners) & cluster.apart(pods)[:, there] & cluster.apart(partners)[:, source]
+        allowed &= np.stack([self.open_nodes(cluster, pod) for pod in pods.tolist()])[:, there]
+        allowed &= np.array([self.open_nodes(cluster, pod)[source] for pod in partners.tolist()], np.bool_)
         if (choice := overload.best_choice(gains, prices=2 * price, allowed=allowed)) is not None:
             cluster.swap(int(pods[choice.pod]), int(partners[choice.target]))

@@ -26,7 +26,7 @@ from sources.prometheus.responses import SourceUnreachable
 
 _Signer: TypeAlias = Callable[[requests.PreparedRequest], None]
 
-THREAD: Final = "cloud-auth"
+_THREAD: Final = "cloud-auth"
 _LIBRARIES: Final = {
     "aws": ("botocore.auth", "botocore.session"),
     "google": ("google.auth.transport.requests",),
@@ -71,7 +71,7 @@ class CloudAuth(AuthBase):
         timeout, signed = self._settings.timeout, Future[None]()
         deadline = time.monotonic() + timeout
         if self._lock.acquire(timeout=timeout):
-            threading.Thread(target=self._sign_and_unlock, args=(request, signed), name=THREAD, daemon=True).start()
+            threading.Thread(target=self._sign_and_unlock, args=(request, signed), name=_THREAD, daemon=True).start()
             wait([signed], timeout=deadline - time.monotonic())
         if not signed.done():
             raise TimeoutError(f"no answer within {timeout:g} s")
@@ -130,7 +130,7 @@ def _google_signer(settings: Prometheus) -> _Signer:
     return sign
 
 
-def azure_cloud(url: str, authority: str | None) -> tuple[str, str | None]:
+def _azure_cloud(url: str, authority: str | None) -> tuple[str, str | None]:
     """Return the scope of tokens for a workspace, and where to log in; None is the public cloud.
 
     `authority` is the login that the environment names. It tells the cloud if the URL does not, as behind a proxy.
@@ -145,7 +145,7 @@ def _azure_signer(settings: Prometheus) -> _Signer:
     from azure.identity import DefaultAzureCredential
 
     logging.getLogger("azure").setLevel(logging.ERROR)  # it logs every request, and the exception repeats its warnings
-    scope, authority = azure_cloud(settings.url, os.environ.get("AZURE_AUTHORITY_HOST"))
+    scope, authority = _azure_cloud(settings.url, os.environ.get("AZURE_AUTHORITY_HOST"))
     timeout = settings.timeout
     credential = DefaultAzureCredential(authority=authority, connection_timeout=timeout, read_timeout=timeout)
     token = credential.get_token(scope)

@@ -45,7 +45,7 @@ from sources.signals.reader import Inventory
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 
-T = TypeVar("T")
+_T = TypeVar("_T")
 _STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
 Rows = Mapping[str, Floats]
 
@@ -306,7 +306,7 @@ class ClusterRecorder:
             if self.stop.is_set():
                 return
 
-    def _by_name_in_file(self, query: str, values: Mapping[str, T]) -> dict[str, T]:
+    def _by_name_in_file(self, query: str, values: Mapping[str, _T]) -> dict[str, _T]:
         """Rename a query's series. Once masked, a cut name no longer tells its workload, so it is completed first."""
         of_workloads = query.endswith((".workload", ".history"))
         full = full_names(self._workloads, measured=values) if self.masked and of_workloads else {}

@@ -17,15 +17,14 @@ from typing import Any, Final
 
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.model.loading import load_preset
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scratch import MountMatch
 from policies.plans.purposes.registry import PURPOSES
-from policies.scope import KIND_MARKS
-from policies.values.cluster import SCALE
+from policies.scope import KIND_MARKS, workload_of
+from policies.values.cluster import CLOSED_TAINT, SCALE
 from policies.values.enrolment import ENROLL, ENROLLED
-from policies.values.handover import CLOSED_TAINT
+from policies.values.evictions import REQUEST_PREFIX
 from policies.values.health import STANDARD_CONDITIONS
 from policies.values.pods import (
     GATED,
@@ -51,6 +50,7 @@ _KINDS: Final = frozenset(
     {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
     | POD_GROUP_KINDS
 )
+_FOR_RULE: Final = "forRule."
 _PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message"})
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES}
@@ -130,7 +130,9 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     }
     snapshot = replace(snapshot, cluster=replace(snapshot.cluster, pods=pods, templates=templates))
     plain = ADAPTER.dump_python(document(snapshot), mode="json")
-    masked = {key: _Mask(salt).value(value, member=key) for key, value in plain.items() if key != "kind"}
+    owned = ((pod.owner.name, workload_of(pod).partition("/")[2]) for pod in pods.values() if pod.owner)
+    masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload})
+    masked = {key: masker.value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
 
 
@@ -171,8 +173,9 @@ def _scratch_segments() -> frozenset[str]:
 
 
 class _Mask:
-    def __init__(self, salt: str) -> None:
+    def __init__(self, salt: str, deployments: Mapping[str, str] | None = None) -> None:
         self._salt = salt.encode()
+        self._deployments = deployments or {}  # by ReplicaSet
         self._known: dict[str, str] = {}
 
     def value(self, value: Any, *, member: str) -> Any:  # noqa: ANN401  # any part of a JSON document
@@ -200,7 +203,9 @@ class _Mask:
         return self._members(value, member)
 
     def _figure(self, key: str) -> str:
-        """Mask the name of a number. Except for requests, it is our own word or a resource of the policy."""
+        """Mask the name of a number. Except for requests and rules, it is our own word or a resource of the policy."""
+        if key.startswith(_FOR_RULE):
+            return _FOR_RULE + self.text(key.removeprefix(_FOR_RULE))
         requested = key.removeprefix(REQUEST_PREFIX)
         return key if requested == key else REQUEST_PREFIX + self.resource(requested)
 
@@ -248,6 +253,8 @@ class _Mask:
         return "".join(part if _PARTS.fullmatch(part) else self._name(part) for part in _PARTS.split(text))
 
     def _name(self, part: str) -> str:
+        if deployment := self._deployments.get(part):  # its use is measured under this part of the name
+            return f"{self._name(deployment)}-{self._name(part[len(deployment) + 1 :])}"
         numbered = _ORDINAL.fullmatch(part)
         if part in _WORDS or part in _scratch_names() or _NUMBER.fullmatch(part):
             return part

@@ -11,7 +11,8 @@ from bayplan.cli import main
 from descheduler.consolidation.emptying import SINGLE_RUN
 from descheduler.process.service import DeschedulerConfig, Process, report_rejected_policy
 from descheduler.solver.opening import open_solver
-from policies.values.handover import CLOSED_TAINT, ClosedNode, ConsolidationReport, format_time
+from policies.values.cluster import CLOSED_TAINT
+from policies.values.handover import ClosedNode, ConsolidationReport, format_time
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged

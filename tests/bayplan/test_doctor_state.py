@@ -1,6 +1,5 @@
 """`bayplan doctor` on a pause and on the state in the descheduler's report."""
 
-from descheduler.reporting.reporter import LONGEST_TEXT
 from policies.values.controls import Pause
 from sources.kube.leases import encode_pause
 from tests.bayplan.test_doctor import NAMESPACE, FakeInstallation
@@ -39,10 +38,20 @@ def test_first_lists_that_are_under_way_are_a_note_unless_one_has_failed():
     status = cluster.named("DeschedulerReport", "descheduler")["status"]
     listing = "pods could not be read: not listed yet"
 
-    for cause in (listing, "; ".join([listing] * 20)[:LONGEST_TEXT]):
+    for cause in (listing, "; ".join([listing] * 20)[:512]):
         status |= {"state": "blind", "cause": cause}
         assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
     status |= {"cause": f"{listing}; csidrivers could not be read: 403 Forbidden"}
+    assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
+
+
+def test_the_kind_of_a_cause_counts_rather_than_its_words():
+    cluster = FakeInstallation()
+    status = cluster.named("DeschedulerReport", "descheduler")["status"]
+
+    status |= {"state": "blind", "cause": "in other words", "causeKind": "listing"}
+    assert "note [descheduler] the descheduler has just started" in cluster.report("descheduler")
+    status |= {"cause": "not listed yet", "causeKind": "of-a-later-release"}
     assert "warning [descheduler] the descheduler's state is blind" in cluster.report("descheduler")
 
 

@@ -15,12 +15,13 @@ from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from policies.values.signals import Confidence, NodeStanding
-from simulator.kube.objects import merged
+from policies.values.surges import Cause, Surge, SurgePhase
+from simulator.kube.objects import merged, timestamp
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.leases import encode_pause
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.builders import make_cluster, make_node, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.site import Site
 from tests.policies.eviction.rules.worlds import make_record
 from tests.raw import raw_pdb, raw_workload
@@ -356,6 +357,20 @@ def test_replacements_that_fail_in_other_workloads_are_named(api):
         api.server.put(encode_record(record, OWN))
 
     assert "pods-not-starting" in explain("pod", "default/web-0")
+
+
+@pytest.mark.parametrize("recovered", [False, True])
+def test_surges_that_failed_in_other_workloads_count_until_those_have_new_ready_pods(api, recovered):
+    failed = NOW - 200
+    created = failed + (60 if recovered else -60)
+    for name in ("api", "cart"):
+        api.server.put(*raw_workload(name, nodes=("n3",), created_at=created, ready_since=created))
+        surge = Surge(phase=SurgePhase.UNDONE, cause=Cause.NOT_READY)
+        ref = WorkloadRef("Deployment", "default", name)
+        record = make_record(f"{name}-9", state=RecordState.REFUSED, workload=ref, surge=surge)
+        api.server.put(merged(encode_record(record, OWN), {"metadata": {"creationTimestamp": timestamp(failed)}}))
+
+    assert ("pods-not-starting" in explain("pod", "default/web-0")) is not recovered
 
 
 @pytest.mark.parametrize("why", [None, "Windows node without series"])

@@ -212,7 +212,8 @@ def test_it_says_whether_the_leader_has_seen_this_very_pause_and_its_end(cluster
     seen, unseen_end, other = tell("pause"), tell("resume", "--wait=0"), tell("pause", "--wait=0", "--reason=other")
     run()
     raw = cluster.server.find("deschedulerreports", "descheduler", OWN)
-    later = Before(lambda: cluster.server.put(merged(raw, {"status": {"cause": "eviction.paused is set"}})))
+    by_policy = {"cause": "eviction.paused is set", "causeKind": "other", "pauseChecksum": ""}
+    later = Before(lambda: cluster.server.put(merged(raw, {"status": by_policy})))
     cluster.server.faults.add(later, method="GET", path="*/leases/bayplan-descheduler")
 
     assert tell("resume") == "The descheduler's state is paused: eviction.paused is set"

@@ -142,6 +142,14 @@ def test_a_limit_that_is_used_up_says_when_it_allows_the_next_eviction(api):
     assert "1 per node in 1 h (rules.nodeTaints) n1 used up; next in 1 h\n5 per node in 1 h n1 3 left" in status()
 
 
+def test_the_last_places_of_a_limit_are_said_to_be_for_urgent_moves(api):
+    text = "preset: recommended\neviction: {limits: [{scope: node, max: 4, window: 1h}]}"
+    api.answers["configmaps"] = {"data": {"policy.yaml": text}}
+    put_moves(api, one={}, other={})
+
+    assert "4 per node in 1 h n1 2 left, only for urgent moves" in status()
+
+
 @pytest.mark.parametrize(
     ("report", "first"),
     [

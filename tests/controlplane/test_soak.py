@@ -64,10 +64,11 @@ class Cluster:
         labels = {"app": metadata["labels"]["app"]}
         self.tell("Pod", self.pods[name] | {"metadata": metadata | {"ownerReferences": owners, "labels": labels}})
 
-    def move(self, name, to, *, after=0, rule="some rule", surge=False, user=OURS):
+    def move(self, name, to, *, after=0, rule="some rule", surge=False, user=OURS, **spec):
         """Replace a pod by one with a `+` after its name."""
         self.at += after
-        self.tell("EvictionRecord", {"metadata": {"name": name}, "spec": {"pod": self.uid(name), "rule": rule}})
+        spec |= {"pod": self.uid(name), "rule": rule}
+        self.tell("EvictionRecord", {"metadata": {"name": name}, "spec": spec})
         self.detach(name) if surge else self.evict(name, user=user)
         self.start(f"{name}+", to)
         if surge:
@@ -83,9 +84,14 @@ class Cluster:
         body = {"metadata": metadata, "spec": {"trigger": trigger} | spec, "status": {"phase": phase}}
         self.tell("PlacementPlan", body)
 
-    def findings(self, **limits):
+    def findings(self, of_rules=None, **limits):
         """Return what is found wrong."""
-        rules = SoakRules(limits=NO_LIMITS | limits, users=frozenset({OURS}), outsiders=frozenset({"drain"}))
+        rules = SoakRules(
+            limits=NO_LIMITS | limits,
+            rule_limits=of_rules or {},
+            users=frozenset({OURS}),
+            outsiders=frozenset({"drain"}),
+        )
         return audit_soak(self.changes, self.calls, rules, until=self.at).findings
 
     def waits(self, seconds=60):
@@ -144,6 +150,17 @@ def test_plans_have_limits_of_their_own_but_swaps_have_not(cluster, trigger, fou
 
     assert len(cluster.findings(single=[Limit("node", 1, 180)])) == found
     assert len(cluster.findings(plan=[Limit("node", 1, 180)])) == 1 - found
+
+
+def test_rules_own_limit_counts_its_moves_and_its_relief_plans(cluster):
+    cluster.deploy("web", "n1", "n1", "n1")
+    cluster.move("web-0", "n2", rule="buoyancy")
+    cluster.move("web-1", "n2", rule="memory")
+    cluster.move("web-2", "n2", rule="relief", evidence={"forRule.buoyancy": 1})
+
+    assert cluster.findings({"buoyancy": [Limit("cluster", 1, 600)]}) == (
+        "relief moved web-2 from n1 to n2 at 00:00:00: 2 moves within 600 s in the cluster; the limit of buoyancy is 1",
+    )
 
 
 def test_consolidation_is_counted_apart(cluster):

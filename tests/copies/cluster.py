@@ -21,7 +21,7 @@ from policies.scope import workload_of
 from policies.values import pods as marks
 from policies.values.cluster import Cluster, NodeCondition, Pdb, Taint, Workload, WorkloadRef
 from policies.values.enrolment import ENROLL
-from policies.values.evictions import ACTION_KEYS, Benefit, Candidate, Landing, RecordState, Verdict
+from policies.values.evictions import Benefit, Candidate, Landing, RecordState, Verdict
 from policies.values.health import ContainerHealth, PodCondition, PodHealth
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import (
@@ -221,7 +221,7 @@ def _records():
         record("slow", state=RecordState.REFUSED, surge=failed),
         *(
             record(name, evidence={key: 1.0})
-            for name, key in zip(("scratch", "ported"), ACTION_KEYS.values(), strict=True)
+            for name, key in zip(("scratch", "ported"), ("action.restart", "action.cleanUp"), strict=True)
         ),
     )
 

@@ -8,6 +8,7 @@ import pytest
 
 from policies.model.loading import dump, load, load_preset
 from policies.model.presets import preset_names
+from policies.scope import workload_of
 from policies.values.cluster import Cluster
 from simulator.clock import ManualClock
 from simulator.kube.encoding import encode_pod
@@ -104,6 +105,12 @@ def test_a_masked_snapshot(seed):
     found = decisions(mask(full_snapshot(seed), salt="salt"), seed, rename=name_masker("salt"))
 
     assert differing(found, seed) == {}
+
+
+def test_a_masked_pod_is_measured_under_the_masked_name_of_its_workload():
+    original, masked = (one.cluster.pods.values() for one in (full_snapshot(0), mask(full_snapshot(0), salt="salt")))
+
+    assert {*map(workload_of, masked)} == {name_masker("salt")(workload_of(pod)) for pod in original}
 
 
 @seeds

@@ -5,11 +5,11 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from descheduler.cycle.dependencies import ClusterSource, CycleDependencies
+from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.steps import Cycle
 from descheduler.ledger.keeper import LedgerKeeper
 from descheduler.moves.evicting import EvictionGate
-from descheduler.moves.snapshots import ListedClusters
+from descheduler.moves.rereading import ClusterSource, ListedClusters
 from descheduler.plans.requests import PlanRequestQueue
 from descheduler.process.leader_election import Elector, LeaseSettings
 from descheduler.reporting.decisions import CycleResult

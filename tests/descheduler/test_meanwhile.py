@@ -6,7 +6,7 @@ from typing import Final
 
 import pytest
 
-from descheduler.moves.snapshots import WatchedClusters
+from descheduler.moves.rereading import WatchedClusters
 from descheduler.reporting.decisions import DecisionKind
 from simulator.kube.faults import After, Before, Fail
 from simulator.kube.objects import Failure, FailureCause
@@ -137,7 +137,7 @@ CHANGES: Final[dict[str, tuple[Change, str]]] = {
     "an upgrade begins": (upgrade, "unusable-nodes"),
     "the pod is gone": (lambda site: site.server.remove("pods", "web-0"), "gone"),
     "another process evicts the same pod": (record_of("web-0", "web"), "recorded"),
-    "another process evicts a sibling": (record_of("web-1", "web"), "in-flight"),
+    "another process evicts a sibling": (record_of("web-1", "web"), "ready-floor"),
     "another process uses up the budget": (record_of("api-0", "api"), "limits"),
 }
 

@@ -6,7 +6,7 @@ from controlplane import objects
 from controlplane.objects import PodShape
 from controlplane.observer import condition
 from controlplane.waiting import wait_until
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from tests.e2e.plan_sights import app_of
 from tests.e2e.planning import Lot, Planning
 from tests.e2e.scenes import node_of

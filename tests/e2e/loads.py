@@ -30,6 +30,7 @@ class Loads:
     pressure: Mapping[str, float] = field(default_factory=dict)
     spikes: dict[str, tuple[float, float]] = field(default_factory=dict)
     _moment: float = 0.0
+    _reported: frozenset[str] = frozenset()
 
     def __post_init__(self) -> None:
         # All of a scrape is of one moment, however long the API server takes to answer: a rate has to be exact.
@@ -40,7 +41,11 @@ class Loads:
         self._moment = moment
         nodes = SyntheticNodeMetrics(self._figures)
         taken = dict.fromkeys(self.rest, 0.0)
-        for pod in running(self.api, self.namespace):
+        pods = list(running(self.api, self.namespace))
+        before, self._reported = self._reported, frozenset(pod["metadata"]["name"] for pod in pods)
+        for name in before - self._reported:
+            nodes.silence_pod(self.namespace, name)
+        for pod in pods:
             name, node = pod["metadata"]["name"], node_of(pod)
             cores = self.cores.get(pod["metadata"]["labels"]["app"], _IDLE)
             taken[node] = taken.get(node, 0.0) + cores

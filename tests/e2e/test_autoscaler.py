@@ -10,7 +10,7 @@ from controlplane.autoscaler import program, software
 from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import never, wait_until
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from tests.e2e.consolidating import Pool, consolidation_policy
 from tests.e2e.planning import Lot
 

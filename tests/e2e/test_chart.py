@@ -415,6 +415,7 @@ def test_from_the_released_manifests_to_uninstall(cluster, prometheus, node_figu
                 made.heat(node)
                 wait_until(lambda: made.states() == {victim: "Accepted"}, "an eviction", seen=loop.program.tail)
                 wait_until(lambda: len(scene.events("Evicted")) == 2, "its events")
+                made.heat(next(node_of(pod) for pod in scene.pods("small") if node_of(pod) != node))  # over the limit
                 check_queries(monitor, extender, scene)
 
     assert "evictionrecords.bayplan.dev" in helm("uninstall", "bayplan", kubeconfig=cluster.admin_kubeconfig)

@@ -7,7 +7,7 @@ from bayplan.cli import main
 from controlplane import configs
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.waiting import wait_until
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.manifests import NAMESPACE, pod_spec
 

@@ -5,7 +5,7 @@ import pytest
 from controlplane.objects import NodeShape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
 from tests.e2e.components import component
 from tests.e2e.test_surge_component import refusal

@@ -18,7 +18,8 @@ from extender.page.timeline import describe_plan
 from extender.state import CompiledPolicy, ReportStatus
 from launching.browser import chromium
 from policies.model.policy import Policy
-from policies.values.handover import CLOSED_TAINT, ConsolidationReport, StayingNode
+from policies.values.cluster import CLOSED_TAINT
+from policies.values.handover import ConsolidationReport, StayingNode
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
 from simulator.page import PageRecorder

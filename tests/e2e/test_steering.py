@@ -3,7 +3,6 @@
 from controlplane.objects import Object
 from controlplane.waiting import wait_until
 from launching.cluster_objects import OWN, RECORDS
-from policies.eviction.reservations import RESERVED_FOR
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import EvictionRecord
 from sources.kube.custom_resources import encode_record
@@ -69,7 +68,14 @@ def test_replacement_lands_on_its_reserved_destination(placing: Placing) -> None
     uid = victim["metadata"]["uid"]
     controller = WorkloadRef("ReplicaSet", placing.scene.namespace, victim["metadata"]["ownerReferences"][0]["name"])
 
-    _record(placing, extender, victim, controller=controller, destination=reserved, evidence={RESERVED_FOR: 600})
+    _record(
+        placing,
+        extender,
+        victim,
+        controller=controller,
+        destination=reserved,
+        evidence={"destination.reservedSeconds": 600},
+    )
     wait_until(lambda: uid in str(placing.scene.api.items(leases_path(OWN))), "the reservation to be acknowledged")
     assert placing.scene.evict(victim["metadata"]["name"], uid=uid) == 201
 

@@ -8,7 +8,7 @@ import pytest
 from evaluation.autoscaled.playing import AutoscaledCluster, play
 from evaluation.autoscaled.workloads import RecordedWorkload, draw_workloads
 from evaluation.recorded.traces import SLOTS_PER_DAY, UsageTrace
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 
 SINGLE = RecordedWorkload(name="single", request=1, replicas=1, demand=np.ones(20))
 

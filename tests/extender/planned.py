@@ -10,7 +10,7 @@ from policies.placement.filter import FilterDecision, decide_filter
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod
 from tests.builders import NOW, make_node, make_resources
-from tests.policies.placement.cases import make_view
+from tests.policies.placement.cases import make_standing, make_view
 from tests.policies.plans.making import make_plan, make_quota, pending
 
 SLOT = PlanSlot(plan="p", plan_uid="u", revision=1, holder="a", renewal=1)
@@ -25,6 +25,7 @@ class Scene:
     cache: PodAndNodeCache = field(default_factory=PodAndNodeCache)
     nudged: threading.Event = field(default_factory=threading.Event)
     pods: dict[str, Pod] = field(default_factory=dict)
+    congested: Sequence[str] = ()
 
     def __post_init__(self) -> None:
         self.plans = PlanTracker(self.cache, nudged=self.nudged)
@@ -60,7 +61,8 @@ class Scene:
         """Ask about a pod before our watch has shown it as kube-scheduler sends it."""
         with self.plans.lock:
             sight = self.plans.plan_view(pod, most_held=most_held, now=now)
-            decision = decide_filter(pod, offered, make_view(plan=sight))
+            standings = (make_standing(name, -1.0) for name in self.congested)
+            decision = decide_filter(pod, offered, make_view(*standings, plan=sight))
             self.plans.answered(sight, pod, decision, now=now)
         return decision
 

@@ -27,7 +27,7 @@ from tests.extender.fakes import FakeNodes, make_state, retune
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.cases import make_standing
 from tests.policies.placement.measured import make_history
-from tests.policies.plans.making import make_entry, make_plan, make_quota, pending
+from tests.policies.plans.making import make_entry, make_plan, make_quota, moving_off, pending
 from tests.policies.test_scope import make_record
 
 POD = make_pod(node=None, owner=Owner("ReplicaSet", "web-7d4"), labels={"pod-template-hash": "7d4"})
@@ -282,7 +282,7 @@ def test_a_system_critical_pod_waits_for_no_plan(clock: ManualClock) -> None:
 
 def test_a_pod_that_a_plan_places_is_refused_elsewhere_and_preempts_nobody(clock: ManualClock) -> None:
     state = make_state([CONGESTED], clock=clock)
-    state.plans.plan(None, make_plan(make_quota()), now=clock.monotonic())
+    state.plans.plan(None, moving_off("n2", make_plan(make_quota())), now=clock.monotonic())
     state.plans.slot(PlanSlot(plan="p", plan_uid="u", revision=1), now=clock.monotonic())
     judge, pod = ExtenderHandler(state), make_pod(node=None)
 

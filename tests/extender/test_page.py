@@ -6,8 +6,9 @@ from extender.memory import ReplicaState
 from extender.page import frames, live, timeline
 from extender.state import CompiledPolicy, decode_report
 from policies.model.loading import load
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.evictions import Benefit, EvictionRecord, RecordState, Verdict
-from policies.values.handover import CLOSED_TAINT, format_time
+from policies.values.handover import format_time
 from policies.values.pods import CLOSED_UNTIL
 from sources.kube.decode_fields import rfc3339
 from tests.builders import make_node, make_pod

@@ -15,8 +15,7 @@ from policies.placement.prioritize import decide_prioritize, pinned_node_for
 from policies.placement.verdicts import ask_filter, describe_placement, view_of_snapshot
 from policies.plans.consolidation.immovable import ImmovablePods
 from policies.scoring.ranking import Ratings
-from policies.values.cluster import Taint
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.pods import NO_EVICT, SCALE_DOWN_DISABLED
 from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections, decode_pod
 from tests.builders import NOW, make_cluster, make_node, make_pod

@@ -212,11 +212,11 @@ def test_pods_that_come_and_go_while_a_plan_is_in_force_leave_nothing_behind() -
     assert len(force.promised["n1"]._rooms) <= 1
 
 
-def test_a_replica_beyond_the_planned_places_stays_out_of_room_reserved_for_others() -> None:
+def test_a_replica_that_does_not_wait_for_its_place_stays_out_of_room_reserved_for_others() -> None:
     scene, ours = Scene(), make_quota(node="n1", requests=BIG)
     theirs = replace(ours, node="n2", controller=replace(ours.controller, name="api-rs"))
     scene.begin(make_plan(ours, theirs))
     first, spare = (replace(pending(name), requests=BIG) for name in "ab")
 
-    assert scene.ask(first, offered=["n2", "n3"]).passed == []
+    assert scene.ask(first, offered=["n2"]).kept_waiting
     assert scene.ask(spare, offered=["n2", "n3"]).passed == ["n3"]

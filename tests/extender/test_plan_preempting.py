@@ -13,7 +13,7 @@ from simulator.clock import ManualClock
 from tests.builders import make_pod
 from tests.extender.fakes import make_state
 from tests.extender.planned import BIG, NAMES, Scene
-from tests.policies.plans.making import make_plan, make_quota, pending
+from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
 
 VICTIMS = {"n3": Victims(("v",), 0, {})}
 POD = pending("b", "api", cpu=200)
@@ -56,7 +56,7 @@ def test_nor_if_it_is_kept_from_more_nodes_than_can_be_remembered() -> None:
 
 def test_nor_does_a_planned_one_whose_place_was_taken_since_the_filter_refused_it() -> None:
     scene = Scene()
-    scene.begin(make_plan(make_quota()))
+    scene.begin(moving_off("n2", make_plan(make_quota())))
     judge, pod = ExtenderHandler(replace(make_state(), plans=scene.plans)), pending("b")
     assert judge.filter(pod, ["n2"]).passed == []
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from policies.values.plans import PlanPhase
 from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.planned import BIG, NAMES, SLOT, Scene, full
-from tests.policies.plans.making import make_plan, make_quota, pending
+from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
 
 
 def test_sleeping_pods_are_woken_when_a_plan_begins_and_when_it_ends() -> None:
@@ -26,7 +26,7 @@ def test_sleeping_pods_are_woken_when_a_plan_begins_and_when_it_ends() -> None:
 
 def test_whose_place_another_pod_of_its_kind_has_taken_is_woken_as_it_may_go_anywhere() -> None:
     scene = Scene()
-    scene.begin(make_plan(make_quota(), make_quota("db")))
+    scene.begin(moving_off("n2", make_plan(make_quota(), make_quota("db"))))
     assert scene.ask(pending("b"), offered=["n2"]).kept_waiting
     scene.was_nudged()
 
@@ -111,7 +111,9 @@ def test_whom_a_claim_kept_out_is_woken_when_its_pod_asks_again_and_claims_less(
 def test_a_planned_pod_is_woken_when_a_place_of_its_own_that_was_claimed_is_open_again() -> None:
     scene = Scene()
     scene.cache.nodes["n3"] = make_node("n3")
-    scene.begin(make_plan(make_quota(), make_quota(node="n3")))  # n3, where a victim still ends, is not offered
+    scene.begin(
+        moving_off("n2", make_plan(make_quota(), make_quota(node="n3")))
+    )  # n3, where a victim still ends, is not offered
     assert scene.ask(pending("a")).passed == ["n1"]
     assert scene.ask(pending("b")).kept_waiting
 

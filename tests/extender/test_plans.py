@@ -12,7 +12,7 @@ from simulator.clock import ManualClock
 from sources.kube.leases import SCHEDULERS
 from tests.builders import make_node, make_pod
 from tests.extender.planned import BIG, NAMES, SLOT, Scene
-from tests.policies.plans.making import make_plan, make_quota, pending
+from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
 
 
 def test_without_a_plan_nothing_is_seen_or_kept() -> None:
@@ -114,7 +114,7 @@ def test_a_renewal_that_comes_too_late_brings_no_plan_back() -> None:
 
 def test_more_pods_than_places_wait_only_as_many_as_there_are_places() -> None:
     scene = Scene()
-    scene.begin(make_plan(make_quota()))
+    scene.begin(moving_off("n2", make_plan(make_quota())))
     first, second, third = (pending(name) for name in "abc")
 
     assert scene.ask(first, offered=["n2"]).kept_waiting
@@ -126,7 +126,7 @@ def test_more_pods_than_places_wait_only_as_many_as_there_are_places() -> None:
 
 def test_pods_beyond_the_places_of_a_plan_that_holds_all_are_held() -> None:
     scene = Scene()
-    scene.begin(make_plan(make_quota(), hold="all"))
+    scene.begin(moving_off("n2", make_plan(make_quota(), hold="all")))
 
     assert scene.ask(pending("a"), offered=["n2"]).kept_waiting
     assert scene.ask(pending("b"), offered=["n2"]).kept_waiting

@@ -8,7 +8,7 @@ from extender.decisions import ExtenderHandler
 from extender.packed_calls import filter_packed
 from extender.reservations import ReservationTracker
 from extender.state import PodAndNodeCache
-from policies.eviction.reservations import RESERVED_FOR, ReservedNodes
+from policies.eviction.reservations import ReservedNodes
 from policies.placement.filter import Reason
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState, Verification
@@ -36,7 +36,7 @@ class Replica:
 
     def record(self, name="first", **changes):
         """Let the replica see a record that is written now."""
-        move = {"destination": "n3", "alternatives": ("n3", "n4"), "evidence": {RESERVED_FOR: 60}}
+        move = {"destination": "n3", "alternatives": ("n3", "n4"), "evidence": {"destination.reservedSeconds": 60}}
         self.tracker.put(make_record(name, at=self.clock.now(), **move | changes), now=self.clock.now())
 
     def pod(self, name="web-new", **changes):

@@ -6,14 +6,22 @@ import inspect
 import pkgutil
 import subprocess
 import sys
+import threading
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from prometheus_client import CollectorRegistry
 
+from descheduler.moves.evicting import EvictionGate
 from descheduler.plans.guard import GuardedEvictor, PlanGuard
+from descheduler.plans.planner import Planner
+from descheduler.plans.service import PlanService, PlanServiceSettings
 from policies._compat import moved
 from policies._compat.renames import renamed
 from policies.eviction.rails.order import first_refusal
+from policies.values.plans import CONSOLIDATION
+from simulator.clock import ManualClock
 
 
 def python(code):
@@ -113,3 +121,29 @@ def test_an_old_method_is_the_new_one():
 
     with pytest.warns(DeprecationWarning, match=r"PlanGuard\.going is now PlanGuard\.check_process"):
         assert guard.going == guard.check_process
+
+
+def test_a_planner_still_takes_a_handover_by_place_or_keyword():
+    keeper = SimpleNamespace()
+
+    with pytest.warns(DeprecationWarning, match="handover"):
+        by_keyword = Planner(None, None, handover=keeper)
+    by_place = Planner(None, None, keeper)
+
+    assert by_keyword.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert by_place.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert Planner(None, None, None).controllers == {}
+    with pytest.warns(DeprecationWarning, match="handover"):
+        assert by_place.handover is keeper
+
+
+def test_a_plan_service_still_connects_the_handover_of_its_settings():
+    keeper, unused = SimpleNamespace(), dict.fromkeys(("api", "policy", "leads", "reader", "pods"))
+    given = {"namespace": "bayplan", "holder": "one", "registry": CollectorRegistry(), "stop": threading.Event()}
+
+    with pytest.warns(DeprecationWarning, match="handover"):
+        settings = PlanServiceSettings(**unused, **given, clock=ManualClock(), handover=keeper)
+    service = PlanService(settings, EvictionGate())
+
+    assert service.planner.controllers[CONSOLIDATION].__self__.keeper is keeper
+    assert keeper.on_work == service.continue_consolidation

@@ -19,19 +19,36 @@ def added(old, new):
     return old
 
 
+def widened(old, new):
+    """Return the recorded signatures, each with the parameters that it has gained.
+
+    A signature is replaced only by one that keeps all its callers, so nothing is forgotten.
+    """
+
+    def wider(before, now):
+        return now if "**data" not in {before, now} and code.accepts(before, now) else before
+
+    return {
+        module: {name: wider(one, new.get(module, {}).get(name, one)) for name, one in names.items()}
+        for module, names in old.items()
+    }
+
+
+def write(subject, whole):
+    """Write the recording of a subject."""
+    style = False if subject in LONG else None
+    text = yaml.dump(
+        whole, Dumper=yaml.CSafeDumper, sort_keys=False, default_flow_style=style, width=160, allow_unicode=True
+    )
+    (HERE / "data" / f"{subject}.yaml").write_text(text)
+
+
 def main():
     """Write every recording."""
     for subject, observe in (SUBJECTS | {"importable": code.defined, "exported": code.public_names}).items():
-        whole = added(released(subject), observe())
-        text = yaml.dump(
-            whole,
-            Dumper=yaml.CSafeDumper,
-            sort_keys=False,
-            default_flow_style=False if subject in LONG else None,
-            width=160,
-            allow_unicode=True,
-        )
-        (HERE / "data" / f"{subject}.yaml").write_text(text)
+        now = observe()
+        whole = added(released(subject), now)
+        write(subject, widened(whole, now) if subject == "importable" else whole)
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ README.md in this folder says what to do when this fails.
 import pytest
 import yaml
 
-from tests.released import code
+from tests.released import code, record
 from tests.released.comparing import LIST, differences, faults, listed, released
 from tests.released.surface import SUBJECTS
 
@@ -65,6 +65,11 @@ def test_only_what_is_gone_changed_or_newly_demanded_differs(now, items):
 )
 def test_a_function_keeps_its_callers(now, fits):
     assert code.accepts("a, b=, *, d", now) == fits
+
+
+@pytest.mark.parametrize(("now", "recorded"), [("a, b=", "a, b="), ("a, b", "a"), ("b=", "a")])
+def test_recording_adds_the_parameters_that_a_known_name_has_gained(now, recorded):
+    assert record.widened({"m": {"f": "a", "gone": "x"}}, {"m": {"f": now}}) == {"m": {"f": recorded, "gone": "x"}}
 
 
 def test_a_listed_difference_is_the_one_that_is_there():

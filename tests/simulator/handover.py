@@ -5,7 +5,7 @@ from pathlib import Path
 
 import yaml
 
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import NO_EVICT, OPENED_BECAUSE
 from policies.values.surges import DETACHED
 from simulator.cluster import node

@@ -10,11 +10,10 @@ from importlib.resources import files
 import pytest
 import yaml
 
-from policies.eviction.optional_history import OPTIONAL, landed_badly
+from policies.eviction.optional_history import landed_badly
 from policies.feasibility.violations.listing import list_violations
 from policies.model.rules.catalog import RULE_TYPES
-from policies.values.cluster import Taint
-from policies.values.handover import is_closed
+from policies.values.cluster import Taint, is_closed
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Toleration
 from simulator.cluster import SimulatedCluster, deployment
@@ -107,10 +106,10 @@ def undone(records):
         earlier = record
         while earlier := origin.get(earlier.pod_uid):
             again_for_load = earlier.rule == record.rule and is_for_load(record)
-            outranks = record.rule == CONSOLIDATION and OPTIONAL in earlier.evidence
+            outranks = record.rule == CONSOLIDATION and earlier.is_optional
             if earlier.node == record.verification.node != record.node and not (again_for_load or outranks):
                 yield describe(earlier), describe(record)
-        for relief in records if OPTIONAL in record.evidence else ():
+        for relief in records if record.is_optional else ():
             made_room = (is_for_load(relief) or relief.rule == CONSOLIDATION) and relief.at < record.at
             if made_room and relief.node == record.verification.node:
                 yield describe(relief), describe(record)
@@ -145,7 +144,7 @@ def test_optional_moves_break_no_hard_constraint(extender):
             before = sum(one.moves for one in list_violations(cluster.cluster))
             if not (victims := cluster.cycle()):
                 break
-            if all(OPTIONAL in victim.candidate.evidence for victim in victims):
+            if all(victim.candidate.is_optional for victim in victims):
                 assert sum(one.moves for one in list_violations(cluster.cluster)) <= before, seed
 
 

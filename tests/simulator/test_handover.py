@@ -9,7 +9,8 @@ from hypothesis import strategies as st
 
 from descheduler.consolidation import answers
 from descheduler.consolidation.emptying import NO_RIGHT
-from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
+from policies.values.cluster import CLOSED_TAINT
+from policies.values.handover import DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import deployment, node

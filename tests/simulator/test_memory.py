@@ -11,7 +11,7 @@ from tests.simulator.scenarios.test_scenarios import run
 POLICY = _enforcing(load_preset("recommended").policy)
 
 
-def trial(surge, *, duration, installed, caches=1, cache_size="18Gi"):
+def trial(surge, *, duration, installed, caches=1, cache_size="18Gi", **web):
     """Two nodes of 32Gi with a `web` pod of 8Gi each. A protected cache of 18Gi takes one of them to 84%."""
     cache = {"usage": {"memory": cache_size}, "annotations": {"bayplan.dev/no-evict": "true"}}
     scenario = {
@@ -20,7 +20,8 @@ def trial(surge, *, duration, installed, caches=1, cache_size="18Gi"):
         "duration": duration,
         "nodes": {"count": 2, "memory": "32Gi", "systemMemory": "1Gi"},
         "workloads": [
-            {"name": "web", "replicas": 2, "usage": {"memory": "8Gi"}, "warmUp": "2m", "readiness": {"after": "20s"}},
+            {"name": "web", "replicas": 2, "usage": {"memory": "8Gi"}, "warmUp": "2m", "readiness": {"after": "20s"}}
+            | web,
             {"name": "cache", "replicas": caches, "spread": True, **cache},
         ],
         "events": [{"at": "0s", "surge": surge}],
@@ -42,6 +43,16 @@ def test_a_pod_moves_before_the_node_runs_out(size, over, harm):
     assert (ours.measures["kubeletEvictions"], ours.measures["oomKills"]) == (0, 0)
     assert [(one.rule, one.workload.name) for one in ours.evictions] == [("memory", "web")]
     assert ours.measures["belowWantedWorkloadSeconds"] == 0
+
+
+def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
+    growth = {"workload": "cache", "memory": "8Gi", "over": "6m"}
+    slow = {"replicas": 4, "usage": {"memory": "4Gi"}, "readiness": {"after": "4m"}}
+
+    outcome = run(trial(growth, duration="5m", installed=True, **slow))
+
+    assert (outcome.measures["kubeletEvictions"], outcome.measures["oomKills"]) == (0, 0)
+    assert "no surge: memory runs out in" in outcome.evictions[0].reason
 
 
 def test_a_leak_is_named_in_an_event_and_not_moved():

@@ -72,4 +72,4 @@ def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_cong
         shop.run(45)
 
         assert not shop.evicted()
-        assert "1 that the pod's load would congest" in shop.refusals["no-useful-move"]
+        assert "1 less than 10% headroom left" in shop.refusals["no-useful-move"]

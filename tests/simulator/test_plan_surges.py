@@ -5,7 +5,9 @@ import io
 from rich.console import Console
 
 from descheduler.plans.printing import print_plan
+from policies.values.pods import NO_EVICT
 from policies.values.surges import DETACHED
+from simulator.cluster import node
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
 from tests.simulator.shop import Shop
@@ -74,3 +76,23 @@ def test_a_relief_outlasts_its_first_measurements_while_one_surge_makes_room_for
 
         assert outcome(shop) == ("relief", "Completed", [("surge", "aside"), ("surge", "web")]), shop.refusals
         assert (shop.places("web"), shop.places("aside")) == ({"n2": 1}, {"n3": 1})
+
+
+def test_a_pod_takes_a_new_node_and_only_the_surge_for_the_other_pod_goes_on():
+    with Shop(nodes=3) as shop:
+        for app, name in (("left", "n1"), ("right", "n2")):
+            shop.deploy(app, name, uses=0.1, requests=2.5)
+        shop.deploy("large", "n3", uses=0.1, requests=3, annotations={NO_EVICT: "true"})
+        shop.install(
+            eviction=SURGE | {"readyFor": "20s"}, plan=ENFORCE | {"trigger": "stable-queue", "stableFor": "3s"}
+        )
+        shop.deploy("new", None, None, uses=0.1, requests=6)
+        shop.run(15)
+        assert [verb for verb, _ in outcome(shop)[2]] == ["surge", "surge", "place", "place"]
+
+        shop.server.put(node("bought", cores=8))
+        shop.run(3)
+        assert shop.places("new") == {"bought": 1, None: 1}
+        run_without_gap(shop, 90, "left", "right")
+
+        assert (outcome(shop)[1], len(shop.evicted()), shop.places("new")[None]) == ("Completed", 1, 0)

@@ -3,7 +3,6 @@
 import pytest
 import yaml
 
-from policies.eviction.overload_gain import GAIN
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DETACHED
 from simulator.cluster import node
@@ -17,7 +16,7 @@ SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDe
 PINNED = {NO_EVICT: "true"}
 
 
-def crowd(shop, *, requests=1, siblings=(), partner=None, **eviction):
+def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, **eviction):
     """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
     if siblings:
         shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
@@ -32,6 +31,7 @@ def crowd(shop, *, requests=1, siblings=(), partner=None, **eviction):
         "signals": {"resources": {"memory": None, "io": None}},
         "eviction": {"mode": "enforce", "readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}}
         | eviction,
+        "plan": plan or {},
     }
     shop.cluster.install(yaml.safe_dump(policy))
 
@@ -62,7 +62,17 @@ def test_single_replicas_trade_places_without_a_gap(shop):
     assert (plan.trigger, plan.phase, [step.verb for step in plan.entries]) == ("swap", "Completed", ["surge"] * 2)
     assert (shop.places("big"), shop.places("small"), fewest) == ({"n2": 1}, {"n1": 1}, {"big": 1, "small": 1})
     assert shop.evicted() == ["big", "small"]
-    assert [(one.rule, one.evidence[GAIN] > 0) for one in records] == [("expectedOverload", True)] * 2
+    assert [(one.rule, one.evidence["overload.gain"] > 0) for one in records] == [("expectedOverload", True)] * 2
+
+
+def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop):
+    shop.server.put(node("n3", cores=8, gigabytes=32))
+    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
+    crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
+
+    run_until_a_plan_ends(shop)
+
+    assert ([plan.phase for plan in plans(shop)], shop.places("big")["n2"]) == (["Completed"], 1)
 
 
 def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
@@ -107,3 +117,39 @@ def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
 
     assert ([plan.phase for plan in plans(shop)], shop.evicted(), fewest["small"]) == (["Aborted"], ["big"], 2)
     assert [is_ready(pod) for pod in shop.pods("big")] == [True, True]
+
+
+def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
+    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, minReadyReplicas=1)
+    for _ in range(120):
+        if any(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("small")):
+            break
+        shop.run(1)
+    assert shop.places("big")[None] == 1
+
+    shop.server.put(node("new", cores=8))
+    shop.run(15)
+
+    assert (shop.places("big"), shop.places("small")) == ({"new": 1, "rest": 1}, {"n2": 1, "rest": 1})
+    assert ([plan.phase.ended for plan in plans(shop)], shop.evicted()) == ([True], ["big"])
+
+
+def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop):
+    pool = {"metadata": {"labels": {"pool": "batch"}}, "spec": {"taints": [{"key": "batch", "effect": "NoSchedule"}]}}
+    in_pool = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}
+    shop.server.put(*(merged(node(name, cores=8), pool) for name in ("b1", "b2")))
+    shop.deploy("fixed", "b1", uses=0.1, requests=3, annotations=PINNED, spec=in_pool)
+    shop.deploy("slow", "b2", uses=0.1, spec=in_pool | {"containers": [SLOW | {"resources": {"requests": {"cpu": 3}}}]})
+    crowd(shop, plan={"trigger": "scheduling-failure", "mode": "enforce", "eviction": {"minPodAge": "1m"}})
+    shop.server.put(merged(shop.pods("small")[0], {"metadata": {"annotations": PINNED}}))
+    shop.deploy("large", None, uses=0.1, requests=7, spec=in_pool)
+    shop.run(10)
+    assert [(plan.trigger, plan.phase) for plan in plans(shop)] == [("scheduling-failure", "Evicting")]
+    shop.server.put(merged(shop.pods("small")[0], {"metadata": {"annotations": {NO_EVICT: None}}}))
+
+    run_until_a_plan_ends(shop)
+    shop.run(5)
+
+    first, second = sorted(plans(shop), key=lambda plan: plan.started_at)
+    assert (first.reason, second.trigger) == ("it made way for a more urgent plan (trigger swap)", "swap")

@@ -4,8 +4,8 @@ Detection depends only on the ledger and the pods, so it survives restarts. A fa
 next one would probably fail too, so its workload gets a cool-down.
 """
 
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
@@ -13,16 +13,7 @@ from policies.eviction.rails.history import cool_down_seconds
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import (
-    CLOCKS_APART,
-    UNREADY,
-    Candidate,
-    EvictionRecord,
-    Landing,
-    RecordState,
-    Refusal,
-    Scope,
-)
+from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.surges import FAILURES, NOT_STARTING, Surge
@@ -65,7 +56,7 @@ def never_ready(record: EvictionRecord) -> bool:
 
 def _took_a_working_pod(record: EvictionRecord) -> bool:
     """Return whether a failing replacement would be news. It is not if the evicted pod was already failing."""
-    return record.counts and record.workload is not None and UNREADY not in record.evidence
+    return record.counts and record.workload is not None and not record.was_unready
 
 
 def is_overdue(record: EvictionRecord, now: float, times: LandingTimes) -> bool:
@@ -175,20 +166,30 @@ _NAMED: Final = 5
 _NO_EVIDENCE: Final = frozenset({"DaemonSet", "Job", "CronJob", "Node"})
 
 
-def check_pods_not_starting(_candidate: Candidate, context: EvictionContext) -> Refusal | None:
+def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted after replacements failed to start in more than `eviction.maxFailedWorkloads` workloads.
 
     The cause is probably shared, such as a registry or webhook. Evictions resume when those workloads recover or are
     deleted, or when more workloads have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
-    A surge whose replacement did not start counts while its workload is in cool-down.
+    A surge whose replacement did not start counts while its workload is in cool-down. After that, repairs and optional
+    moves may try another surge, but evict no pod outright until pods start again.
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
-    return context.view.memo((PODS_NOT_STARTING, most, times), lambda: _cluster_stop(context, most, times))
+
+    def stop(find: Callable[[EvictionContext], dict[WorkloadRef, float]]) -> Refusal | None:
+        return context.view.memo((find, most, times), lambda: _cluster_stop(context, find(context), most, times))
+
+    refusal = stop(recently_unstarted)
+    if refusal or candidate.surge or candidate.pod.detached or not context.urgency(candidate).can_wait:
+        return refusal
+    refusal = stop(_still_unstarted)
+    return refusal and replace(refusal, scope=Scope.POD)  # other pods may surge
 
 
-def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> Refusal | None:
-    evicted_at = recently_unstarted(context)
+def _cluster_stop(
+    context: EvictionContext, evicted_at: dict[WorkloadRef, float], most: int, times: LandingTimes
+) -> Refusal | None:
     for record in overdue_records(context):
         if record.workload and has_failed(record, context.view, times) and _is_short(record.workload, context):
             evicted_at[record.workload] = max(record.at, evicted_at.get(record.workload, record.at))
@@ -205,6 +206,13 @@ def _cluster_stop(context: EvictionContext, most: int, times: LandingTimes) -> R
         "waiting for new pods to become Ready"
     )
     return Refusal(PODS_NOT_STARTING, message, Scope.CLUSTER)
+
+
+def may_stop_cluster(context: EvictionContext) -> bool:
+    """Return whether the ledger alone names enough workloads for `pods-not-starting` to need all pods."""
+    surged = (one for one in context.view.ledger if one.surge and one.surge.cause in NOT_STARTING)
+    suspects = {one.workload for one in (*overdue_records(context), *surged)}
+    return len(suspects) > context.policy.eviction.max_failed_workloads
 
 
 def overdue_records(context: EvictionContext) -> list[EvictionRecord]:
@@ -279,12 +287,20 @@ def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
 
     Each workload maps to the time at which that surge began.
     """
+    return {ref: at for ref, at in _unstarted(context).items() if find_rest(ref, context)}
+
+
+def _still_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
+    return {ref: at for ref, at in _unstarted(context).items() if ref in context.cluster.workloads}
+
+
+def _unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
     failed = {
         record.workload: record.surge.started_at
         for record in context.view.ledger
         if record.workload and record.surge and record.surge.cause in NOT_STARTING
     }
-    return {ref: at for ref, at in failed.items() if find_rest(ref, context) and find_unstarted(ref, context)}
+    return {ref: at for ref, at in failed.items() if find_unstarted(ref, context)}
 
 
 def _failed_in_a_row(ref: WorkloadRef | None, context: EvictionContext) -> list[tuple[EvictionRecord, Surge]]:

@@ -255,7 +255,6 @@ def _moves(uid: str, context: EvictionContext) -> list[EvictionRecord]:
 
 
 BACK_OFF: Final = "back-off"
-ATTEMPT: Final = "restart.attempt"  # evidence key: 1, plus the number of restarts in a row before that did not help
 
 
 def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -263,10 +262,10 @@ def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
     The wait is `eviction.coolDown`, and grows with each one in a row.
     """
-    last = _unhelpful_restart(candidate.pod, context) if ATTEMPT in candidate.evidence else None
+    last = _unhelpful_restart(candidate.pod, context) if candidate.attempt is not None else None
     if last is None:
         return None
-    attempts = int(last.evidence[ATTEMPT])
+    attempts = int(last.attempt or 0)
     left = last.at + cool_down_seconds(context.policy.eviction.cool_down, times=attempts) - context.now
     if left <= 0:
         return None
@@ -275,9 +274,9 @@ def check_back_off(candidate: Candidate, context: EvictionContext) -> Refusal | 
 
 
 def next_attempt(pod: Pod, context: EvictionContext) -> float:
-    """Return the value of `ATTEMPT` for restarting a faulty pod now."""
+    """Return the candidate's `attempt` for restarting a faulty pod now."""
     last = _unhelpful_restart(pod, context)
-    return 1.0 if last is None else last.evidence[ATTEMPT] + 1
+    return 1.0 if last is None else (last.attempt or 0.0) + 1
 
 
 def _unhelpful_restart(pod: Pod, context: EvictionContext) -> EvictionRecord | None:
@@ -287,7 +286,7 @@ def _unhelpful_restart(pod: Pod, context: EvictionContext) -> EvictionRecord | N
     """
     ref = context.cluster.workload_of.get(pod.uid)
     records = context.view.workload_records(ref) if ref is not None else ()
-    last = next((one for one in reversed(records) if ATTEMPT in one.evidence and one.counts), None)
+    last = next((one for one in reversed(records) if one.attempt is not None and one.counts), None)
     if last is None or pod.created_at >= last.at - CLOCKS_APART:
         return last
     seen = last.verification

@@ -2,21 +2,25 @@
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from itertools import takewhile
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import Limit
 from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef
-from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope
+from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope, Urgency
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
-from policies.values.plans import CONSOLIDATION
+from policies.values.plans import RELIEF, RULE, SWAP
 from policies.values.pods import Phase, Pod
+from policies.values.surges import Cause, SurgePhase
 
 LimitKey: TypeAlias = WorkloadRef | str | None
 """What a limit is counted by: a workload, the name of a namespace or node, or None for the cluster."""
+
+_URGENT_PLANS: Final = frozenset({RULE, RELIEF, SWAP})
 
 
 def limit_key(limit: Limit, *, workload: WorkloadRef | None, namespace: str, node: str) -> LimitKey:
@@ -85,17 +89,50 @@ def evictions_in_window(
     recent = takewhile(lambda record: record.at > begin, reversed(records))
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
-    counted = (record for record in recent if counts(record) and rule in {None, record.rule})
-    if candidate.rule != CONSOLIDATION:
-        counted = (record for record in counted if record.rule != CONSOLIDATION)
+    own_limits_of = context.policy.own_limits_of
+    shared = {None, own_limits_of(candidate.rule)}
+    counted = (one for one in recent if counts(one) and own_limits_of(one.rule) in shared)
+    counted = (record for record in counted if rule is None or record.is_for_rule(rule))
+    if not context.urgency(candidate).can_wait:
+        counted = (_as_against(candidate, record, limit, context) for record in counted)
+    victims = (victim.candidate for victim in context.unrecorded_victims())
+    chosen = (
+        one
+        for one in victims
+        if rule in {None, one.rule, context.for_rule, *one.for_rules} and own_limits_of(one.rule) in shared
+    )
     at = limit_usage(limit, counted, now=context.now).get(key, [])
-    chosen = (victim.candidate for victim in context.unrecorded_victims() if rule in {None, victim.candidate.rule})
     at += [
         context.now
         for other in chosen
         if (other.action is Action.CLEAN_UP) == cleans and limit_key_of(other, limit, context) == key
     ]
     return sorted(at)
+
+
+def _as_against(urgent: Candidate, record: EvictionRecord, limit: Limit, context: EvictionContext) -> EvictionRecord:
+    """Date a surge at its start if it has evicted nothing and must not hold up an urgent move."""
+    surge = record.surge
+    if surge is None:
+        return record
+    lesser = context.urgency(urgent) < context.policy.urgency_of(record.rule)
+    if record.surging:
+        # A limit of 1 has no part to keep. The surge is overtaken, and `_is_overtaken` makes it wait in turn.
+        single = context.section == "eviction" and not (context.purpose or surge.plan)
+        yields = lesser and single and limit.max == 1 and surge.phase is SurgePhase.DETACHED
+    else:
+        yields = surge.cause is Cause.PLAN_ENDED or (lesser and not record.happened)
+    return replace(record, at=surge.started_at) if yields else record
+
+
+def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> bool:
+    """Return whether a more urgent single move holds the only place of a limit."""
+    urgency, policy = context.urgency(begun), context.policy
+    recent = (one for one in _records(begun, limit.scope, context) if one.at > context.now - limit.window)
+    return limit.max == 1 and any(
+        one.rule not in _URGENT_PLANS and context.uses_limits(one) and policy.urgency_of(one.rule) < urgency
+        for one in recent
+    )
 
 
 def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
@@ -149,44 +186,100 @@ def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tupl
 
 LIMITS: Final = "limits"
 _WIDTH: Final = {"cluster": 0, "namespace": 1, "node": 2, "workload": 3}
+_KEPT_PART: Final = 5  # arbitrary
+_SWAP_PLACES: Final = 2
+
+
+class Allowance(NamedTuple):
+    """A limit as it applies to one candidate, with a plain `max`.
+
+    `section` is where the policy sets it, and `rule` the rule whose evictions it counts, if not all. `kept` of its
+    places are only for more urgent moves.
+    """
+
+    limit: Limit
+    section: str
+    rule: str | None = None
+    kept: int = 0
+
+    def left(self, candidate: Candidate, context: EvictionContext) -> int:
+        """Return how many more evictions like the candidate's it allows now."""
+        used = evictions_in_window(candidate, self.limit, context, rule=self.rule)
+        return max(0, self.limit.max - self.kept - len(used))
 
 
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
-    A rule's own `limits` count only that rule's evictions. Clean-ups are counted apart from other evictions.
-    Consolidation's moves count only against its own limits.
+    Repairs and optional moves leave a fifth of each limit to urgent moves: at least 2 places, and at most half.
+    From a limit of 4, single moves for load leave one place to the rule `memory`.
+    A node's only place is kept while the node is overloaded and `buoyancy.descheduleAfter` has yet to pass.
+    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart.
+    Consolidation's moves count only against its own limits. A surge that has begun keeps its place.
+    Under a limit of 1, a more urgent move overtakes a surge that has waited a whole window, which then waits its turn.
     All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.
     """
-    for limit, rule in sorted(limits_for(candidate, context), key=lambda pair: _WIDTH[pair[0].scope]):
-        refusal = _check_limit(limit, candidate, context, rule=rule)
-        if refusal is not None:
-            return refusal
+    for one in sorted(allowances(candidate, context), key=lambda one: _WIDTH[one.limit.scope]):
+        begun = candidate.replacement is not None and one.limit.max > 0
+        keeps_place = begun and not _is_overtaken(candidate, one.limit, context)
+        if not keeps_place and not one.left(candidate, context):
+            return _exhausted(one, candidate, context)
     return None
+
+
+def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allowance]:
+    """Yield each limit on a candidate. The rail and the solver's budgets both come from here."""
+    policy, section = context.policy, context.policy.own_limits_of(candidate.rule) or context.section
+    for limit in (sized_limit(one, candidate, context) for one in policy.eviction.limits):
+        kept = kept_places(limit.max, candidate, context)
+        if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
+            kept = max(kept, min(1, limit.max))
+        yield Allowance(limit, section, kept=kept)
+    # A plan's moves use up the limits of single moves too. It cannot be cut short, so it leaves just one place.
+    for limit in (sized_limit(one, candidate, context) for one in context.single_limits):
+        if kept_places(limit.max, candidate, context):
+            yield Allowance(limit, "eviction", kept=1)
+    rule = context.for_rule or candidate.rule
+    for limit in policy.rules[rule].limits if rule in policy.rules else ():
+        yield Allowance(sized_limit(limit, candidate, context), f"rules.{rule}", rule)
+
+
+def urgent_part(most: int) -> int:
+    """Return how many places of a limit of `most` are only for urgent moves."""
+    return min(most // 2, max(_SWAP_PLACES, most // _KEPT_PART))
+
+
+def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> int:
+    """Return how many places of a shared limit of `most` a candidate leaves to more urgent moves."""
+    policy, urgency = context.policy, context.urgency(candidate)
+    # Urgent moves need the extender, and share no limit with clean-ups or moves that have limits of their own.
+    if not policy.needs_extender or policy.own_limits_of(candidate.rule) or candidate.action is Action.CLEAN_UP:
+        return 0
+    part = urgent_part(most)
+    if urgency.can_wait:
+        return part
+    # Not a swap, which needs two places: other moves may have left no more.
+    single = urgency is Urgency.LOAD and bool(candidate.rule) and context.section == "eviction" and not context.purpose
+    return int(single and part > 1 and any(one.enabled and one.urgency < urgency for one in policy.rules.values()))
 
 
 def limits_for(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[Limit, str | None]]:
     """Yield each limit on a candidate as a plain `max`, with the rule that it belongs to, if any."""
-    for limit in context.policy.eviction.limits:
-        yield sized_limit(limit, candidate, context), None
-    settings = context.policy.rules.get(candidate.rule)
-    for limit in () if settings is None else settings.limits:
-        yield sized_limit(limit, candidate, context), candidate.rule
+    return ((one.limit, one.rule) for one in allowances(candidate, context))
 
 
-def _check_limit(limit: Limit, candidate: Candidate, context: EvictionContext, *, rule: str | None) -> Refusal | None:
+def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionContext) -> Refusal:
+    limit, section, rule, kept = allowance
     used = evictions_in_window(candidate, limit, context, rule=rule)
-    if len(used) < limit.max:
-        return None
-    section = context.section if rule is None else f"rules.{rule}"
-    section = "plan.consolidation" if candidate.rule == CONSOLIDATION else section
-    window = f"{limit.max} per {format_duration(limit.window)} in {section}.limits"
-    frees = frees_at(limit, used)
-    if frees is None:
-        return Refusal(LIMITS, f"{limit.scope} limit of {window}: no evictions allowed", Scope(limit.scope))
-    message = f"{limit.scope} limit of {window}: {len(used)} used, next in {format_duration(frees - context.now)}"
+    frees = frees_at(limit.model_copy(update={"max": limit.max - kept}), used)
+    state = f"{len(used)} used, {kept} kept for more urgent moves" if kept else f"{len(used)} used"
+    if frees is not None:
+        state += f", next in {format_duration(frees - context.now)}"
+    elif not kept:
+        state = "no evictions allowed"
+    message = f"{limit.scope} limit of {limit.max} per {format_duration(limit.window)} in {section}.limits: {state}"
     return Refusal(LIMITS, message, Scope(limit.scope))
 
 

@@ -10,9 +10,10 @@ separately.
 
 import inspect
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import KW_ONLY, dataclass, replace
 from enum import Flag, IntEnum, auto
+from functools import cache
 from types import MappingProxyType
 from typing import Final, TypeAlias
 
@@ -23,6 +24,8 @@ from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.formatting import format_duration
+from policies.values.pods import Pod
+from policies.values.status import State
 
 MAX_GRACE: Final = "max-grace"
 FAILED_PLAN: Final = "failed-plan"
@@ -52,13 +55,24 @@ class Reads(IntEnum):
     SIBLINGS = auto()
 
 
-class Waived(Flag):
-    """The kinds of eviction to which a rail does not apply."""
+class Trait(Flag):
+    """When a rail applies, and what its refusal means to the rest of Bayplan."""
 
-    NEVER = 0
-    RESTART = auto()
-    UNREADY_RESTART = auto()  # such a rail waits for a recovery, which is what the restart is for
-    CLEAN_UP = auto()  # a pod that has ended serves nobody, and no replacement has to start
+    NONE = 0
+    NOT_FOR_RESTARTS = auto()
+    NOT_FOR_UNREADY_RESTARTS = auto()  # it waits for a recovery, which is what the restart is for
+    NOT_FOR_CLEAN_UPS = auto()  # a pod that has ended serves nobody, and no replacement has to start
+    ONLY_FOR_SURGES = auto()
+    ONLY_AT_START = auto()  # once a surge's replacement is Ready, the eviction costs nothing that the rail protects
+    LIFTED_BY_SURGE = auto()  # it protects against a gap, which a surge does not leave
+    EVICTION_WAITS = auto()  # an eviction that has its record is retried for `eviction.retryFor`
+    SURGE_WAITS = auto()  # a surge is not undone before its deadline
+    PLAN_WAITS = auto()  # a plan's step is retried for a few seconds
+    BEHIND_A_SURGE = auto()  # it refuses a pod while a sibling surges
+    AFTER_EVICTION = auto()  # it refuses every pod that is being evicted, which is no news
+    FAILURE = auto()  # replacements of the workload have failed to start
+    OUTAGE = auto()  # no surge can end well while it holds
+    PART_OF_NODE = auto()  # the pod belongs to its node, so nobody expects it to move
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +80,8 @@ class Rail:
     """A safety check, with its documentation for operators and its traits.
 
     The name appears in logs, events, metrics and the reference. `lasts` tells whether a refusal is `LASTING` after all.
-    A rail that is `lifted_by_surge` protects against a gap, which a surge does not leave.
+    `state` is what the descheduler reports while the rail stops all evictions. For lasting refusals, `protects` says
+    what the pods have in common, and `remedy` what would let them move, with `{section}` for the policy's section.
     """
 
     name: str
@@ -76,8 +91,10 @@ class Rail:
     hold: Hold = Hold.LASTING
     lasts: Callable[[Candidate, EvictionContext], bool] | None = None
     reads: Reads = Reads.OTHER
-    waived: Waived = Waived.NEVER
-    lifted_by_surge: bool = False
+    traits: Trait = Trait.NONE
+    state: State = State.STOPPED
+    protects: str = ""
+    remedy: str = ""
 
     def __post_init__(self) -> None:
         """Take the check's docstring as the documentation."""
@@ -99,42 +116,88 @@ def _has_too_few_replicas(candidate: Candidate, context: EvictionContext) -> boo
     return owner is None or (owner.wanted or 0) <= context.policy.eviction.min_ready_replicas
 
 
-_BRIEF, _PACE, _CLEAN_UP = Hold.BRIEF, Hold.PACE, Waived.CLEAN_UP
+_BRIEF, _PACE = Hold.BRIEF, Hold.PACE
+_NO_CLEAN_UP, _AT_START = Trait.NOT_FOR_CLEAN_UPS, Trait.ONLY_AT_START
+_ONLY_MOVES: Final = Trait.NOT_FOR_RESTARTS | _NO_CLEAN_UP
+_AWAITS_RECOVERY: Final = Trait.NOT_FOR_UNREADY_RESTARTS | _NO_CLEAN_UP | _AT_START
+_WAITED_FOR: Final = Trait.SURGE_WAITS | Trait.PLAN_WAITS
 
 # Cluster-wide stops. The report's state shows whichever of them holds, with or without a candidate.
 CLUSTER_RAILS: Final[tuple[Rail, ...]] = (
-    Rail(cluster.PAUSED, cluster.check_paused, hold=_PACE),
-    Rail(cluster.POLICY_REJECTED, cluster.check_policy_rejected, hold=_PACE),
-    Rail(cluster.READABLE, cluster.check_readable, hold=Hold.OPEN_ENDED),
-    Rail(cluster.LEDGER, cluster.check_ledger, hold=_PACE),
-    Rail(cluster.UNUSABLE_NODES, cluster.check_unusable_nodes, hold=_PACE),
-    Rail(failed_starts.PODS_NOT_STARTING, failed_starts.check_pods_not_starting, hold=_PACE, waived=_CLEAN_UP),
-    Rail(cluster.NO_EXTENDER, cluster.check_extender, hold=_PACE),
+    Rail(cluster.PAUSED, cluster.check_paused, hold=_PACE, state=State.PAUSED),
+    Rail(cluster.POLICY_REJECTED, cluster.check_policy_rejected, hold=_PACE, state=State.POLICY_REJECTED),
+    Rail(
+        cluster.READABLE,
+        cluster.check_readable,
+        hold=Hold.OPEN_ENDED,
+        traits=_WAITED_FOR,
+        state=State.BLIND,
+        protects="objects that could not be read",
+    ),
+    Rail(cluster.LEDGER, cluster.check_ledger, hold=_PACE, traits=Trait.PLAN_WAITS),
+    Rail(cluster.UNUSABLE_NODES, cluster.check_unusable_nodes, hold=_PACE, traits=Trait.OUTAGE),
+    Rail(
+        failed_starts.PODS_NOT_STARTING,
+        failed_starts.check_pods_not_starting,
+        hold=_PACE,
+        traits=_NO_CLEAN_UP | Trait.OUTAGE,
+    ),
+    Rail(cluster.NO_EXTENDER, cluster.check_extender, hold=_PACE, traits=Trait.PLAN_WAITS),
 )
 
 RAILS: Final[tuple[Rail, ...]] = (
     *CLUSTER_RAILS,
     # The pod's kind and state.
-    Rail(pod.STATIC, pod.check_static),
-    Rail(pod.DAEMON_SET, pod.check_daemon_set),
-    Rail(pod.CRITICAL, pod.check_critical, reads=Reads.POD),
-    Rail(pod.PROTECTED, pod.check_protected, reads=Reads.POD),
-    Rail(pod.SCOPE, pod.check_scope),
-    Rail(pod.BARE, pod.check_bare),
-    Rail(pod.POD_GROUP, pod.check_pod_group),
-    Rail(pod.JOB, pod.check_job, hold=Hold.OPEN_ENDED, reads=Reads.POD),
-    Rail(pod.COMPLETED, pod.check_completed, waived=_CLEAN_UP),
-    Rail(pod.TERMINATING, pod.check_terminating),
-    Rail(pod.PENDING, pod.check_pending, hold=_BRIEF, waived=Waived.RESTART | _CLEAN_UP),
-    Rail(pod.DETACHED, pod.check_detached, hold=_BRIEF),
+    Rail(pod.STATIC, pod.check_static, traits=Trait.PART_OF_NODE),
+    Rail(pod.DAEMON_SET, pod.check_daemon_set, traits=Trait.PART_OF_NODE),
+    Rail(pod.CRITICAL, pod.check_critical, reads=Reads.POD, protects="a system-critical priority"),
+    Rail(pod.PROTECTED, pod.check_protected, reads=Reads.POD, protects="protected namespaces"),
+    Rail(pod.SCOPE, pod.check_scope, protects="excluded namespaces", remedy="widen `scope.namespaces`"),
+    Rail(pod.BARE, pod.check_bare, protects="having no controller"),
+    Rail(pod.POD_GROUP, pod.check_pod_group, protects="groups that must run together"),
+    Rail(pod.JOB, pod.check_job, hold=Hold.OPEN_ENDED, reads=Reads.POD, protects="running Jobs"),
+    Rail(pod.COMPLETED, pod.check_completed, traits=_NO_CLEAN_UP),
+    Rail(pod.TERMINATING, pod.check_terminating, traits=Trait.AFTER_EVICTION),
+    Rail(pod.PENDING, pod.check_pending, hold=_BRIEF, traits=_ONLY_MOVES),
+    Rail(pod.DETACHED, pod.check_detached, hold=_BRIEF, traits=_AT_START | Trait.AFTER_EVICTION),
     # Annotations.
-    Rail(pod.VETOES, pod.check_vetoes, hold=Hold.LONG, lasts=_veto_never_expires, reads=Reads.POD),
+    Rail(
+        pod.VETOES,
+        pod.check_vetoes,
+        hold=Hold.LONG,
+        lasts=_veto_never_expires,
+        reads=Reads.POD,
+        protects="annotations that forbid eviction",
+        remedy="remove the annotations that are not needed",
+    ),
     # Storage and devices.
-    Rail(storage.LOCAL_STORAGE, storage.check_local_storage, reads=Reads.POD),
-    Rail(storage.CLAIMS, storage.check_claims, reads=Reads.POD),
-    Rail(storage.NODE_BOUND_VOLUME, storage.check_node_bound_volume, waived=_CLEAN_UP),
-    Rail(storage.DEVICE_CLAIMS, storage.check_device_claims, reads=Reads.POD, waived=_CLEAN_UP),
-    Rail(storage.STATEFUL_SET, storage.check_stateful_set),
+    Rail(
+        storage.LOCAL_STORAGE,
+        storage.check_local_storage,
+        reads=Reads.POD,
+        protects="local volumes",
+        remedy="list scratch paths in `eviction.discardEmptyDirs.matching.add`",
+    ),
+    Rail(
+        storage.CLAIMS,
+        storage.check_claims,
+        reads=Reads.POD,
+        protects="volume claims",
+        remedy="set `eviction.evictPodsWithClaims: true`",
+    ),
+    Rail(
+        storage.NODE_BOUND_VOLUME,
+        storage.check_node_bound_volume,
+        traits=_NO_CLEAN_UP,
+        protects="volumes that are bound to a node",
+    ),
+    Rail(storage.DEVICE_CLAIMS, storage.check_device_claims, reads=Reads.POD, traits=_NO_CLEAN_UP, protects="devices"),
+    Rail(
+        storage.STATEFUL_SET,
+        storage.check_stateful_set,
+        protects="StatefulSets",
+        remedy='annotate the StatefulSets with `bayplan.dev/move-for-load: "true"`',
+    ),
     # The state of its node and workload.
     Rail(
         workload.SOURCE_NODE,
@@ -142,6 +205,8 @@ RAILS: Final[tuple[Rail, ...]] = (
         hold=_PACE,
         # A drain ends, and series may appear.
         lasts=lambda candidate, context: context.view.left_out.get(candidate.node) == EXCLUDED,
+        traits=_AT_START,
+        remedy="narrow `scope.excludeNodes`",
     ),
     Rail(
         workload.ROLLOUT,
@@ -149,82 +214,116 @@ RAILS: Final[tuple[Rail, ...]] = (
         hold=_BRIEF,
         lasts=lambda candidate, context: context.workload(candidate) is None,  # an unknown kind stays unknown
         reads=Reads.WORKLOAD,
-        waived=_CLEAN_UP,
+        # A controller briefly reports that it is scaling, until it has replaced the previous victim.
+        traits=_NO_CLEAN_UP | _WAITED_FOR | Trait.BEHIND_A_SURGE,
     ),
-    Rail(workload.REVISION, workload.check_revision, waived=_CLEAN_UP),
-    Rail(workload.TEMPLATE, workload.check_template, waived=_CLEAN_UP),
-    Rail(workload.STATEFUL_SET_ORDER, workload.check_stateful_set_order, hold=_BRIEF, waived=_CLEAN_UP),
-    Rail(surge.NO_SURGE, surge.check_no_surge, hold=_PACE),
+    Rail(workload.REVISION, workload.check_revision, traits=_NO_CLEAN_UP),
+    Rail(workload.TEMPLATE, workload.check_template, traits=_NO_CLEAN_UP),
+    Rail(workload.STATEFUL_SET_ORDER, workload.check_stateful_set_order, hold=_BRIEF, traits=_NO_CLEAN_UP),
+    Rail(
+        surge.NO_SURGE,
+        surge.check_no_surge,
+        hold=_PACE,
+        traits=Trait.ONLY_FOR_SURGES | Trait.PLAN_WAITS | Trait.BEHIND_A_SURGE,
+    ),
     Rail(
         workload.READY_FLOOR,
         workload.check_ready_floor,
         hold=_BRIEF,
         lasts=_has_too_few_replicas,
         reads=Reads.SIBLINGS,
-        waived=_CLEAN_UP,
-        lifted_by_surge=True,
+        traits=_NO_CLEAN_UP | _AT_START | Trait.LIFTED_BY_SURGE | Trait.BEHIND_A_SURGE,
+        remedy="run more replicas, or lower `{section}.minReadyReplicas`",
     ),
     Rail(
         workload.MIN_AGE,
         workload.check_min_age,
         hold=_BRIEF,
         lasts=lambda _, context: context.policy.eviction.min_pod_age > _USUAL_LIFETIME,
-        waived=_CLEAN_UP,
+        traits=_NO_CLEAN_UP | _AT_START,
+        remedy="lower `{section}.minPodAge`",
     ),
     # Recent evictions.
-    Rail(history.RECORDED, history.check_recorded, hold=_BRIEF),
-    Rail(failed_starts.FAILED_SURGE, failed_starts.check_failed_surge, hold=_BRIEF, waived=_CLEAN_UP),
-    Rail(history.REFUSED_LATELY, history.check_refused_lately, hold=_BRIEF),
-    Rail(history.IN_FLIGHT, history.check_in_flight, hold=_PACE, reads=Reads.WORKLOAD, waived=_CLEAN_UP),
+    Rail(history.RECORDED, history.check_recorded, hold=_BRIEF, traits=Trait.AFTER_EVICTION),
+    Rail(
+        failed_starts.FAILED_SURGE,
+        failed_starts.check_failed_surge,
+        hold=_BRIEF,
+        traits=_NO_CLEAN_UP | _AT_START | Trait.FAILURE,
+    ),
+    Rail(history.REFUSED_LATELY, history.check_refused_lately, hold=_BRIEF, traits=_AT_START),
+    Rail(
+        history.IN_FLIGHT,
+        history.check_in_flight,
+        hold=_PACE,
+        reads=Reads.WORKLOAD,
+        traits=_NO_CLEAN_UP | _AT_START | Trait.BEHIND_A_SURGE,
+    ),
     Rail(
         failed_starts.FAILED_REPLACEMENT,
         failed_starts.check_failed_replacement,
         hold=_BRIEF,
         reads=Reads.SIBLINGS,
-        waived=Waived.UNREADY_RESTART | _CLEAN_UP,
+        traits=_AWAITS_RECOVERY | Trait.FAILURE,
     ),
     Rail(
         history.STARTING,
         history.check_starting,
         hold=_PACE,
         reads=Reads.SIBLINGS,
-        waived=Waived.UNREADY_RESTART | _CLEAN_UP,
+        traits=_AWAITS_RECOVERY | Trait.BEHIND_A_SURGE,
     ),
-    Rail(
-        history.COOL_DOWN, history.check_cool_down, hold=_BRIEF, reads=Reads.WORKLOAD, waived=Waived.RESTART | _CLEAN_UP
-    ),
-    Rail(history.JUST_MOVED, history.check_just_moved, hold=_BRIEF, waived=Waived.RESTART | _CLEAN_UP),
+    Rail(history.COOL_DOWN, history.check_cool_down, hold=_BRIEF, reads=Reads.WORKLOAD, traits=_ONLY_MOVES | _AT_START),
+    Rail(history.JUST_MOVED, history.check_just_moved, hold=_BRIEF, traits=_ONLY_MOVES | _AT_START),
     Rail(history.BACK_OFF, history.check_back_off, hold=_PACE),
-    Rail(history.RESTING, history.check_resting, hold=_PACE),
+    Rail(history.RESTING, history.check_resting, hold=_PACE, traits=_AT_START),
     # Budgets.
-    Rail(limits.WINDOW, limits.check_window, hold=_PACE),
-    Rail(limits.PER_CYCLE, limits.check_per_cycle, hold=_PACE, waived=_CLEAN_UP),
+    Rail(limits.WINDOW, limits.check_window, hold=_PACE, traits=_AT_START),
+    Rail(limits.PER_CYCLE, limits.check_per_cycle, hold=_PACE, traits=_NO_CLEAN_UP | _AT_START),
     Rail(
         limits.LIMITS,
         limits.check_limits,
         hold=_PACE,
         lasts=lambda candidate, context: any(not limit.max for limit, _ in limits.limits_for(candidate, context)),
+        traits=Trait.SURGE_WAITS,
+        remedy="set each `max` in `{section}.limits` to 1 or more",
     ),
     Rail(
-        limits.PDB, limits.check_pdb, hold=_BRIEF, lasts=limits.pdb_never_allows, waived=_CLEAN_UP, lifted_by_surge=True
+        limits.PDB,
+        limits.check_pdb,
+        hold=_BRIEF,
+        lasts=limits.pdb_never_allows,
+        traits=_NO_CLEAN_UP | _WAITED_FOR | Trait.EVICTION_WAITS | Trait.LIFTED_BY_SURGE,
+        protects="PodDisruptionBudgets",
+        remedy="let the budgets allow at least one disruption",
     ),
 )
 
 
-def _waived(kind: Waived) -> frozenset[str]:
-    return frozenset(rail.name for rail in RAILS if kind in rail.waived)
+@cache
+def rails_with(trait: Trait) -> frozenset[str]:
+    """Return the names of the rails that have a trait."""
+    return frozenset(rail.name for rail in RAILS if trait in rail.traits)
+
+
+def state_under(stop: Refusal) -> State:
+    """Return the state that the descheduler reports while a refusal stops all evictions."""
+    return RAIL_NAMED[stop.rail].state if stop.rail in RAIL_NAMED else State.STOPPED
 
 
 WAIVED: Final[Mapping[Action, frozenset[str]]] = {
     Action.MOVE: frozenset(),
-    Action.RESTART: _waived(Waived.RESTART),
-    Action.CLEAN_UP: _waived(Waived.CLEAN_UP),
+    Action.RESTART: rails_with(Trait.NOT_FOR_RESTARTS),
+    Action.CLEAN_UP: rails_with(Trait.NOT_FOR_CLEAN_UPS),
 }
-WAIVED_IF_UNREADY: Final = _waived(Waived.UNREADY_RESTART)
+WAIVED_IF_UNREADY: Final = rails_with(Trait.NOT_FOR_UNREADY_RESTARTS)
 _UNREADY_RESTART: Final = WAIVED[Action.RESTART] | WAIVED_IF_UNREADY
-_RAILS_WITHOUT: Final = {
-    waived: tuple(rail for rail in RAILS if rail.name not in waived) for waived in (*WAIVED.values(), _UNREADY_RESTART)
-}
+
+
+@cache
+def _rails_without(waived: frozenset[str], *, surging: bool) -> tuple[Rail, ...]:
+    skipped = waived if surging else waived | rails_with(Trait.ONLY_FOR_SURGES)
+    return tuple(rail for rail in RAILS if rail.name not in skipped)
 
 
 def waived_for(candidate: Candidate) -> frozenset[str]:
@@ -234,8 +333,8 @@ def waived_for(candidate: Candidate) -> frozenset[str]:
 
 
 def rails_for(candidate: Candidate) -> tuple[Rail, ...]:
-    """Return the rails that apply to a candidate's kind of action, in order."""
-    return _RAILS_WITHOUT[waived_for(candidate)]
+    """Return the rails that apply to a candidate's kind of action and method, in order."""
+    return _rails_without(waived_for(candidate), surging=candidate.surge)
 
 
 def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | None:
@@ -249,6 +348,14 @@ def first_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | N
 def first_halt(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Return the first refusal from the cluster-wide rails, or None."""
     return next(filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS)), None)
+
+
+def cluster_halts(context: EvictionContext) -> Iterator[Refusal]:
+    """Check the cluster-wide rails with a dummy pod that has only a scheduler name."""
+    for scheduler in context.policy.scope.scheduler_names:
+        pod = Pod(namespace="", name="", uid="", scheduler_name=scheduler)
+        candidate = Candidate(pod=pod, node="", rule="", reason="", needs_extender=context.policy.needs_extender)
+        yield from filter(None, (rail.check(candidate, context) for rail in CLUSTER_RAILS))
 
 
 def under_plan_rules(policy: Policy) -> Policy:
@@ -274,6 +381,7 @@ def under_plan(context: EvictionContext) -> EvictionContext:
         context,
         policy=under_plan_rules(context.policy),
         section="plan.eviction",
+        single_limits=context.policy.eviction.limits if context.section == "eviction" else context.single_limits,
         per_workload=math.inf if most == "any" else most,
     )
 
@@ -312,4 +420,5 @@ def check_failed_plan(
     return Refusal(FAILED_PLAN, message)
 
 
-PLAN_RAILS: Final = (*RAILS, Rail(MAX_GRACE, check_max_grace, reads=Reads.POD))
+PLAN_RAILS: Final = (*RAILS, Rail(MAX_GRACE, check_max_grace, reads=Reads.POD, remedy="raise `plan.maxGrace`"))
+RAIL_NAMED: Final[Mapping[str, Rail]] = {rail.name: rail for rail in PLAN_RAILS}

@@ -3,8 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from policies.eviction.rails.order import RAILS, WAIVED, WAIVED_IF_UNREADY
-from policies.values.evictions import Action
+from policies.eviction.rails.order import RAILS, Trait
 
 _HEAD: Final = """\
 # Rails
@@ -76,6 +75,18 @@ skipped |
 | `node-state`, `node-affinity`, `taints`, `volumes`, `csi-drivers`, `attach-limits`, `host-ports`, \
 `anti-affinity`, `affinity`, `topology-spread` | kube-scheduler would reject a planned placement |
 """
+_NOT_FOR: Final = {
+    Trait.NOT_FOR_RESTARTS: "restarts",
+    Trait.NOT_FOR_UNREADY_RESTARTS: "restarts of unready pods",
+    Trait.NOT_FOR_CLEAN_UPS: "clean-ups",
+}
+_NOTES: Final = {
+    Trait.LIFTED_BY_SURGE: "A surge lifts it.",
+    Trait.ONLY_AT_START: "It does not stop a surge that has begun.",
+    Trait.SURGE_WAITS: "If it refuses a begun surge, that waits until its deadline.",
+    Trait.PLAN_WAITS: "A plan waits a few seconds for it.",
+    Trait.OUTAGE: "After a minute, it also undoes surges.",
+}
 
 
 def render() -> str:
@@ -85,14 +96,8 @@ def render() -> str:
 
 def _sections() -> Iterator[str]:
     for rail in RAILS:
-        yield f"## `{rail.name}`\n\n{rail.prose.strip()}\n{_exceptions(rail.name)}"
-
-
-def _exceptions(rail: str) -> str:
-    kinds = (
-        ("restarts", WAIVED[Action.RESTART]),
-        ("restarts of unready pods", WAIVED_IF_UNREADY),
-        ("clean-ups", WAIVED[Action.CLEAN_UP]),
-    )
-    names = [name for name, waived in kinds if rail in waived]
-    return f"\nNot for {' or '.join(names)}.\n" if names else ""
+        waived = " or ".join(words for trait, words in _NOT_FOR.items() if trait in rail.traits)
+        notes = [f"Not for {waived}."] if waived else []
+        notes += [words for trait, words in _NOTES.items() if trait in rail.traits]
+        notes += [f"If it lasts, {rail.remedy.format(section='eviction')}."] if rail.remedy else []
+        yield "\n\n".join(filter(None, (f"## `{rail.name}`", rail.prose.strip(), " ".join(notes)))) + "\n"

@@ -7,12 +7,12 @@ that has a problem.
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Literal
+from typing import Final, Literal
 
 import numpy as np
 
-from policies.eviction.memory import MOVE_TAKES, WORKING_SET, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
-from policies.eviction.rules.departures import PastEvictions, departed_loads, evidence, read_ledger
+from policies.eviction.memory import MOVE_TAKES, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
+from policies.eviction.rules.departures import PastEvictions, departed_loads, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
@@ -40,10 +40,12 @@ from policies.scoring.resource_scores import (
     trim_history,
 )
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate, EvictionRecord
+from policies.values.evictions import Candidate, EvictionRecord, as_evidence
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
+
+_FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -135,7 +137,7 @@ def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
 def without_departed_load(
     seen: SignalAnalysis, history: SignalHistory, traces: Mapping[str, Traces | None]
 ) -> SignalAnalysis:
-    """Return the analysis after subtracting the load of departed pods that Bayplan did not evict.
+    """Return the analysis after subtracting the measured load of departed pods.
 
     `traces` holds each resource's usage history by pod. If that history is None, the load cannot be subtracted, so the
     resource becomes unknown on every node.
@@ -149,7 +151,7 @@ def without_departed_load(
         seen.saturation, seen.evictions.departures, arithmetic=arithmetic(policy.signals), gone=left
     )
     corrected = replace(saturation, whole=saturation.whole & ~lost[:, None, None])
-    changed = _last_notable_departure(left, seen.saturation)
+    changed = _last_notable_departure((one for one in left if not one.evicted), seen.saturation)
     last = {node: max(at, changed.get(node, at)) for node, at in {**changed, **seen.evictions.last_by_node}.items()}
     bound_pods, recently = seen.bound_pods, trim_history(history, span=policy.history_span)
     return replace(
@@ -162,13 +164,16 @@ def without_departed_load(
 
 
 def _departed_loads(seen: SignalAnalysis, resource: str, traces: Traces) -> Iterator[DepartedLoad]:
-    """Yield the load of each departed pod. Evicted pods are skipped, because the ledger already accounts for them."""
+    """Yield the load of each departed pod, marked if the ledger accounts for it too."""
     signals = seen.policy.signals
     signal = signals.resources[resource]
     since = float(traces.times.min(initial=math.inf)) - signal.rate_window - signals.stale_after
     for name, one in departed_loads(traces, seen.cluster, resource=resource, signal=signal):
-        if seen.evictions.left_at.get((name, one.node), -math.inf) < since:
-            yield one
+        left_at = seen.evictions.left_at.get((name, one.node), -math.inf)
+        # A series that has not begun to fall a whole window after the eviction has outlived its pod.
+        overdue = since <= left_at < seen.cluster.now - signal.rate_window - signals.step
+        if not overdue or not one.scores[-1] > _FALLEN_TO * np.nanmax(one.scores, initial=0.0):
+            yield replace(one, evicted=left_at >= since)
 
 
 def _last_notable_departure(left: Iterable[DepartedLoad], saturation: Saturation) -> Mapping[str, float]:
@@ -247,6 +252,20 @@ def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: T
     return replace(analysis, memory=outlook)
 
 
+def present_saturation(analysis: SignalAnalysis) -> Saturation:
+    """Return the scores by which moves are weighed: on overloaded nodes, without the load that has left.
+
+    The other nodes keep theirs, since room for a pod must be measured, not inferred.
+    """
+    measured, corrected = analysis.saturation, analysis.contention.saturation
+    sources = np.asarray(analysis.contention.trouble.any(axis=0))[:, None] & np.isfinite(corrected.scores)
+    return replace(
+        measured,
+        scores=np.where(sources, corrected.scores, measured.scores),
+        pressure=np.where(sources, corrected.pressure, measured.pressure),
+    )
+
+
 def with_memory_growth(analysis: SignalAnalysis, loads: Floats) -> Floats:
     """Return the assumed loads by resource and node, raised to the memory that young pods are still to take."""
     saturation, loads = analysis.saturation, loads.copy()
@@ -304,13 +323,13 @@ def build_candidate(analysis: SignalAnalysis, pod: Pod, *, rule: str, reason: st
         rule=rule,
         reason=reason,
         workload=analysis.bound_pods.workload(pod),
-        evidence=evidence(
-            node=analysis.contention.scores_on(node),
-            pod=known,
+        evidence=as_evidence(
             headroom=analysis.contention.headroom_of(node),
             slack=slack,
             pressure=pressure or None,
-            **{WORKING_SET: None if memory is None else memory.size},
+            working_set=None if memory is None else memory.size,
+            node_scores=analysis.contention.scores_on(node),
+            pod_scores=known,
         ),
         scores=scores,
     )

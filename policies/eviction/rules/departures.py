@@ -1,14 +1,12 @@
 """Finds the pods that have left their nodes, so that their load is not blamed on the remaining pods.
 
-Bayplan's own evictions are read from the ledger. Each record keeps the numbers behind its eviction in `evidence`, under
-keys that are defined here. Other departures (completion, deletion, scale-down) are inferred from the snapshot and from
-samples that still show the pod, so a single run finds the same departures as a long-running loop.
+Bayplan's own evictions are read from the ledger. Other departures (completion, deletion, scale-down) are inferred from
+the snapshot and from samples that still show the pod, so a single run finds the same departures as a long-running loop.
 """
 
 import math
 from collections.abc import Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Final
 
 import numpy as np
 
@@ -16,46 +14,9 @@ from policies.model.signals import ResourceSignal
 from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
-from policies.values.evictions import POD_PREFIX, EvictionRecord
+from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
-from policies.values.resources import Resources
 from policies.values.signals import Floats, Traces
-
-NODE_PREFIX: Final = "node."
-GRACE: Final = "grace"
-SWAP: Final = "swap"  # set in the records of two pods that trade places
-PRESSURE: Final = "pressure"  # the part of the highest node score that is pressure, if any
-REQUEST_PREFIX: Final = "request."
-DESTINATION: Final = "destination.headroom"  # the headroom of the best destination after the move
-DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period
-
-
-def evidence(*, node: Mapping[str, float], pod: Mapping[str, float], **figures: float | None) -> dict[str, float]:
-    """Build a candidate's evidence from the node's scores, the pod's scores and any `figures` that are not None."""
-    known = {name: figure for name, figure in figures.items() if figure is not None}
-    scores = {f"{NODE_PREFIX}{name}": score for name, score in node.items()}
-    return known | scores | {f"{POD_PREFIX}{name}": score for name, score in pod.items()}
-
-
-def grace_in(recorded: Mapping[str, float]) -> float:
-    """Return an evicted pod's grace period in seconds, from its record's evidence."""
-    return recorded.get(GRACE, DEFAULT_GRACE)
-
-
-def pod_scores_in(recorded: Mapping[str, float]) -> dict[str, float]:
-    """Return an evicted pod's scores by resource, from its record's evidence."""
-    return {name.removeprefix(POD_PREFIX): score for name, score in recorded.items() if name.startswith(POD_PREFIX)}
-
-
-def requests_of(requests: Resources) -> dict[str, float]:
-    """Return a pod's requests as evidence for its record."""
-    return {f"{REQUEST_PREFIX}{name}": float(amount) for name, amount in requests.amounts.items()}
-
-
-def requests_in(recorded: Mapping[str, float]) -> dict[str, float]:
-    """Return what an evicted pod requested, by resource."""
-    found = ((name, amount) for name, amount in recorded.items() if name.startswith(REQUEST_PREFIX))
-    return {name.removeprefix(REQUEST_PREFIX): amount for name, amount in found}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -90,7 +51,7 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
         if not record.counts:
             continue
         left_at = _left_at(record, cluster)
-        found.append(Departure(node=record.node, at=left_at, scores=pod_scores_in(record.evidence)))
+        found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
         pod = f"{record.namespace}/{record.pod}", record.node
         departed[pod] = max(left_at, departed.get(pod, -math.inf))
         by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
@@ -106,7 +67,7 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
 def _left_at(record: EvictionRecord, cluster: Cluster) -> float:
     pod = cluster.pods.get(record.pod_uid)
     if pod is None or pod.ended:
-        return max(record.at, min(record.at + grace_in(record.evidence), cluster.now))
+        return max(record.at, min(record.gone_by, cluster.now))
     return math.inf if pod.terminating else record.at
 
 
@@ -161,7 +122,8 @@ def departed_loads(
     for name, used in zip(traces.use.objects, fresh_values(traces.use), strict=True):
         pod = standing.get(name)
         stays_from = _bound_at(pod) if pod is not None and _stays(pod) else math.inf
-        taken = np.where(traces.times < stays_from, used, np.nan)
+        # A successor of the same name shares the series, whose rate shows both pods for one more window.
+        taken = np.where(traces.times < stays_from + signal.rate_window, used, np.nan)
         if not np.isfinite(taken).any():
             continue
         for place in _places(pod, traces.nodes.get(name, frozenset())):

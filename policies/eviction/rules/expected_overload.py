@@ -13,7 +13,7 @@ import numpy as np
 
 from policies.eviction.overload_gain import OverloadGain, capacities
 from policies.eviction.rules import buoyancy
-from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.rules.analysis import SignalAnalysis, present_saturation
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.scoring.overload import NodeLoads, RiskModel, is_cluster_overloaded, risk_model
@@ -48,7 +48,7 @@ def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Pro
 
 
 def _gain(analysis: SignalAnalysis, resource: str, model: RiskModel) -> OverloadGain:
-    saturation = analysis.saturation
+    saturation = present_saturation(analysis)
     pressure = np.nan_to_num(saturation.pressure[saturation.resources.index(resource), :, -1])
     return OverloadGain(resource, model, pressure=dict(zip(saturation.nodes, pressure.tolist(), strict=True)))
 

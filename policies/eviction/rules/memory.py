@@ -48,11 +48,15 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     score = analysis.contention.scores_on(node)[MEMORY]
     if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
         return  # moving its neighbours would only make room for the leak
-    rise = (expected - score) * analysis.policy.signals.resources[MEMORY].full * 60 / MOVE_TAKES
+    signal = analysis.policy.signals.resources[MEMORY]
+    rise = (expected - score) * signal.full * 60 / MOVE_TAKES
+    exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
+    lasts = max(0.0, exhausted - score) * MOVE_TAKES / (expected - score) if rise >= _NOTABLE_RISE else None
     since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
     proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in leaking}
-    yield replace(proposal, candidates=tuple(one for one in proposal.candidates if one.pod.uid not in uids))
+    candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
+    yield replace(proposal, candidates=tuple(candidates))
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

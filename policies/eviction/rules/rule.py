@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.history import ATTEMPT, next_attempt
+from policies.eviction.rails.history import next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.feasibility.occupancy import Occupancy
@@ -139,4 +139,4 @@ def _with_attempt(candidate: Candidate, given: RuleInput) -> Candidate:
     pod = candidate.pod
     if pod.ready or pod.ended or not given.policy.serves_every_scheduler(candidate.rule):
         return candidate
-    return replace(candidate, evidence={**candidate.evidence, ATTEMPT: next_attempt(pod, given.context)})
+    return candidate.noting(attempt=next_attempt(pod, given.context))

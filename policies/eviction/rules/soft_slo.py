@@ -110,8 +110,8 @@ def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Ca
 
 
 def _order(candidate: Candidate) -> tuple[float, float, str]:
-    figures = candidate.evidence
-    return round_to_tolerance(figures["slack"]), figures.get("headroom", math.inf), str(candidate.pod)
+    headroom = math.inf if candidate.headroom is None else candidate.headroom
+    return round_to_tolerance(candidate.slack or 0.0), headroom, str(candidate.pod)
 
 
 def _not_placement(roomy: Sequence[Candidate], rooms: Mapping[str, float | None], *, limit: float) -> Refusal:

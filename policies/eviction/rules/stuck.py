@@ -7,7 +7,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator
 from functools import partial
 from typing import NamedTuple
 
-from policies.eviction.rails.history import ATTEMPT, next_attempt
+from policies.eviction.rails.history import next_attempt
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.eviction.verdict.intents import ForecastGain
 from policies.model.rules.stuck import FailedPods, PodConditionMatch, PodLifetime, TooManyRestarts
@@ -18,11 +18,15 @@ from policies.values.pods import Phase, Pod
 
 
 class _Finding(NamedTuple):
-    """Why a pod matches. Higher `urgency` goes first. `faulty` is False for a pod that is merely old."""
+    """Why a pod matches. Higher `urgency` goes first. `faulty` is False for a pod that is merely old.
+
+    `limit` names the setting that the pod has exceeded.
+    """
 
     reason: str
     urgency: float
     faulty: bool = True
+    limit: str = ""
 
 
 _Test = Callable[[Pod, float], _Finding | None]
@@ -51,6 +55,20 @@ def build_pod_lifetime(settings: PodLifetime) -> Rule:
     return _rule(partial(_match_lifetime, settings), trouble="old or stuck pods", otherwise=otherwise)
 
 
+def why_stuck(settings: object, pod: Pod, now: float) -> str:
+    """Return what one of these rules finds wrong with a pod, without naming the rule's settings."""
+    match settings:
+        case TooManyRestarts():
+            finding = _match_restarts(settings, pod, now)
+        case FailedPods():
+            finding = _match_failed(settings, pod, now)
+        case PodLifetime():
+            finding = _match_lifetime(settings, pod, now)
+        case _:
+            finding = None
+    return "" if finding is None else finding.reason
+
+
 def _rule(test: _Test, *, trouble: str, otherwise: str) -> Rule:
     propose = partial(_propose, test=test, trouble=trouble)
     return Rule(
@@ -71,8 +89,8 @@ def _propose(given: RuleInput, *, test: _Test, trouble: str) -> Iterator[Proposa
     groups: dict[object, list[Candidate]] = {}
     for pod, finding in sorted(found, key=lambda pair: (-pair[1].urgency, pair[0].namespace, pair[0].name)):
         workload = given.cluster.workload_of.get(pod.uid)
-        evidence = {ATTEMPT: next_attempt(pod, given.context)} if finding.faulty and not pod.ended else {}
-        candidate = given.candidate(pod, finding.reason, gain=None, **evidence)
+        attempt = next_attempt(pod, given.context) if finding.faulty and not pod.ended else None
+        candidate = given.candidate(pod, finding.reason + finding.limit).noting(attempt=attempt)
         groups.setdefault((workload or pod.uid, pod.ended), []).append(candidate)
     for candidates in groups.values():
         first = candidates[0]
@@ -92,7 +110,7 @@ def _match_restarts(settings: TooManyRestarts, pod: Pod, _now: float) -> _Findin
     restarts = sum(container.restarts for container in pod.health.of(roles))
     if restarts < settings.threshold or (settings.states and _states(pod, roles).isdisjoint(settings.states)):
         return None
-    return _Finding(f"{format_count(restarts, 'restart')} (threshold is {settings.threshold})", restarts)
+    return _Finding(format_count(restarts, "restart"), restarts, limit=f" (threshold is {settings.threshold})")
 
 
 def _match_failed(settings: FailedPods, pod: Pod, now: float) -> _Finding | None:
@@ -118,7 +136,7 @@ def _match_lifetime(settings: PodLifetime, pod: Pod, now: float) -> _Finding | N
             return None
         matched.append(text)
     limit = "" if settings.older_than is None else f" (olderThan is {format_duration(settings.older_than)})"
-    return _Finding(", ".join([*matched, f"{format_duration(age)} old{limit}"]), age, faulty=not pod.ready)
+    return _Finding(", ".join([*matched, f"{format_duration(age)} old"]), age, faulty=not pod.ready, limit=limit)
 
 
 def _lifetime_matches(settings: PodLifetime, pod: Pod, now: float) -> Iterator[str]:

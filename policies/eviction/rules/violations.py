@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 
 import numpy as np
 
-from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.eviction.verdict.intents import UNSAFE_LANDING, ForecastGain
+from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes
 from policies.feasibility.scheduler_scores import PodToPlace, score_nodes
@@ -24,6 +24,8 @@ from policies.feasibility.violations.of_nodes import ConditionCheck, NodeAffinit
 from policies.feasibility.violations.spread import SpreadCheck, spread_counts
 from policies.model.rules import violations as settings
 from policies.model.rules.base import RuleSettings
+from policies.scope import sick_nodes
+from policies.scoring.node_scores import EXTENDER_POINTS, node_scores
 from policies.values.evictions import Candidate, Proposal, Refusal, Victim
 from policies.values.formatting import format_count
 from policies.values.signals import Floats
@@ -75,14 +77,16 @@ def _afterwards(forecast: "ClusterForecast") -> Occupancy:
 def _rank_nodes(check: Check, candidate: Candidate, forecast: "ClusterForecast", fits: Mask) -> Floats:
     """Rank the nodes that end the violation and cause no other, and give the rest 0.
 
-    The emptiest spread domains come first, since any other can cost a second move. kube-scheduler's scores break ties,
-    so that a reserved destination respects the pod's preferences.
+    The emptiest spread domains come first, since any other can cost a second move. The scores of kube-scheduler and
+    the extender break ties.
     """
     occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
     for rejected in harmful_nodes(candidate.pod, replacement, occupancy, check):
         fits = fits & ~rejected.rows
     counts = spread_counts(replacement, occupancy)
-    scores = score_nodes(PodToPlace(pod=replacement), occupancy, fits)
+    scores = score_nodes(PodToPlace(pod=replacement), occupancy, fits).astype(np.float64)
+    if forecast.context.is_steered(candidate.pod):
+        scores += EXTENDER_POINTS * node_scores(np.nan_to_num(forecast.headroom_with(candidate)))
     return np.where(fits, (counts.max() - counts) * _PER_POD + scores + 1.0, 0.0)
 
 
@@ -100,9 +104,11 @@ def _check_landing(check: Check, victim: Victim, forecast: "ClusterForecast") ->
     occupancy, replacement = _afterwards(forecast), forecast.replacements.of(candidate.pod)
     steered = context.is_steered(candidate.pod) and victim.destination is not None
     confined = candidate.surge and bool(replacement.constraints.spread)
-    if steered and PREEMPTS not in candidate.evidence and (confined or context.policy.steering.reserve_destination):
+    if steered and candidate.preempts_up_to is None and (confined or context.policy.steering.reserve_destination):
         return None
     harmful = [one for one in harmful_nodes(candidate.pod, replacement, occupancy, check) if one.rows.any()]
+    if sick := sick_nodes(context.cluster.nodes, context.policy):
+        harmful.append(RejectedNodes("node condition", occupancy.rows.named(sick)))
     if not harmful:
         return None
     possible = possible_nodes(candidate.pod, replacement, occupancy, surge=candidate.surge)

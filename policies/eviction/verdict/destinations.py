@@ -1,15 +1,11 @@
 """Searches for destinations: nodes that can take a candidate's replacement and still have enough headroom.
 
-The move must also give a net gain, meaning that the busier of the two nodes ends up less loaded than before.
-
-The search excludes the source node, nodes that are overloaded or not fully measured, and nodes that the workload was
-just evicted from. The rest are ranked by remaining headroom. Capacity that this cycle's victims would free is not
-counted. A rule with a gain of its own uses that test instead of the net gain, and may use nodes that are not measured.
-An `OverloadGain` is the exception: it comes on top of all tests for load.
+A move for load must also give a net gain, meaning that the busier of the two nodes ends up less loaded than before.
+Capacity that this cycle's victims would free is not counted.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -19,11 +15,20 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
-from policies.eviction.rules.departures import DESTINATION, pod_scores_in, requests_in
-from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, gain_of, is_for_load
-from policies.eviction.verdict.nodes import closed_nodes
-from policies.feasibility.occupancy import Mask, Occupancy
+from policies.eviction.verdict.intents import (
+    NO_DESTINATION,
+    NO_USEFUL_MOVE,
+    OPTIONAL,
+    Intent,
+    Nodes,
+    gain_of,
+    intent_of,
+)
+from policies.eviction.verdict.nodes import closed_nodes, last_resorts
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
+from policies.feasibility.preferences import preference_costs
 from policies.feasibility.replacement import beside_original
 from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
 from policies.scoring.resource_scores import below
@@ -134,46 +139,96 @@ def _search(
         beside = run_predicates(beside_original(replacement), occupancy, among=can_take.open)
         can_take.open = beside.open
         can_take.reasons.update({f"{why} while the old pod runs": count for why, count in beside.reasons.items()})
-    useful = RemainingNodes.over(can_take.open)
-    gain, for_load, gains = gain_of(candidate), is_for_load(candidate), None
-    if not for_load and useful.open.any():
-        gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
-        useful.close(~(gains > 0), gain.otherwise)
-    for rejected in closed_nodes(candidate, forecast):
-        useful.close(rejected.rows, rejected.reason)
-    for rejected in gain.rejects(candidate, forecast) if useful.open.any() else ():
+    useful, intent = RemainingNodes.over(can_take.open), intent_of(candidate, forecast.context.policy)
+    gains = None if intent.for_load else _keep_gainful(candidate, forecast, useful)
+    for rejected in _unsuitable(candidate, intent, forecast):
         useful.close(rejected.rows, rejected.reason)
         if not useful.open.any():
             break
-    measured, headroom = useful.open & forecast.whole, np.full(len(rows.nodes), np.nan)
-    if measured.any():
-        headroom = _reject_unhelpful(candidate, forecast, useful)
-    if for_load and useful.open.any():
-        gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
-        useful.close(~(gains > 0), gain.otherwise)
+    measured = useful.open & forecast.whole
+    headroom = _keep_with_headroom(candidate, intent, forecast, useful)
+    if gains is None:  # a gain for load is costly, and so comes last
+        gains = _keep_gainful(candidate, forecast, useful)
+    costs = _costs(candidate, intent, forecast, headroom, gains) if np.count_nonzero(useful.open) > 1 else ()
     return DestinationSearch(
-        ranked=_ranked(useful.open, headroom, forecast, gains=gains),
+        ranked=_ranked(useful.open, headroom, forecast, costs=costs),
         closed=can_take.reasons,
         useless=useful.reasons,
         afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
     )
 
 
-def _reject_unhelpful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
-    """Reject the nodes where the move would not help, and return each node's headroom after adding the pod."""
-    policy, moves = forecast.context.policy, forecast.moves(candidate)
-    keep = policy.buoyancy.filter_below
-    after = move_effects(moves, keep=keep)
-    slack_counts = policy.buoyancy.include_slack == "filter"
-    headroom = np.minimum(after.headroom, forecast.slack) if slack_counts else after.headroom
-    useful.close(below(headroom, keep) & forecast.whole, f"less than {format_share(keep)} headroom left")
-    if not is_for_load(candidate):
-        return np.where(forecast.whole, headroom, np.nan)
-    useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
-    useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")
-    if policy.eviction.net_gain == "required":
-        useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
+def _keep_gainful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
+    """Reject the nodes that the candidate's rule sees no gain in, and return each node's gain."""
+    if not useful.open.any():
+        return np.zeros(len(useful.open))
+    gain = gain_of(candidate)
+    gains = np.asarray(gain.by_node(candidate, forecast, useful.open.copy()), np.float64)
+    useful.close(~(gains > 0), gain.otherwise)
+    return gains
+
+
+def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    everywhere, source = ~forecast.occupancy.rows.named(()), forecast.standing_of(candidate.node)
+    if intent.for_load and source is None:
+        yield RejectedNodes("source not fully measured", everywhere)
+    if intent.yields_to_relief and source is not None and _awaits_relief(candidate.node, source, forecast):
+        yield RejectedNodes("source oversubscribed, and about to be relieved", everywhere)
+    # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
+    yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
+    yield from gain_of(candidate).rejects(candidate, forecast)
+
+
+def _awaits_relief(node: str, standing: NodeStanding, forecast: ClusterForecast) -> bool:
+    """Return whether a node is oversubscribed, but not yet for long enough for a rule for load to act."""
+    limit = forecast.context.policy.buoyancy.deschedule_below
+    return node not in forecast.troubled and bool(below(1.0 - max(standing.scores.values()), limit))
+
+
+def _keep_with_headroom(
+    candidate: Candidate, intent: Intent, forecast: ClusterForecast, useful: RemainingNodes
+) -> Floats:
+    """Reject the nodes that lack headroom for the pod, or where a move for load would not help.
+
+    Return each node's headroom with the pod.
+    """
+    policy, buoyancy = forecast.context.policy, forecast.context.policy.buoyancy
+    if not useful.open.any():
+        return np.full(len(useful.open), np.nan)
+    keep, headroom = buoyancy.filter_below, forecast.headroom_with(candidate)
+    lacking = below(headroom, keep)
+    if intent.may_congest:
+        source = forecast.standing_of(candidate.node)
+        lacking &= below(headroom, min(buoyancy.deschedule_below, 1.0 - max(source.scores.values()) if source else 1.0))
+    if buoyancy.include_slack == "filter":
+        headroom, lacking = np.minimum(headroom, forecast.slack), lacking | below(forecast.slack, keep)
+    useful.close(lacking | forecast.congested, f"less than {format_share(keep)} headroom left")
+    if intent.for_load and useful.open.any():
+        moves = forecast.moves(candidate)
+        after = move_effects(moves, keep=keep)
+        useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
+        useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")
+        if policy.eviction.net_gain == "required":
+            useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
     return headroom
+
+
+def _costs(
+    candidate: Candidate, intent: Intent, forecast: ClusterForecast, headroom: Floats, gains: Floats
+) -> Iterator[Floats | Counts | Mask]:
+    """Yield what speaks against each node, the weightiest first.
+
+    A reservation overrides kube-scheduler, so it must weigh what kube-scheduler would. An optional move's gain does.
+    """
+    context, occupancy = forecast.context, forecast.occupancy
+    yield below(headroom, context.policy.buoyancy.filter_below)
+    yield last_resorts(candidate.pod, intent, forecast)
+    overrides = intent is not OPTIONAL and intent.reserves and context.is_reserved(candidate.pod)
+    if overrides:
+        yield from preference_costs(forecast.replacements.of(candidate.pod), occupancy.without(forecast.departing))
+    yield -gains
+    if overrides:
+        yield occupancy.rows.named(context.crowded_nodes(candidate))
 
 
 def _takes_nothing(candidate: Candidate, contested: str) -> bool:
@@ -182,7 +237,7 @@ def _takes_nothing(candidate: Candidate, contested: str) -> bool:
     This needs its own check: for a resource that cannot be summed across pods, such as pressure, `move_effects`
     compares the source with the destination and ignores the pod's usage.
     """
-    score = pod_scores_in(candidate.evidence).get(contested)
+    score = candidate.pod_scores.get(contested)
     return candidate.rule == buoyancy.NAME and score is not None and not below(0.0, score)
 
 
@@ -200,13 +255,16 @@ def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForec
 
 
 def _ranked(
-    mask: Mask, headroom: Floats, forecast: ClusterForecast, *, most: int | None = None, gains: Floats | None = None
+    mask: Mask,
+    headroom: Floats,
+    forecast: ClusterForecast,
+    *,
+    most: int | None = None,
+    costs: Iterable[Floats | Counts | Mask] = (),
 ) -> tuple[Destination, ...]:
-    """Return the destinations, highest gain first, then most headroom. Ties are broken by node name."""
+    """Return the destinations by their costs, then most headroom first. Ties are broken by node name."""
     rows = np.flatnonzero(mask)
-    order = rows[np.argsort(-headroom[rows], kind="stable")]
-    if gains is not None:
-        order = order[np.argsort(-gains[order], kind="stable")]
+    order = rows[np.lexsort([cost[rows] for cost in reversed([*costs, -headroom])])]
     nodes = forecast.occupancy.rows.nodes
     return tuple(Destination(nodes[row].name, float(headroom[row])) for row in order[:most].tolist())
 
@@ -279,7 +337,7 @@ def _reshaped(candidate: Candidate, last: EvictionRecord) -> bool:
     """Return whether the pod's requests or controller differ from those of the pod evicted last."""
     owner, before = candidate.pod.owner, last.controller
     another = owner is not None and before is not None and (owner.kind, owner.name) != (before.kind, before.name)
-    return another or requests_in(last.evidence) != {**candidate.pod.requests.amounts}
+    return another or last.requests != {**candidate.pod.requests.amounts}
 
 
 def _is_new(destination: Destination, vain: Sequence[EvictionRecord], context: EvictionContext) -> bool:
@@ -293,7 +351,7 @@ def _is_new(destination: Destination, vain: Sequence[EvictionRecord], context: E
 
 
 def _best_headroom(vain: Sequence[EvictionRecord]) -> float:
-    return max(record.evidence.get(DESTINATION, 0.0) for record in vain)
+    return max(record.destination_headroom or 0.0 for record in vain)
 
 
 def _in_vain_refusal(vain: Sequence[EvictionRecord], *, left: float) -> Refusal:

@@ -2,13 +2,15 @@
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
+from enum import Flag, auto
 from typing import Final
 
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
-from policies.values.evictions import Candidate, PlacementGain, Refusal, Victim
+from policies.model.policy import Policy
+from policies.values.evictions import Action, Candidate, PlacementGain, Refusal, Urgency, Victim
 from policies.values.signals import Floats
 
 RESOLVED: Final = "resolved"
@@ -16,6 +18,84 @@ NO_DESTINATION: Final = "no-destination"
 NO_USEFUL_MOVE: Final = "no-useful-move"
 UNSAFE_LANDING: Final = "unsafe-landing"
 NO_SUITABLE_NODE: Final = frozenset({NO_DESTINATION, NO_USEFUL_MOVE, UNSAFE_LANDING})
+
+
+class Nodes(Flag):
+    """The kinds of node that a move keeps off, unless its intent says otherwise. `nodes.py` finds them."""
+
+    NONE = 0
+    LEFT_OUT = auto()
+    UNMEASURED = auto()
+    YOUNG = auto()
+    CLOSED = auto()
+    TROUBLED = auto()
+    SICK = auto()
+    UNSIZED = auto()
+    EMPTY = auto()
+    CONGESTED = auto()
+    CAUSING_REPAIRS = auto()
+    STEERED = auto()
+    LEFT_LATELY = auto()
+    KEPT_ROOM = auto()
+    RELIEVED = auto()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Intent:
+    """How the verdict treats one kind of move.
+
+    Such a move may use the nodes that it `ignores`, and those of `last_resort` if no other is left.
+    """
+
+    ignores: Nodes = Nodes.NONE
+    last_resort: Nodes = Nodes.NONE
+    # Whether the source must be measured too, and the busier of the two nodes must end up less loaded.
+    for_load: bool = False
+    # Whether it waits while no node at all is measured, although the policy has signals.
+    needs_signals: bool = False
+    # Whether the pod may congest a node as a last resort, if that is not oversubscribed or hotter than the source.
+    may_congest: bool = False
+    # Whether it leaves a node alone that has just become oversubscribed, so as not to delay its relief.
+    yields_to_relief: bool = False
+    # Whether `steering.reserveDestination` applies.
+    reserves: bool = True
+
+
+# Single moves. Repairs and optional moves have a stricter test of their own than CAUSING_REPAIRS.
+LOAD: Final = Intent(for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
+MEMORY: Final = replace(LOAD, last_resort=Nodes.KEPT_ROOM | Nodes.LEFT_LATELY | Nodes.RELIEVED)
+REPAIR: Final = Intent(
+    may_congest=True,
+    ignores=Nodes.CAUSING_REPAIRS,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.EMPTY | Nodes.RELIEVED,
+)
+RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
+OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
+SWAP_PARTNER: Final = replace(LOAD, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
+_BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
+
+# Steps of plans. A plan overrides steering, and its end state is checked as a whole.
+_PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS
+PLACE_PENDING: Final = Intent(
+    ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED,
+)
+MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
+KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM)
+CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY)  # its problem sets kept room aside
+SWAP: Final = Intent(ignores=_PLANNED | SWAP_PARTNER.ignores | Nodes.KEPT_ROOM)
+
+
+def intent_for(rule: str, action: Action, policy: Policy) -> Intent:
+    """Return the intent of a rule's single moves."""
+    return _BY_URGENCY[policy.urgency_of(rule)] if action is Action.MOVE else RESTART
+
+
+def intent_of(candidate: Candidate, policy: Policy) -> Intent:
+    """Return the intent of a single move. Its gain tells whether it is for load, also for a rule of another program."""
+    intent = intent_for(candidate.rule, candidate.action, policy)
+    for_load = candidate.gain is None or isinstance(candidate.gain, OverloadGain)
+    return intent if intent.for_load is for_load else LOAD if for_load else REPAIR
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -70,11 +150,6 @@ def gain_of(candidate: Candidate) -> ForecastGain:
                 explain=gain.explain,
             )
     return _ANY_NODE
-
-
-def is_for_load(candidate: Candidate) -> bool:
-    """Return whether measured load decides where a candidate may go."""
-    return candidate.gain is None or isinstance(candidate.gain, OverloadGain)
 
 
 def check_needed(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:

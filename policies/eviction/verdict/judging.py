@@ -1,15 +1,19 @@
 """The verdict on a single move: its rails, method and destination, when it is chosen and again before it starts."""
 
 import math
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.placeholders import PREEMPTS
 from policies.eviction.rails.order import first_refusal
-from policies.eviction.verdict.destinations import MAX_ALTERNATIVES, promising_destinations, search_destinations
+from policies.eviction.verdict.destinations import (
+    MAX_ALTERNATIVES,
+    Destination,
+    promising_destinations,
+    search_destinations,
+)
 from policies.eviction.verdict.intents import NO_DESTINATION, check_landing, check_needed, gain_of, with_advice
 from policies.eviction.verdict.method import surge_or_evict
 from policies.feasibility.pod_filters import why_infeasible
@@ -68,7 +72,7 @@ def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal |
     if victim.destination is None or victim.destination not in context.cluster.nodes:
         return Refusal(NO_DESTINATION, f"destination {victim.destination} is gone")
     found = search_destinations(candidate, forecast, only=victim.destination)
-    if found.ranked and found.preempts_up_to is not None and PREEMPTS not in candidate.evidence:
+    if found.ranked and found.preempts_up_to is not None and candidate.preempts_up_to is None:
         return Refusal(NO_DESTINATION, f"{victim.destination} no longer has enough free capacity")
     return found.refusal()
 
@@ -91,19 +95,30 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
         return Victim(candidate=replace(candidate, reason=reason), destination=None)
     if refusal is not None and (candidate.surge or forecast.context.policy.eviction.destination == "required"):
         return with_advice(refusal, candidate, forecast)
-    ranked = promising_destinations(candidate, forecast.context, found.ranked)
+    usable = _beside_plan(candidate, forecast.context, found.ranked)
+    ranked = usable if isinstance(usable, Refusal) else promising_destinations(candidate, forecast.context, usable)
     if isinstance(ranked, Refusal):
         return ranked
     best = ranked[0] if ranked else None
     if found.preempts_up_to is not None:
         reason = f"{candidate.reason}; its replacement will preempt a placeholder"
-        candidate = replace(candidate, reason=reason, evidence={**candidate.evidence, PREEMPTS: found.preempts_up_to})
+        candidate = replace(candidate, reason=reason).noting(preempts_up_to=found.preempts_up_to)
     return Victim(
         candidate=candidate,
         destination=best.node if best else None,
         destination_headroom=best.headroom if best and not math.isnan(best.headroom) else None,
         alternatives=tuple(each.node for each in found.ranked[:MAX_ALTERNATIVES]),
     )
+
+
+def _beside_plan(
+    candidate: Candidate, context: EvictionContext, ranked: Sequence[Destination]
+) -> Sequence[Destination] | Refusal:
+    if context.beside_plan is None:
+        return ranked
+    by_node = {each.node: each for each in ranked}
+    usable = context.beside_plan(candidate, [*by_node])
+    return usable if isinstance(usable, Refusal) else [by_node[node] for node in usable]
 
 
 def _check_own_node(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:

@@ -2,18 +2,20 @@
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import replace
+from statistics import median_low
 from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import RAILS, Hold, Rail, WorkloadOnNode, first_plan_refusal
+from policies.eviction.rails.order import Hold, Rail, Trait, WorkloadOnNode, first_plan_refusal, rails_with
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
+from policies.values.formatting import format_duration
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""
 
-_LIFTED: Final = frozenset(rail.name for rail in RAILS if rail.lifted_by_surge)
+_LIFTED: Final = rails_with(Trait.LIFTED_BY_SURGE)
 _NO_NODE: Final = SurgeObstacle(ObstacleKind.NO_NODE, "no suitable node for the replacement while the old pod runs")
 
 
@@ -27,9 +29,10 @@ def surge_or_evict(
     gap_matters = candidate.action is Action.MOVE or (candidate.action is Action.RESTART and candidate.pod.ready)
     if not (context.policy.eviction.surge.enabled and gap_matters):
         return check(candidate)
-    plain = None if surge_first else check(candidate)
+    too_slow = _too_slow(candidate, context)
+    plain = None if surge_first and too_slow is None else check(candidate)
     if isinstance(plain, Victim) or (plain is not None and plain.rail not in _LIFTED):
-        return plain
+        return plain if too_slow is None else _without_surge(plain, too_slow)
     obstacle = find_obstacle(candidate, context)
     if obstacle is not None:
         return _without_surge(plain or check(candidate), obstacle)
@@ -42,6 +45,23 @@ def surge_or_evict(
     if surged.rail in NO_SUITABLE_NODE and isinstance(plain := plain or check(candidate), Victim):
         return _without_surge(plain, _NO_NODE)
     return surged
+
+
+def _too_slow(candidate: Candidate, context: EvictionContext) -> SurgeObstacle | None:
+    """Return an obstacle if the node would run out of memory during a surge, in which the old pod keeps its own."""
+    if candidate.memory_lasts is None:
+        return None
+    pods = (candidate.pod, *context.siblings(candidate))
+    policy = context.policy
+    spans = (pod.ready_since - pod.bound_at for pod in pods if pod.ready and pod.ready_since and pod.bound_at)
+    # A longer span means that the pod was unready again since its start.
+    starts = [max(0.0, span) for span in spans if span <= policy.eviction.landing_timeout]
+    # A sample is up to a step old, and the surge may end a step late.
+    takes = median_low(starts or [0.0]) + policy.eviction.ready_for + 2 * policy.signals.step
+    if takes < candidate.memory_lasts:
+        return None
+    times = f"memory runs out in {format_duration(candidate.memory_lasts)}, and a surge takes {format_duration(takes)}"
+    return SurgeObstacle(ObstacleKind.UNSUITED, times)
 
 
 def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim | Refusal:

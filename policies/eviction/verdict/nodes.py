@@ -1,34 +1,88 @@
-"""The nodes that are closed to a move whatever room and headroom they have."""
+"""The nodes that a move keeps off, whoever proposes it. An intent says which of these checks it does without."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+from typing import Final
 
 from policies.eviction.forecast import ClusterForecast
-from policies.eviction.verdict.intents import is_for_load
+from policies.eviction.kept_room import KeptRoom, kept_room
+from policies.eviction.packed_nodes import empty_packed_nodes
+from policies.eviction.rails.history import moves_that_led_to
+from policies.eviction.verdict.intents import Intent, Nodes
 from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Mask
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
-from policies.scope import steered_nodes
-from policies.values.evictions import Candidate
+from policies.scope import sick_nodes, steered_nodes
+from policies.values.evictions import Action, Candidate, Urgency
+from policies.values.formatting import format_share
 from policies.values.pods import Pod
 
+NO_RETURN_FOR: Final = 3600.0  # seconds; arbitrary: whatever made a pod leave may well recur sooner
+_STILL_GROWING_FOR: Final = 900.0  # seconds; arbitrary: what filled a node's memory may go on for a while
 
-def closed_nodes(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    """Yield the nodes that cannot be destinations regardless of the pod's load."""
-    rows, context = forecast.occupancy.rows, forecast.context
-    if is_for_load(candidate) and forecast.standing_of(candidate.node) is None:
-        yield RejectedNodes("source not fully measured", rows.where(lambda _node: True))
-    elif is_for_load(candidate):
-        yield RejectedNodes("not fully measured", ~forecast.whole)
-        yield from nodes_that_cause_repairs(candidate.pod, forecast)
-    yield RejectedNodes("Ready for less than eviction.minPodAge", forecast.young)
-    if context.view.closed:  # the pod may tolerate the taint
-        yield RejectedNodes("closed for consolidation", rows.named(context.view.closed))
-    yield RejectedNodes("in trouble", rows.named(forecast.troubled))
-    records = context.view.records_of.get(context.ref(candidate), ())
-    steered = steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source)
-    yield RejectedNodes("with a recent eviction of this workload", rows.named(steered))
-    yield RejectedNodes("awaiting a pod of unknown size", rows.named(forecast.unsized))
+
+def closed_nodes(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    """Yield the nodes that cannot be a pod's destination, however much room they have."""
+    return _find(~(intent.ignores | intent.last_resort), pod, intent, forecast)
+
+
+def allowed_nodes(intent: Intent, forecast: ClusterForecast) -> Callable[[Pod | None], Mask]:
+    """Return a quick lookup of the nodes that are not closed to a pod or, given None, to every pod."""
+    closing = ~(intent.ignores | intent.last_resort)
+    allowed = ~_union(_find(closing, None, intent, forecast), forecast)
+    checks = [check for kind, check in _BY_POD.items() if kind in closing]
+
+    def of(pod: Pod | None) -> Mask:
+        own = [rejected for check in checks for rejected in check(pod, forecast)] if pod else ()
+        return allowed & ~_union(own, forecast) if own else allowed
+
+    return of
+
+
+def last_resorts(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Mask:
+    """Return the nodes that a pod goes to only if no other is left."""
+    return _union(_find(intent.last_resort, pod, intent, forecast), forecast)
+
+
+def _union(found: Iterable[RejectedNodes], forecast: ClusterForecast) -> Mask:
+    rows = forecast.occupancy.rows.named(())
+    for rejected in found:
+        rows = rows | rejected.rows
+    return rows
+
+
+def _find(kinds: Nodes, pod: Pod | None, intent: Intent, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    for kind, check in _BY_NODE.items():
+        if kind in kinds and (kind is not Nodes.UNMEASURED or _goes_by_signals(intent, forecast)):
+            yield forecast.memo(kind, partial(check, forecast))
+    for kind, of_pod in _BY_POD.items():
+        if kind in kinds and pod is not None:
+            yield from of_pod(pod, forecast)
+
+
+def _goes_by_signals(intent: Intent, forecast: ClusterForecast) -> bool:
+    return bool(forecast.whole.any() or (intent.needs_signals and forecast.context.policy.signals.resources))
+
+
+def _named(reason: str, find: Callable[[ClusterForecast], Iterable[str]]) -> Callable[[ClusterForecast], RejectedNodes]:
+    return lambda forecast: RejectedNodes(reason, forecast.occupancy.rows.named(find(forecast)))
+
+
+def _congested(forecast: ClusterForecast) -> RejectedNodes:
+    keep = forecast.context.policy.buoyancy.filter_below
+    return RejectedNodes(f"less than {format_share(keep)} headroom left", forecast.congested)
+
+
+def _relieved(forecast: ClusterForecast) -> Iterator[str]:
+    context = forecast.context
+    for rule, records in context.view.records_by_rule.items():
+        if context.policy.urgency_of(rule) is Urgency.MEMORY:
+            yield from (
+                one.node for one in records if one.at + _STILL_GROWING_FOR > context.now and context.counts(one)
+            )
 
 
 def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
@@ -41,3 +95,63 @@ def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[Re
         yield from nodes_that_break_affinity(pod, forecast.replacements.of(pod), forecast.occupancy)
     if TopologySpreadRule in enabled:
         yield from nodes_that_break_spread(pod, forecast.replacements.of(pod), forecast.occupancy)
+
+
+def _steered(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    context = forecast.context
+    records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
+    if steered := steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source):
+        yield RejectedNodes("with a recent eviction of this workload", forecast.occupancy.rows.named(steered))
+
+
+def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    context = forecast.context
+    if context.view.origin_of(pod.uid) is None:
+        return
+    earlier = moves_that_led_to(Candidate(pod=pod, node=pod.node or "", rule="", reason=""), context)
+    left = [one.node for one in earlier if one.action is Action.MOVE and one.at + NO_RETURN_FOR > context.now]
+    yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
+
+
+def _with_kept_room(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    if forecast.context.policy.plan.keep_room:
+        room = forecast.memo(_room_left, partial(_room_left, forecast))
+        if nodes := room.closed_to(forecast.replacements.of(pod) if pod.node else pod):
+            yield RejectedNodes("whose room is kept for larger pods", forecast.occupancy.rows.named(nodes))
+
+
+def _room_left(forecast: ClusterForecast) -> KeptRoom:
+    context = forecast.context
+    room = context.view.memo((kept_room, id(context.policy.plan.keep_room)), partial(kept_room, context))
+    spare = dict(room.spare)
+    for pod, node, sign in forecast.shifted:
+        if sign > 0 and node in spare:
+            spare[node] -= pod.requests
+    return replace(room, spare=spare)
+
+
+_BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
+    Nodes.LEFT_OUT: _named("left out", lambda forecast: forecast.context.view.left_out),
+    Nodes.UNMEASURED: lambda forecast: RejectedNodes("not fully measured", ~forecast.whole),
+    Nodes.YOUNG: lambda forecast: RejectedNodes(
+        f"Ready for less than {forecast.context.section}.minPodAge", forecast.young
+    ),
+    Nodes.CLOSED: _named("closed for consolidation", lambda forecast: forecast.context.view.closed),
+    Nodes.TROUBLED: _named("in trouble", lambda forecast: forecast.troubled),
+    Nodes.SICK: _named(
+        "in a condition that a rule evicts for",
+        lambda forecast: sick_nodes(forecast.context.cluster.nodes, forecast.context.policy),
+    ),
+    Nodes.UNSIZED: _named("awaiting a pod of unknown size", lambda forecast: forecast.unsized),
+    Nodes.EMPTY: _named(
+        "empty, and left for the autoscaler to remove", lambda forecast: empty_packed_nodes(forecast.context)
+    ),
+    Nodes.RELIEVED: _named("lately relieved for memory", _relieved),
+    Nodes.CONGESTED: _congested,
+}
+_BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
+    Nodes.CAUSING_REPAIRS: nodes_that_cause_repairs,
+    Nodes.STEERED: _steered,
+    Nodes.LEFT_LATELY: _left_lately,
+    Nodes.KEPT_ROOM: _with_kept_room,
+}

@@ -9,6 +9,7 @@ from policies.model.eviction import Limit, duplicate_limits
 from policies.model.fields import Count, Flag, KindName, Namespace, Remark, Seconds, Section, shown
 from policies.model.rules.windows import TimeWindow
 from policies.model.scope import Selector
+from policies.values.evictions import Urgency
 
 
 def condition_status(value: object) -> object:
@@ -65,6 +66,7 @@ class RuleSettings(Section):
     built_in: ClassVar[bool] = False
     # True if a pod may as well stay where it is, so that only a better node justifies its eviction.
     needs_destination: ClassVar[bool] = False
+    urgency: ClassVar[Urgency] = Urgency.REPAIR
 
     type: str = Field(default="", description="Which rule it is. Default: the rule's name.")
     enabled: Flag = Field(default=True, description="Whether the rule runs. Default true.")

@@ -6,6 +6,7 @@ from pydantic import Field
 
 from policies.model.fields import Flag, Number
 from policies.model.rules.base import RuleSettings
+from policies.values.evictions import Urgency
 
 DEFAULT_PRICE: Final = 0.02
 
@@ -17,6 +18,7 @@ class ExpectedOverloadRule(RuleSettings):
     """
 
     needs_steering: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.LOAD
 
     type: Literal["expectedOverload"] = "expectedOverload"
     price: Number = Field(

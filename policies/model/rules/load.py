@@ -3,12 +3,14 @@
 from typing import ClassVar, Literal
 
 from policies.model.rules.base import RuleSettings
+from policies.values.evictions import Urgency
 
 
 class SoftSloRule(RuleSettings):
     """Moves a pod that keeps breaching one of the `slos` on a contended node."""
 
     needs_steering: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.LOAD
     built_in: ClassVar[bool] = True
 
     type: Literal["soft-slo"] = "soft-slo"
@@ -18,6 +20,7 @@ class BuoyancyRule(RuleSettings):
     """Moves a pod off a node that stays below `buoyancy.descheduleBelow`."""
 
     needs_steering: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.LOAD
     built_in: ClassVar[bool] = True
 
     type: Literal["buoyancy"] = "buoyancy"

@@ -6,12 +6,14 @@ from pydantic import Field
 
 from policies.model.fields import Seconds
 from policies.model.rules.base import RuleSettings
+from policies.values.evictions import Urgency
 
 
 class MemoryRule(RuleSettings):
     """Moves a pod off a node that is about to [run out of memory](../design/memory.md), unless a leak is the cause."""
 
     needs_steering: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.MEMORY
 
     type: Literal["memory"] = "memory"
     after: Seconds = Field(

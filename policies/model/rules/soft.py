@@ -8,6 +8,7 @@ from pydantic import Field
 from policies.model.fields import Count, Flag, LabelKey, Remark, Share
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.violations import TaintName
+from policies.values.evictions import Urgency
 from policies.values.formatting import format_share
 from policies.values.resources import CPU, MEMORY, PODS, is_extended
 
@@ -21,6 +22,7 @@ class LowNodeUtilizationRule(RuleSettings):
     """
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["lowNodeUtilization"] = "lowNodeUtilization"
     thresholds: dict[LabelKey, Share] = Field(
@@ -59,6 +61,7 @@ class PreferNoScheduleRule(RuleSettings):
     """Moves a pod that does not tolerate a `PreferNoSchedule` taint of its node."""
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["preferNoSchedule"] = "preferNoSchedule"
     included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these. Default: all.")
@@ -69,6 +72,7 @@ class PreferredNodeAffinityRule(RuleSettings):
     """Moves a pod to a node that meets more of its preferred node affinity, by weight."""
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["preferredNodeAffinity"] = "preferredNodeAffinity"
 
@@ -77,6 +81,7 @@ class PreferredPodAffinityRule(RuleSettings):
     """Moves a pod whose preferred pod affinity or anti-affinity is better met elsewhere."""
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["preferredPodAffinity"] = "preferredPodAffinity"
 
@@ -85,6 +90,7 @@ class SoftTopologySpreadRule(RuleSettings):
     """Moves a pod whose `ScheduleAnyway` spread constraint exceeds `maxSkew`."""
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["softTopologySpread"] = "softTopologySpread"
 
@@ -93,5 +99,6 @@ class DuplicatesRule(RuleSettings):
     """Moves a pod off a node that has more than an even share of its controller's pods."""
 
     needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["duplicates"] = "duplicates"

@@ -1,12 +1,13 @@
 """The settings of the rules for pods that crash, have failed, are stuck in a state or are too old."""
 
 from collections.abc import Iterator
-from typing import Annotated, Literal
+from typing import Annotated, ClassVar, Literal
 
 from pydantic import BeforeValidator, Field, Strict
 
 from policies.model.fields import Flag, Remark, Seconds, Section
 from policies.model.rules.base import RuleSettings, condition_status
+from policies.values.evictions import Urgency
 
 ExitCode = Annotated[int, Strict()]
 State = Literal[
@@ -53,6 +54,8 @@ class TooManyRestarts(RuleSettings):
 class FailedPods(RuleSettings):
     """Removes Failed pods, with their logs. A Job's pods stay unless `scope.ownerKinds.include` names `Job`."""
 
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+
     type: Literal["failedPods"] = "failedPods"
     older_than: Seconds = Field(default=3600.0, description="The time since the pod's creation. Default 1h.")
     reasons: tuple[str, ...] = Field(
@@ -80,6 +83,8 @@ class PodConditionMatch(Section):
 
 class PodLifetime(RuleSettings):
     """Restarts a pod that matches every filter given, the oldest first. A pod that has ended is removed."""
+
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["podLifetime"] = "podLifetime"
     older_than: Seconds | None = Field(default=None, description="The time since the pod's creation. Default: any.")

@@ -4,10 +4,11 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
-from policies.values.cluster import Node, ready_for
+from policies.scope import sick_nodes
+from policies.values.cluster import CLOSED_TAINT, Node, ready_for
 from policies.values.consolidation import Stay, StayReason
 from policies.values.formatting import format_duration, format_share
-from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE, rests_until
+from policies.values.handover import DELETION_CANDIDATE, rests_until
 from policies.values.pods import NODE_VETOES, SCALE_DOWN_DISABLED
 from policies.values.taints import belongs_to_drain
 
@@ -51,6 +52,8 @@ def why_out_of_service(node: Node, context: EvictionContext, *, closed: bool) ->
         return Stay(reason=StayReason.NOT_SELECTED, message=f"Bayplan leaves it out: {why}")
     if (why := context.view.unusable.get(node.name)) is not None:
         return Stay(reason=StayReason.UNUSABLE, message=f"it is {why}")
+    if sick_nodes({node.name: node}, context.policy):
+        return Stay(reason=StayReason.UNUSABLE, message="it has a condition that a rule evicts for")
     # Cluster Autoscaler's soft taint only says that it would like to remove the node too.
     expected = {DELETION_CANDIDATE, CLOSED_TAINT.key} if closed else {DELETION_CANDIDATE}
     for taint in node.taints:

@@ -10,10 +10,10 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
-from policies.values.cluster import Cluster, Node
+from policies.values.cluster import CLOSED_TAINT, Cluster, Node, is_closed
 from policies.values.controls import Controls
 from policies.values.formatting import format_count, format_duration
-from policies.values.handover import CLOSED_TAINT, OpenCause, closed_by, closed_until, is_closed
+from policies.values.handover import OpenCause, closed_by, closed_until
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.status import State

@@ -7,11 +7,10 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.failed_starts import FAILED_REPLACEMENT, FAILED_SURGE
 from policies.eviction.rails.history import in_flight
 from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
+from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.method import release_for_plan
-from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.model.eviction import Limit
@@ -21,7 +20,7 @@ from policies.values.consolidation import Consolidation, Move
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.plans import CONSOLIDATION
 
-_FAILURES: Final = frozenset({FAILED_SURGE, FAILED_REPLACEMENT})
+_FAILURES: Final = rails_with(Trait.FAILURE)
 _START_SECONDS: Final = 30.0  # a guess: installing a plan and starting a pod
 
 
@@ -61,8 +60,8 @@ def next_moves(moves: Sequence[Move], context: EvictionContext) -> NextMoves:
     if (held := next(_obstacles(moves, context), None)) is not None:
         failure = next((one for one in _obstacles(moves, context) if one.rail in _FAILURES), None)
         return NextMoves(refusal=held, failure=failure)
-    occupancy, replacements = Occupancy(context.view), context.replacements
-    today, chosen = Occupancy(context.view), list[Move]()
+    occupancy, replacements = context.new_occupancy(), context.replacements
+    today, chosen = context.new_occupancy(), list[Move]()
     first_refusal = None
     # Cluster Autoscaler drains a half-empty node by itself after a while, and would take single replicas down.
     for move in sorted(moves, key=lambda move: not move.surge_only):

@@ -15,7 +15,7 @@ from policies.feasibility.preferences import allowed_nodes, with_room
 from policies.feasibility.replacement import Replacements
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.pins import is_leaving
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Pod, Toleration
 from policies.values.resources import CPU, NOTHING, Resources
 

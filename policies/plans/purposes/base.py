@@ -2,11 +2,14 @@
 
 # ruff: noqa: ARG002  # the default methods ignore arguments that their overrides use
 
+from dataclasses import dataclass, replace
 from typing import ClassVar
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import under_plan
+from policies.eviction.verdict.intents import MAKE_ROOM, Intent
 from policies.model.policy import Policy
+from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
 from policies.values.plans import RELIEF, RULE, Plan, PlanEntry
 from policies.values.pods import Pod
@@ -21,6 +24,8 @@ class PlanPurpose:
 
     # The plan's trigger, and the rule in its eviction records.
     name: ClassVar[str]
+    # How the verdict treats the moves of its plans.
+    intent: ClassVar[Intent] = MAKE_ROOM
     # Requests of a lower rank are served first.
     rank: ClassVar[int] = 1
     # Whether other pods may be kept waiting, by `plan.blocking` or `plan.hold: all`.
@@ -58,7 +63,7 @@ class PlanPurpose:
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
         """Return the context with the limits, floor and cool-downs that apply to the plan's disruptions."""
-        return under_plan(context)
+        return under_plan(replace(context, purpose=self.name))
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Return a step as the rails see it, and as its eviction record describes it."""
@@ -70,6 +75,10 @@ class PlanPurpose:
             workload=step.workload,
             surge=step.surge,
         )
+
+    def why_needless(self, plan: Plan, cluster: Cluster) -> str | None:
+        """Return why a running plan has reached its aim without its remaining steps, if only its purpose can tell."""
+        return None
 
     def check_solution(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Return why a plan that was just computed gains nothing, or None."""
@@ -96,8 +105,12 @@ class PlacePendingPods(PlanPurpose):
         return policy.plan.trigger != "off"
 
 
+@dataclass(frozen=True)
 class RelieveNodes(PlanPurpose):
-    """Makes room for pods that should leave a congested node but fit nowhere else."""
+    """Makes room for pods that should leave a congested node but fit nowhere else.
+
+    Every move counts against the own limits of `rule`, which proposed those pods.
+    """
 
     name = RELIEF
     rank = 0  # a node is in trouble, while pending pods wait anyway
@@ -105,6 +118,16 @@ class RelieveNodes(PlanPurpose):
     may_repair = True
     expires = True
 
+    rule: str = ""
+
     def is_enabled(self, policy: Policy) -> bool:
         """Return whether `plan.relief` is set."""
         return policy.plan.relief
+
+    def with_limits(self, context: EvictionContext) -> EvictionContext:
+        """Add the rule's limits."""
+        return replace(super().with_limits(context), for_rule=self.rule)
+
+    def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
+        """Name the rule in the step's record."""
+        return super().candidate(step, pod).noting(for_rules={self.rule: 1.0} if self.rule else None)

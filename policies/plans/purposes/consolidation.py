@@ -5,14 +5,16 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.verdict import intents
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.plans.consolidation.immovable import ImmovablePods
 from policies.plans.consolidation.limits import under_consolidation
 from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
+from policies.values.cluster import is_closed
 from policies.values.evictions import Candidate, Refusal, Scope
-from policies.values.handover import is_being_removed, is_closed, is_deletion_candidate
+from policies.values.handover import is_being_removed, is_deletion_candidate
 from policies.values.plans import CONSOLIDATION, Plan, PlanEntry
 from policies.values.pods import Pod
 
@@ -29,7 +31,8 @@ class EmptyNodes(PlanPurpose):
     """
 
     name = CONSOLIDATION
-    rank = 3
+    intent = intents.CONSOLIDATE
+    rank = 4
     background = True
     rest_after_failure = 30.0  # the node's deadline is running, and ends the retries
     overtaken_by = frozenset({CONSOLIDATION_GAIN})

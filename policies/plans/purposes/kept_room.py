@@ -4,6 +4,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
+from policies.eviction.verdict import intents
 from policies.model.plan import DAY
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
@@ -25,7 +26,8 @@ class KeepRoomFree(PlanPurpose):
     """Frees room for pods that do not exist yet. It needs a quiet cluster, so its plans are not repaired."""
 
     name = KEEP_ROOM
-    rank = 2
+    intent = intents.KEEP_ROOM
+    rank = 3
     background = True
     overtaken_by = frozenset({PENDING_FIRST, ROOM_GAIN})
     looks_back = DAY
@@ -68,7 +70,8 @@ def check_room_plan(plan: Plan, context: EvictionContext) -> Refusal | None:
 
 def _room_still_wanted(plan: Plan, context: EvictionContext) -> Refusal | None:
     evicted = {entry.workload for entry in plan.entries if not victim_is_running(entry, context.cluster)}
-    return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted))
+    nodes = [name for entry in plan.entries for name in (entry.source, entry.target) if name]
+    return check_room_gain(plan, context, waiting=newly_unschedulable(context, besides=evicted, near=nodes))
 
 
 def check_room_gain(plan: Plan, context: EvictionContext, *, waiting: Pod | None = None) -> Refusal | None:

@@ -6,9 +6,11 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement
-from policies.eviction.swaps import Swap, swapping_rules
-from policies.model.policy import Policy
+from policies.eviction.swaps import Swap
+from policies.eviction.verdict import intents
+from policies.model.policy import Policy, swapping_rules
 from policies.plans.purposes.base import PlanPurpose
+from policies.plans.tallies import tallies
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.formatting import format_duration
@@ -25,6 +27,7 @@ class SwapPods(PlanPurpose):
     """
 
     name = SWAP
+    intent = intents.SWAP
     rank = 0
     expires = True
     indivisible = True
@@ -52,8 +55,8 @@ class SwapPods(PlanPurpose):
         return policy.eviction.mode == "enforce"
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
-        """Return the context as it is, since `plan.eviction` does not apply."""
-        return context
+        """Keep the limits of single moves, since `plan.eviction` does not apply."""
+        return replace(context, purpose=SWAP)
 
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Return the rule's own candidate, so that its scope, limits and windows apply."""
@@ -65,6 +68,18 @@ class SwapPods(PlanPurpose):
         """Refuse to begin if the gain may have shrunk since it was computed. A swap that has begun goes on."""
         why = None if context.victims else self._why_outdated(plan, context)
         return None if why is None else Refusal(SWAP_GAIN, why, Scope.NODE)
+
+    def why_needless(self, plan: Plan, cluster: Cluster) -> str | None:
+        """Spare the partner once the pod that it makes way for has found room on a third node."""
+        if (swap := self._swaps.get(plan.entries[0].uid)) is None:
+            return None
+        partner, counted = cluster.pods.get(swap.partner.pod.uid), tallies(plan, cluster)
+        own = (
+            counted.get(one.controller) for one in plan.entries if one.uid == swap.leaving.pod.uid and one.controller
+        )
+        if partner is None or partner.terminating or not any(tally and tally.strayed for tally in own):
+            return None
+        return f"the replacement of {swap.leaving.pod} found room on another node, so {partner} stays"
 
     def _why_outdated(self, plan: Plan, context: EvictionContext) -> str | None:
         if (swap := self._swaps.get(plan.entries[0].uid)) is None:

@@ -76,7 +76,7 @@ class MendViolations(PlanPurpose):
         Once a misplaced pod has left, the plan goes on: that pod may need the room, or another may have to follow it.
         The same holds while any evicted pod waits for a node that the remaining moves clear.
         """
-        cluster, occupancy = context.cluster, Occupancy(context.view)
+        cluster, occupancy = context.cluster, context.new_occupancy()
         outstanding = [entry for entry in plan.entries if victim_is_running(entry, cluster)]
         sources = {entry.source for entry in outstanding}
         for entry in plan.entries:

@@ -10,8 +10,7 @@ from descheduler.plans.measurements import NOTHING_MEASURED
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
-from policies.values.cluster import Taint
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, HostPort, Preferences, SpreadConstraint, Toleration
 from tests.builders import make_pod

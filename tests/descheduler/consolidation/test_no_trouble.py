@@ -8,10 +8,10 @@ import pytest
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.scoring.expected_use import HISTORY_POINTS, ReplicaUse
-from policies.values.cluster import Taint
+from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.consolidation import Move
 from policies.values.evictions import Landing
-from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
+from policies.values.handover import DELETION_CANDIDATE
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement

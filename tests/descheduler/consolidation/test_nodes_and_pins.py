@@ -7,9 +7,9 @@ import pytest
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.plans.consolidation.immovable import ImmovablePods
-from policies.values.cluster import Pdb, Taint, WorkloadRef
+from policies.values.cluster import CLOSED_TAINT, Pdb, Taint, WorkloadRef
 from policies.values.evictions import Landing
-from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE, format_time
+from policies.values.handover import DELETION_CANDIDATE, format_time
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import (
     DO_NOT_DISRUPT,

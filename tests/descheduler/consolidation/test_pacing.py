@@ -7,13 +7,15 @@ import pytest
 from policies.eviction.rails.order import first_refusal
 from policies.plans.consolidation.opening import why_abandoned, why_overdue
 from policies.plans.consolidation.pacing import next_moves, seconds_needed
-from policies.plans.consolidation.quiet import why_not_quiet
+from policies.plans.consolidation.quiet import Trouble, unquiet_nodes, why_not_quiet
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.consolidation import Move
 from policies.values.evictions import Candidate, RecordState
-from policies.values.handover import CLOSED_TAINT, format_time, rests_until
+from policies.values.handover import format_time, rests_until
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, NO_EVICT, OPENED_AT, OPENED_BECAUSE, Constraints
-from tests.builders import NOW, make_node, make_pod
+from policies.values.resources import Resources
+from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.builders import make_policy
 from tests.descheduler.consolidation.clusters import ANY_POD, HOST, cluster_of, context_of, term
 from tests.policies.eviction.rules.worlds import make_record
@@ -38,6 +40,13 @@ def next_of(context, **targets):
 
 def limit(scope, most):
     return {"limits": [{"scope": scope, "max": most, "window": "10m"}]}
+
+
+def test_resource_that_kube_scheduler_ignores_holds_up_no_move():
+    cluster = cluster_of(LAYOUT, pods={"api-0": {"requests": Resources({"cpu": 100, "example.com/licence": 1})}})
+    ignoring = context_of(cluster, scheduler={"ignoredResources": ["example.com/licence"]})
+
+    assert (next_of(ignoring, api_0="n3"), next_of(context_of(cluster), api_0="n3")[0]) == ((["api_0"], None), [])
 
 
 def test_pod_moves_only_after_its_partner_has_arrived():
@@ -176,3 +185,38 @@ def test_autoscaler_is_blamed_only_if_it_had_its_time(left, pods, empty_for, cau
     opening = why_overdue(node, make_policy(), now=NOW, pods=pods, empty_for=empty_for)
 
     assert (opening and opening.cause) == cause
+
+
+GPU = Constraints(node_selector=(("pool", "gpu"),))
+
+
+@pytest.mark.parametrize(
+    ("pod", "gpu_node", "expected"),
+    [
+        (make_pod("job", node=None, unschedulable_since=NOW - 30, constraints=GPU), {}, {"gpu"}),
+        (make_pod("job", node=None, unschedulable_since=NOW - 30), {}, {"gpu", "n1"}),
+        (make_pod("job", node=None, unschedulable_since=NOW - 30, cpu=99_000), {}, set()),
+        (make_pod("job", node="gpu", constraints=GPU), {"created_at": NOW - 60}, {"gpu"}),
+        (make_pod("job", node="gpu"), {"created_at": NOW - 60}, {"gpu", "n1"}),
+    ],
+    ids=["other pool", "any pool", "too large", "added for its pool", "added for any pool"],
+)
+def test_trouble_unsettles_only_the_nodes_that_could_help(pod, gpu_node, expected):
+    cluster = make_cluster([make_node("n1"), make_node("gpu", labels={"pool": "gpu"}, **gpu_node)], [pod])
+
+    assert unquiet_nodes(context_of(cluster), ()).keys() == expected
+
+
+@pytest.mark.parametrize(("cause", "expected"), [("hot-node", {"gpu"}), ("paused", {"gpu", "n1"})])
+def test_a_node_that_was_opened_for_a_pod_unsettles_only_the_nodes_that_could_help(cause, expected):
+    cluster = make_cluster([make_node("n1"), make_node("gpu", labels={"pool": "gpu"}, **opened(cause, 590))])
+    job = Trouble("a job had no destination", NOW - 601, [make_pod("job", constraints=GPU)])
+
+    assert unquiet_nodes(context_of(cluster), [job]).keys() == expected
+
+
+def test_a_pod_that_is_gone_explains_the_empty_node_that_was_added_for_it():
+    cluster = make_cluster([make_node("n1"), make_node("gpu", labels={"pool": "gpu"}, created_at=NOW - 590)])
+    job = Trouble("a job waited", NOW - 700, [make_pod("job", node=None, constraints=GPU)])
+
+    assert unquiet_nodes(context_of(cluster), [job]).keys() == {"gpu"}

@@ -5,7 +5,7 @@ from dataclasses import replace
 import numpy as np
 import pytest
 
-from descheduler.moves.snapshots import ListedClusters
+from descheduler.moves.rereading import ListedClusters
 from policies.eviction.rules.registry import Rule
 from policies.values.evictions import Candidate, PlacementGain, Proposal
 from policies.values.signals import SignalHistory

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.overload_gain import GAIN, PRICE
 from policies.scoring.expected_use import HISTORY_STEP
 from policies.values.evictions import Landing
 from simulator.kube.objects import merged, timestamp
@@ -62,7 +61,7 @@ def test_pod_that_fits_well_goes_before_the_largest_that_barely_fits():
         "(no history of its use)"
     )
     (record,) = site.process().keeper.read().records
-    assert record.evidence[GAIN] > record.evidence[PRICE] > 0
+    assert record.overload_gain > record.overload_price > 0
 
 
 @pytest.mark.parametrize(("past", "destination"), [({}, "n2"), ({"batch": sometimes(2.5)}, "n3")])
@@ -136,7 +135,9 @@ def test_move_must_be_worth_its_price_and_only_the_best_pod_is_reported():
 def test_moves_of_the_last_day_raise_the_price(hours_ago, moved):
     site = site_of({"n1": 1.05, "n2": 0.1, "n3": 0.1}, {"web": ("n1", 1.2)}, rule={"price": 0.5})
     for at in range(15):
-        old = make_record(f"old-{at}", pod_uid=f"old-{at}", workload=None, controller=None, evidence={GAIN: 1.0})
+        old = make_record(
+            f"old-{at}", pod_uid=f"old-{at}", workload=None, controller=None, evidence={"overload.gain": 1.0}
+        )
         created = {"metadata": {"creationTimestamp": timestamp(NOW - 3600 * hours_ago)}}
         site.server.put(merged(encode_record(replace(old, node="n9", verification=MOVED), OWN), created))
 

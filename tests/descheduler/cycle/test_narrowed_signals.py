@@ -267,7 +267,7 @@ def test_the_load_of_a_departed_pod_is_taken_off(how):
         loop.site.edit("pods", "web-0", {"status": {"phase": "Succeeded"}})
 
     assert not loop.run().decisions
-    assert ("pod_cpu", 1, 13) in store.asked
+    assert ("pod_cpu", 1, 17) in store.asked
 
 
 @pytest.mark.parametrize(("count", "series"), [(40, [20, 20]), (300, [304])])

@@ -149,3 +149,14 @@ def test_a_report_is_stale_after_three_missed_runs_and_ten_minutes(period, lasts
     seen, now = decode_report(report(site)), site.clock.now()
 
     assert (seen.state_at(now + lasts - 1), seen.state_at(now + lasts + 1)) == ("acting", "stale")
+
+
+@pytest.mark.parametrize(("disturb", "kind"), [(pause, "pause-command"), (kill_extender, "no-extender"), (id, "other")])
+def test_the_report_gives_the_kind_of_its_cause(disturb, kind):
+    site = hot()
+    disturb(site)
+
+    site.process().run()
+
+    status = report(site)["status"]
+    assert (status["causeKind"], bool(status["pauseChecksum"])) == (kind, disturb is pause)

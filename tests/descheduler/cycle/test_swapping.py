@@ -4,7 +4,7 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 
-from descheduler.moves.snapshots import ListedClusters
+from descheduler.moves.rereading import ListedClusters
 from policies.eviction.context import EvictionContext
 from policies.values.evictions import Victim
 from policies.values.index import ClusterIndex

@@ -9,14 +9,14 @@ from hypothesis import strategies as st
 from descheduler.ledger.keeper import deletable_records
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import RAILS
-from policies.values.evictions import ACTION_KEYS, UNREADY, Action, Candidate, Landing, RecordState
+from policies.values.evictions import Candidate, Landing, RecordState
 from policies.values.plans import CONSOLIDATION
 from policies.values.surges import Cause, Surge, SurgePhase
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.builders import landed, make_policy, make_record
 
 DAY = 86400.0
-RESTART = {ACTION_KEYS[Action.RESTART]: 1.0}
+RESTART = {"action.restart": 1.0}
 KINDS = {
     "helped": (Landing.MOVED, {}),
     "in vain": (Landing.RETURNED, {}),
@@ -94,7 +94,7 @@ def test_a_failed_replacement_keeps_no_later_restarts():
     restarts, _ = history([("restarted", "n1", NOW + day * DAY) for day in range(1, 60)])
 
     ledger = live_through(
-        [failed, *(replace(one, evidence=RESTART | {UNREADY: 1.0}) for one in restarts)],
+        [failed, *(replace(one, evidence=RESTART | {"unready": 1.0}) for one in restarts)],
         make_policy(),
         uid="new",
         ready=False,

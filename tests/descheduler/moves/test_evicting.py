@@ -1,4 +1,4 @@
-"""Eviction attempts: the order of their steps, backoff, and mutual exclusion with plans."""
+"""Eviction attempts: the order of their steps, backoff, and the lock that they share with plans."""
 
 import random
 

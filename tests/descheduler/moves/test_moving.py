@@ -355,3 +355,16 @@ def test_outdated_crd_that_drops_the_surge_detaches_nothing():
 
     assert "apply the current CRDs" in decision.message
     assert pod_writes(site) == []
+
+
+def test_the_last_check_of_a_surge_counts_the_windows_nodes_that_are_measured():
+    site = single(maxUnusableNodes=0.3)
+    for name in ("n1", "n3"):
+        site.edit("nodes", name, {"metadata": {"labels": {"kubernetes.io/os": "windows"}}})
+    site.edit("nodes", "rest", {"spec": {"unschedulable": True}})  # one of four, but one of two without those
+    process = site.process()
+
+    for after in (0, 15, 20):
+        process.run(after=after)
+
+    assert (layout(site), surge(site)["phase"]) == (["n2"], "Done")

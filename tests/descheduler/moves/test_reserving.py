@@ -2,7 +2,6 @@
 
 import pytest
 
-from policies.eviction.reservations import RESERVED_FOR
 from policies.model.eviction import Steering
 from simulator.kube.objects import merged
 from sources.kube.custom_resources import encode_record
@@ -41,7 +40,7 @@ def test_eviction_waits_briefly_for_replicas_that_acknowledge_reservations(ackno
 
     process.run(after=0)
 
-    assert evidence(site)[RESERVED_FOR] == 60
+    assert evidence(site)["destination.reservedSeconds"] == 60
     assert site.witness.evicted["uid-web-0"] - began == pytest.approx(waited, abs=0.11)
 
 
@@ -62,4 +61,4 @@ def test_nothing_is_reserved_without_an_extender():
 
     site.process().run(after=0)
 
-    assert RESERVED_FOR not in evidence(site)
+    assert "destination.reservedSeconds" not in evidence(site)

@@ -119,7 +119,7 @@ def test_two_replicas_must_both_know() -> None:
         assert [shown for _, shown in replica.history] == [site.plan().version, ""]
 
 
-def test_single_evictions_wait_while_a_plan_is_carried_out() -> None:
+def test_single_evictions_wait_only_until_a_plan_is_validated() -> None:
     site = paper()
     process = started(site)
     seen = []
@@ -128,9 +128,9 @@ def test_single_evictions_wait_while_a_plan_is_carried_out() -> None:
         with process.gate.single() as refusal:
             seen.append(None if refusal is None else refusal.rail)
 
+    site.clock.call_after(0.5, look)
     in_phase(site, PlanPhase.EVICTING, look)
     process.attempt()
-    look()
 
     assert seen == ["plan-active", None]
 

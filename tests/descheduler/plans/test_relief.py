@@ -9,6 +9,7 @@ from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.requests import PlanRequest, relief_request
 from descheduler.plans.solving import PlanningResult
 from policies.model.plan import Plan
+from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import hot
 from tests.descheduler.plans.site import Site as PlanSite
 from tests.descheduler.plans.site import plan_policy
@@ -66,7 +67,7 @@ def test_other_triggers_get_what_the_last_cycle_measured() -> None:
     assert set(found.measured.standings) >= {"n1", "n2", "n3"}
 
 
-def test_cycle_evicts_nobody_while_a_plan_is_carried_out() -> None:
+def test_cycle_evicts_no_pod_while_a_plan_is_installed() -> None:
     site = hot()
     process = site.process()
     assert process.gate.enter("plan-1")
@@ -95,6 +96,29 @@ def test_hot_node_is_relieved_by_moves_that_make_room() -> None:
     assert {raw["spec"]["rule"] for raw in site.server.all("evictionrecords")} == {"relief"}
     (problem,) = site.solver.asked
     assert [item.key for item in problem.items if item.must_leave] == ["uid-hungry-0"]
+
+
+@pytest.mark.parametrize(("most", "evictions"), [(1, 0), (2, 2)])
+def test_every_move_of_a_relief_counts_against_its_rules_limit(most: int, evictions: int) -> None:
+    rules = make_policy(rules={"buoyancy": {"limits": [{"scope": "cluster", "max": most, "window": "1h"}]}}).rules
+    cycles = stuck(relief=True)
+    cycles.policy = cycles.policy.model_copy(update={"rules": rules})
+    process = cycles.process()
+    process.run()
+    site = PlanSite(policy=plan_policy(relief=True).model_copy(update={"rules": rules}))
+    site.node("n1", "n2", "n3")
+    for name, node, cpu in (("hungry", "n1", 600), ("calm", "n2", 500), ("still", "n3", 450)):
+        site.workload(name, node, cpu=cpu, grace_seconds=2)
+    site.solver.goes = {"hungry-0": "n2", "calm-0": "n3"}
+    leader, purpose = started(site), process.queue.peek("relief").purpose
+    request = PlanRequest(
+        trigger="relief", purpose=purpose, relief=frozenset({"uid-hungry-0"}), at=site.clock.monotonic()
+    )
+
+    leader.planner.attempt(request, site.loaded, leader.queue)
+
+    assert site.solver.asked[0].max_disruptions == most
+    assert [one.is_for_rule("buoyancy") for one in leader.deps.keeper.read().records] == [True] * evictions
 
 
 def test_where_no_plan_takes_the_first_candidate_the_next_one_is_tried() -> None:

@@ -17,6 +17,7 @@ from simulator.clock import ManualClock
 from sources.kube.informers import ObjectChange
 from tests.builders import NOW, make_pod
 from tests.descheduler.plans.site import plan_policy
+from tests.policies.situations import make_standings
 
 STOP = Event()
 
@@ -31,6 +32,17 @@ def test_newest_request_of_a_trigger_stands_for_all() -> None:
     assert asked is not None
     assert asked.relief == {"b"}
     assert queue.take(0, stop=STOP) is None
+
+
+def test_requests_are_shown_and_served_by_urgency() -> None:
+    queue, urgent_first = PlanRequestQueue(), ["swap", "periodic", "violations", "keep-room", "consolidation"]
+    for trigger in reversed(urgent_first):
+        queue.ask(PlanRequest(trigger=trigger))
+
+    shown = queue.in_order()
+
+    assert [request.trigger for request in shown] == urgent_first
+    assert [queue.take(0.0, stop=STOP) for _ in shown] == shown
 
 
 def test_relief_comes_first() -> None:
@@ -407,3 +419,11 @@ def test_flood_of_new_failures_asks_four_times_a_second_at_most() -> None:
     scene = Scene(trigger="scheduling-failure")
 
     assert asked_during(scene, 10, lambda at: scene.fail(f"web-{at}")) <= 40
+
+
+def test_plans_are_not_checked_against_stale_scores():
+    queue, standings = PlanRequestQueue(), make_standings(n1=3.9)
+
+    queue.tell(LoadMeasurements(standings=standings), at=100)
+
+    assert (queue.standings(100), queue.standings(101), queue.measured_nodes()) == (standings, {}, standings)

@@ -325,6 +325,22 @@ def test_failed_plans_let_the_next_one_wait_longer_each_time() -> None:
     assert [8 < pauses[0] < 16, 16 < pauses[1] < 24, 32 < pauses[2] < 40] == [True, True, True]
 
 
+def test_relief_does_not_wait_for_the_back_off_of_a_plan_for_pending_pods():
+    site = paper()
+    process = started(site)
+    site.extenders["one"].deaf = True
+    doing, stop = attempts(site, process), SteppingEvent(site.clock)
+    process.queue.ask(PlanRequest(trigger="periodic"))
+    assert doing.step(stop, timeout=0).outcome == "Aborted"
+    process.queue.ask(PlanRequest(trigger="periodic"))
+    assert doing.step(stop, timeout=0) is None
+
+    process.queue.ask(PlanRequest(trigger="relief"))
+
+    assert doing.step(stop, timeout=0) is not None
+    assert (doing.step(stop, timeout=0), [one.trigger for one in process.queue.in_order()]) == (None, ["periodic"])
+
+
 def pauses(site: Site, *, times: int) -> list[float]:
     """Return the seconds between so many attempts that all fail, each asked for at once."""
     process = started(site)

@@ -1,6 +1,6 @@
 """Plans whose moves start the replacement first: what is solved, in which order it runs, and what undoes it."""
 
-from contextlib import closing
+from contextlib import ExitStack, closing
 from dataclasses import replace
 
 import pytest
@@ -9,9 +9,11 @@ from descheduler.plans.solving import PlanSolver
 from descheduler.solver.opening import open_solver
 from policies.plans.surges import order_surges, why_order_fails
 from policies.plans.validation import validate_plan
+from policies.values.evictions import RecordState
 from policies.values.plans import PlanAction, PlanEntry
 from policies.values.surges import DETACHED, SURGE
 from simulator.cluster import deployment
+from simulator.kube.faults import Before
 from simulator.kube.objects import kind_named, merged
 from simulator.kube.writes import is_ready
 from sources.kube import custom_resources
@@ -19,6 +21,7 @@ from tests.descheduler.builders import make_policy
 from tests.descheduler.plans.site import OWN, Site
 from tests.descheduler.surging import PROBE, surge_rights
 from tests.manifests import rights
+from tests.policies.situations import make_record
 from tests.raw import raw_object
 
 
@@ -299,3 +302,73 @@ def test_a_single_replica_is_not_evicted_if_its_entry_loses_the_mark(monkeypatch
 
     assert "ready-floor" in site.attempt().detail
     assert site.evictions() == []
+
+
+def two_needs():
+    """`new-a` fits on n1 once `a1` and `a2` have left, and `new-b` on n2 once `b` has."""
+    site = Surging(nodes=3)
+    site.deploy("a1", 200, "n1")
+    site.deploy("a2", 200, "n1", starts_in=30)
+    site.deploy("b", 200, "n2", starts_in=8)
+    site.deploy("fixed-2", 150, "n2", change=NEVER)
+    site.deploy("fixed-3", 400, "n3", change=NEVER)
+    site.deploy("new-a", 900)
+    site.deploy("new-b", 850)
+    return site
+
+
+@pytest.mark.parametrize(
+    "change",
+    [None, {"spec": {"replicas": 0}}, {"spec": {"template": {"metadata": {"annotations": {"version": "2"}}}}}],
+)
+def test_a_failed_step_ends_only_the_steps_that_serve_the_same_pod(change):
+    site = two_needs()
+    site.meanwhile = change and (lambda: site.patch("deployments", ("default", "a1"), change))
+
+    result = site.attempt()
+
+    assert (result.outcome, site.detached()) == ("Aborted", 0)
+    assert [pod["spec"]["nodeName"] for pod in site.pods("a2")] == ["n1"]
+    assert (site.places()["b"], site.places()["new-b"]) == ("n3", "n2")
+    assert result.detail.endswith("; the rest is done")
+
+
+def test_a_step_holds_the_lock_for_its_record_but_not_while_its_replacement_starts():
+    site, seen = one_move(web={"starts_in": 5}), []
+
+    def claim():
+        with site.leader.gate.single() as refusal:
+            seen.append(refusal)
+
+    site.meanwhile = claim
+    site.server.faults.add(Before(claim), method="POST", path="*/evictionrecords")
+
+    assert (site.attempt().outcome, [one and one.rail for one in seen]) == ("Completed", ["plan-active", None])
+
+
+def test_a_plan_that_makes_way_gives_its_pod_back_and_starts_no_cool_down():
+    site = one_move(web={"starts_in": 5})
+    site.meanwhile = lambda: site.leader.gate.ask_to_end(site.plan().name, "a move")
+
+    result = site.attempt()
+
+    assert (result.detail, result.for_nothing, site.detached()) == ("it made way for a move", True, 0)
+    assert site.leader.planner.memory.recovery.resting(site.loaded, site.clock.now()) == {}
+
+
+def test_a_step_waits_for_the_cycles_claim_and_then_sees_its_record():
+    site = one_move(eviction={"limits": [{"scope": "cluster", "max": 1, "window": "1h"}]})
+    lock, began = ExitStack(), []
+
+    def claim():
+        site.leader.deps.keeper.write(make_record("other", workload="other"), name="other", state=RecordState.INTENT)
+        lock.close()
+
+    def begin_to_claim():
+        if site.leader.gate.running and not began:
+            began.append(lock.enter_context(site.leader.gate.single()))
+            site.clock.call_after(1, claim)
+
+    site.server.faults.add(Before(begin_to_claim), method="PATCH", path="*/placementplans/*", times=99)
+
+    assert ("limits: cluster limit of 1" in site.attempt().detail, site.most_detached) == (True, 0)

@@ -87,6 +87,20 @@ def test_a_process_that_does_not_lead_stands_by() -> None:
     assert (process.count("leader"), process.count("cycles_total", result="standby")) == (0, 1)
 
 
+def test_a_new_leader_plans_nothing_before_its_first_cycle(monkeypatch: pytest.MonkeyPatch) -> None:
+    site = hot()
+    site.process("leader")
+    standby, loaded = runner(site.process("standby")), LoadedPolicy(policy=site.policy, hash="abc")
+    standby.step(loaded)
+    assert not standby.is_taking_over()
+
+    monkeypatch.setattr(type(standby.elector), "leads", lambda _self: True)
+    assert standby.is_taking_over()
+
+    standby.step(loaded)
+    assert not standby.is_taking_over()
+
+
 def test_an_observing_process_decides_without_leading() -> None:
     site = hot(mode="observe")
     site.process("leader")

@@ -37,6 +37,23 @@ def test_overload_that_the_source_would_have_is_removed():
     assert describe_benefit(benefit) == "removed 0.333 node-minutes of cpu overload in 100 s"
 
 
+@pytest.mark.parametrize(
+    ("resource", "pod", "source", "verdict"),
+    [
+        pytest.param("cpu", 0.03, 1.0, Verdict.IN_VAIN, id="the node stays full"),
+        pytest.param("cpu", 0.03, 0.89, Verdict.HELPED, id="the node cools"),
+        pytest.param("cpu", 0.3, 1.0, Verdict.HELPED, id="a large pod"),
+        pytest.param("memory", 0.03, 1.0, Verdict.HELPED, id="memory"),
+    ],
+)
+def test_a_small_pod_helps_only_if_its_node_is_no_longer_full(resource, pod, source, verdict):
+    record = move(ago=3600, benefit=WATCHED, evidence={f"node.{resource}": 1.35})
+
+    (benefit,) = judged(record, pods={"a": pod}, resource=resource, n1=source, n2=0.5)
+
+    assert benefit.verdict is verdict
+
+
 def test_a_node_that_cooled_by_itself_is_no_credit_to_the_move():
     record = move(ago=3600, benefit=WATCHED, after={"headroom": 0.5})
 

@@ -5,7 +5,6 @@ from dataclasses import replace
 import pytest
 
 from descheduler.cycle.state import without_destination
-from policies.eviction.bystanders import OUTSTANDING
 from policies.eviction.choosing import choose
 from policies.model.eviction import Limit
 from policies.values.evictions import Overload, Proposal
@@ -59,7 +58,7 @@ def test_first_pod_of_a_sufficient_set_goes():
     (found,) = outcomes([HOG, *small(5)])
 
     assert found.victim.candidate.reason.endswith("and 2 more may follow")
-    assert found.victim.candidate.evidence[OUTSTANDING] == pytest.approx(0.09)
+    assert found.victim.candidate.evidence["set.outstanding"] == pytest.approx(0.09)
 
 
 @pytest.mark.parametrize(
@@ -92,10 +91,10 @@ def test_nothing_moves_without_a_set_that_could_really_go(shares, changes):
 @pytest.mark.parametrize(
     ("ago", "evidence", "goes"),
     [
-        pytest.param(300, {OUTSTANDING: 0.05, "node.cpu": 1.36}, True, id="the set goes on"),
+        pytest.param(300, {"set.outstanding": 0.05, "node.cpu": 1.36}, True, id="the set goes on"),
         pytest.param(300, {"node.cpu": 1.6}, False, id="the last move was sufficient alone"),
-        pytest.param(300, {OUTSTANDING: 0.05, "node.cpu": 1.2}, False, id="the node has become hotter"),
-        pytest.param(4000, {OUTSTANDING: 0.05, "node.cpu": 1.36}, False, id="too long ago"),
+        pytest.param(300, {"set.outstanding": 0.05, "node.cpu": 1.2}, False, id="the node has become hotter"),
+        pytest.param(4000, {"set.outstanding": 0.05, "node.cpu": 1.36}, False, id="too long ago"),
     ],
 )
 def test_set_that_has_begun_owes_only_its_remainder(ago, evidence, goes):

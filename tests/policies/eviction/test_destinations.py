@@ -5,12 +5,11 @@ from typing import Any
 import pytest
 
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.rules.departures import evidence
 from policies.eviction.verdict.destinations import DestinationSearch, destinations
 from policies.model.buoyancy import Buoyancy
 from policies.model.signals import ResourceSignal
 from policies.values.cluster import Node
-from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim
+from policies.values.evictions import Candidate, EvictionRecord, Landing, RecordState, Victim, as_evidence
 from policies.values.pods import Phase, Pod
 from policies.values.resources import CPU as CPU_RESOURCE
 from policies.values.resources import NOTHING
@@ -190,7 +189,7 @@ def test_pod_without_pressure_does_not_relieve_a_node_under_pressure(rule, press
         name: make_standing(name, demand, contested="psi", scores={"psi": demand / 4})
         for name, demand in {"n1": 4.6, "n2": 1.0}.items()
     }
-    candidate = make_candidate(cpu=None, rule=rule, evidence=evidence(node={}, pod={"psi": pressure}))
+    candidate = make_candidate(cpu=None, rule=rule, evidence=as_evidence(node_scores={}, pod_scores={"psi": pressure}))
 
     assert _names(_search(standings, candidate=candidate, policy=policy)) == found
 

@@ -9,6 +9,7 @@ from policies.eviction.moves import MoveState, after_refusal, is_stray, last_ref
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import RecordState, Refusal
+from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import NO_EVICT, Constraints, Owner, Phase, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import SURGE, Cause, Detachment, Strategy, Surge, SurgePhase
@@ -219,3 +220,42 @@ def test_deadline_leaves_time_for_min_ready_seconds():
     surge = moves.begin(make_candidate(make_pod("old")), context)
 
     assert (surge.phase, surge.deadline, surge.generation) == (SurgePhase.RECORDED, NOW + 1500, 3)
+
+
+@pytest.mark.parametrize(
+    ("reason", "bound_for", "cause"),
+    [
+        ("ImagePullBackOff", 120, Cause.NOT_READY),
+        ("CrashLoopBackOff", 120, Cause.NOT_READY),
+        ("ImagePullBackOff", 119, None),
+        ("ContainerCreating", 400, None),
+    ],
+)
+def test_replacement_that_keeps_failing_is_not_awaited_until_the_deadline(reason, bound_for, cause):
+    new = UNREADY | {"bound_at": NOW - bound_for, "health": PodHealth(containers=(ContainerHealth(state=reason),))}
+
+    assert next_step(record(), state(new=new)).surge.cause is cause
+
+
+@pytest.mark.parametrize(
+    ("seen", "waited", "cause"),
+    [
+        ({"replacement": "new", "landed_on": "n2"}, 600, Cause.NOT_READY),
+        ({"replacement": "new"}, 600, Cause.UNSCHEDULABLE),
+        ({}, 600, Cause.NOT_CREATED),
+        ({"replacement": "new", "landed_on": "n2"}, 599, Cause.PLAN_ENDED),
+        ({"replacement": "new", "landed_on": "n2", "ready_ago": 1}, 600, Cause.PLAN_ENDED),
+    ],
+)
+def test_overdue_replacement_counts_as_failed_when_its_plan_ends(seen, waited, cause):
+    assert moves.cause_of_ending(record(**seen), make_policy(), now=BEGAN + waited) is cause
+
+
+@pytest.mark.parametrize(("most", "rail"), [(1, None), (0, "limits")])
+def test_surge_keeps_its_place_unless_the_limit_forbids_all_evictions(most, rail):
+    policy = make_policy(surge=ON, limits=[{"scope": "namespace", "max": most, "window": "10m"}])
+    context = state(policy=policy, records=(make_record("other", workload="api", rule="plan"),)).context
+
+    refusal = last_refusal(make_candidate(context.cluster.pods["uid-old"], replacement="uid-new"), context)
+
+    assert (refusal and refusal.rail) == rail

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.choosing import choose
-from policies.eviction.placeholders import PREEMPTS, find_placeholders
+from policies.eviction.placeholders import find_placeholders
 from policies.eviction.verdict.judging import recheck
 from policies.values.cluster import Pdb
 from policies.values.pods import Owner
@@ -85,7 +85,7 @@ def test_veto_on_the_placeholder_stops_an_eviction_that_was_decided():
     web = make_replicas(nodes=["n1"] * 3)
     (outcome,) = choose([make_proposal(web[0])], situation(web), STANDINGS, {"n1"})
 
-    assert outcome.victim.candidate.evidence[PREEMPTS] == -10
+    assert outcome.victim.candidate.evidence["destination.preemptsUpTo"] == -10
     assert recheck(outcome.victim, situation(web), STANDINGS, {"n1"}) is None
     assert recheck(outcome.victim, situation(web, VETOED), STANDINGS, {"n1"}).rail == "no-destination"
 

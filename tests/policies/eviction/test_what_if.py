@@ -9,8 +9,9 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.rails.order import RAILS, Rail
 from policies.eviction.what_if import nearest_changes
+from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scope import Namespaces, Scope
-from policies.values.cluster import WorkloadRef
+from policies.values.cluster import Taint, WorkloadRef
 from policies.values.evictions import RecordState, Refusal
 from policies.values.pods import NodeVolume
 from tests.builders import NOW, make_node, make_pod
@@ -157,3 +158,15 @@ def test_a_namespace_that_is_not_included_can_be_added():
     assert leaves(changed(replace(make_case(), history=None), policy=policy)) == {
         "default is added to scope.namespaces.include": ()
     }
+
+
+def test_a_higher_maximum_allows_for_the_places_that_are_kept():
+    records = tuple(make_record(name=f"r{at}", pod_uid=f"u{at}", node=f"m{at}", workload=None) for at in range(3))
+    case = make_case(load=0.1, records=records)
+    tainted = replace(case.context.cluster.nodes["n1"], taints=(Taint(key="old", value="", effect="NoSchedule"),))
+    cluster = replace(case.context.cluster, nodes={"n1": tainted, "n2": make_node("n2")})
+    policy = case.context.policy.model_copy(update={"rules": {"nodeTaints": RULE_TYPES["nodeTaints"]()}})
+
+    found = leaves(replace(case, context=replace(case.context, cluster=cluster, policy=policy)))
+
+    assert found["eviction.limits allows 6 per namespace in 10m"] == ()

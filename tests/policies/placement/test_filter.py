@@ -19,13 +19,14 @@ from policies.placement.filter import (
     most_refusals,
 )
 from policies.plans.in_force import PlanInForce
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Constraints, Owner, Pod, PodTerm
 from policies.values.resources import LabelSelector
 from policies.values.signals import NodeStanding
-from tests.builders import make_pod
+from tests.builders import make_node, make_pod
 from tests.policies.placement.cases import OWN_NAMESPACE, fleets, make_standing, make_view, requests
 from tests.policies.placement.planned import FORCE, NAMES, NODES, TIGHT
-from tests.policies.plans.making import in_force, look_at, make_plan, make_quota, pending
+from tests.policies.plans.making import in_force, look_at, make_plan, make_quota, moving_off, pending
 
 
 @pytest.mark.parametrize(
@@ -73,14 +74,29 @@ def test_a_planned_pod_gets_its_node_although_that_is_congested_and_its_workload
     assert decision.refused == {Reason.PLANNED: ["n2", "n3"]}
 
 
-def test_a_planned_pod_waits_where_its_node_is_not_offered() -> None:
-    sight = look_at(pending("a"), FORCE)
+@pytest.mark.parametrize(
+    ("is_replacement", "offered", "passed"),
+    [
+        (False, ["source", "congested", "cool"], ["source", "cool"]),
+        (False, ["congested"], ["congested"]),
+        (False, ["reserved"], []),
+        (True, ["source", "closed", "congested", "reserved", "cool"], ["cool"]),
+        (True, ["source", "closed", "congested"], []),
+    ],
+)
+def test_a_planned_pod_uses_unreserved_room_while_its_node_is_not_offered(
+    is_replacement: bool,  # noqa: FBT001  # a parameter of the test
+    offered: list[str],
+    passed: list[str],
+) -> None:
+    nodes = [*map(make_node, ("n1", "source", "congested", "cool")), make_node("reserved", cpu=150)]
+    nodes.append(make_node("closed", taints=(CLOSED_TAINT,)))
+    plan = make_plan(make_quota(), make_quota("db", "reserved"))
+    sight = look_at(pending("a"), in_force(moving_off("source", plan) if is_replacement else plan, nodes), nodes=nodes)
 
-    decision = decide_filter(pending("a"), ["n2"], make_view(plan=sight))
+    decision = decide_filter(pending("a"), offered, make_view(make_standing("congested", 0.05), plan=sight))
 
-    assert decision.passed == []
-    assert decision.kept_waiting
-    assert not decision.emptied
+    assert (decision.passed, decision.kept_waiting) == (passed, not passed)
 
 
 def test_a_planned_pod_is_kept_off_the_node_that_it_was_nominated_to() -> None:

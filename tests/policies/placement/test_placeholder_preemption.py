@@ -2,7 +2,6 @@
 
 import pytest
 
-from policies.eviction.placeholders import PREEMPTS
 from policies.placement.filter import PlacementView, decide_filter
 from policies.placement.placeholders import expected_preemption
 from policies.placement.preempt import PreemptionOption, decide_preempt
@@ -10,7 +9,7 @@ from policies.scope import PodScope
 from tests.builders import NOW, make_pod
 from tests.policies.situations import make_policy, make_record
 
-RECORD = make_record(evidence={PREEMPTS: -10.0}, alternatives=("n2",))
+RECORD = make_record(evidence={"destination.preemptsUpTo": -10.0}, alternatives=("n2",))
 
 
 def replacement(**changes):

@@ -1,6 +1,7 @@
 """Plans for tests: entries, quotas and pins of small pods, and a plan in force over nodes and pods."""
 
 from collections.abc import Iterable
+from dataclasses import replace
 from typing import Any
 
 from policies.plans.claims import Claims
@@ -65,3 +66,8 @@ def look_at(
 def pending(name: str, workload: str = "web", **changes: Any) -> Pod:
     """Return a pod that waits for a node."""
     return make_pod(name, node=None, workload=workload, **changes)
+
+
+def moving_off(source: str, plan: Plan) -> Plan:
+    """Return the plan with a move of `web` from `source` to n1. The replacement waits rather than go back."""
+    return replace(plan, entries=(make_entry(make_pod("old", node=source), "n1"),))

@@ -7,8 +7,8 @@ import pytest
 from policies.plans.progress import progress
 from policies.values.plans import PlanProgress
 from policies.values.pods import Owner, Phase, Pod
-from tests.builders import make_node, make_pod
-from tests.policies.plans.plan_builders import the_papers_plan, with_node, with_pods
+from tests.builders import make_cluster, make_node, make_pod
+from tests.policies.plans.plan_builders import make_plan, the_papers_plan, with_node, with_pods
 from tests.policies.plans.under_way import ALL_BOUND, BEFORE, BIG_BOUND, GONE, WAITING, bare, pinned, seen
 
 
@@ -59,16 +59,47 @@ def test_a_bare_pod_that_was_deleted_ends_it(pod: Pod | None) -> None:
     assert progress(plan, now).abort == "default/bare, to be placed on n1, was deleted"
 
 
-def test_a_bare_pod_on_another_node_ends_it() -> None:
+def test_a_bare_pod_on_another_node_completes_it() -> None:
     plan, before = pinned()
 
-    abort = progress(plan, with_pods(before, bare(node="n2"))).abort
+    found = progress(plan, with_pods(before, bare(node="n2")))
 
-    assert abort == "default/bare was bound to n2, but the plan places it on n1"
+    assert (found.done, found.abort) == (True, None)
 
 
-def test_pods_where_the_plan_does_not_want_them_end_it() -> None:
-    stray = with_pods(GONE, make_pod("web-x", node="n3", cpu=400))
+def test_a_replacement_on_a_third_node_leaves_the_waiting_pod_its_room() -> None:
+    found = seen(with_pods(GONE, make_pod("web-x", node="n3", cpu=400)))
+
+    assert (found.waiting, found.abort) == (("n2 has 0 of 1 pod of ReplicaSet default/big-rs",), None)
+
+
+@pytest.mark.parametrize("bare_pod", [False, True])
+def test_only_the_steps_for_a_pod_that_found_room_elsewhere_are_dropped(bare_pod: bool) -> None:  # noqa: FBT001  # a case
+    first = make_pod("first", node=None, workload="first", **({"owner": None} if bare_pod else {}))
+    pods = [first, make_pod("second", node=None, workload="second")]
+    pods += [make_pod(name, node=node, workload=name) for name, node in (("a", "n1"), ("b", "n2"))]
+    before = make_cluster(map(make_node, ("n1", "n2", "n3", "new")), pods)
+    plan = make_plan(before, move={"a": "n3", "b": "n3"}, place={"first": "n1", "second": "n2"})
+
+    found = progress(plan, with_pods(before, replace(first, node="new")), before=before)
+
+    assert ([step.pod for step in found.standing], found.abort) == (["b"], None)
+
+
+@pytest.mark.parametrize(("landed", "left"), [(None, ["aside", "other"]), ("new", ["other"])])
+def test_a_move_that_only_made_way_for_a_replacement_is_dropped(landed: str | None, left: list[str]) -> None:
+    places = {"hot": "n1", "aside": "n2", "other": "n1"}
+    pods = [make_pod(name, node=node, workload=name) for name, node in places.items()]
+    before = make_cluster(map(make_node, ("n1", "n2", "n3", "new")), pods)
+    plan = make_plan(before, move={"hot": "n2", "aside": "n3", "other": "n3"}, trigger="relief")
+
+    found = progress(plan, with_pods(before, make_pod("hot-x", node=landed, workload="hot"), without=["hot"]))
+
+    assert ([step.pod for step in found.standing], found.abort) == (left, None)
+
+
+def test_a_replacement_on_its_source_ends_it() -> None:
+    stray = with_pods(GONE, make_pod("web-x", node="n2", cpu=400))
 
     assert seen(stray).abort == "ReplicaSet default/web-rs has 1 pod on unplanned nodes"
 

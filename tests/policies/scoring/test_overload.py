@@ -79,6 +79,14 @@ def test_swap_gains_as_much_as_moving_the_difference():
     assert swap[0].tolist() == pytest.approx([move_gains(loads, 0, np.full((1, 2), 2.0))[0, 1], -np.inf])
 
 
+def test_swap_of_nearly_equal_pods_is_not_allowed_on_a_full_node():
+    loads = nodes([10, 10], [5, 5])
+
+    swap = swap_gains(loads, 0, np.full((1, 2), 2.3), partner_use=np.full((1, 2), 2.0), partner_nodes=np.array([1]))
+
+    assert swap.tolist() == [[-np.inf]]
+
+
 def test_price_rises_with_the_moves_per_pod():
     model = RiskModel(price=0.01, doubling=0.05)
 

@@ -9,7 +9,7 @@ bayplan.exits:
   BadSnapshot: message
   NotInstalled: message
 bayplan.extender:
-  AdminAddress: '*, host, port'
+  AdminAddress: '*, host, port, page=, private_diagnostics='
 bayplan.lazy:
   Lazy: module, attribute, help
   LazyGroup: '*args, table, **kwargs'
@@ -71,15 +71,15 @@ descheduler.cycle:
   ClusterSource: '*args, **kwargs'
   MeasurementSink: '*args, **kwargs'
   CycleDependencies: '*, api, clusters, signals, keeper, reporter, events, metrics, clock, leads, stopping, policy, pause, own_namespace, seed=, rules=, gate=, ask=,
-    tell_plans='
+    tell_plans=, rejection=, tell_handover='
   Recheck: tools, scene, again, at
 descheduler.decisions:
   Kind: '*, EVICTED=, OBSERVED=, UNKNOWN=, REFUSED='
   Decision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence='
-  CycleResult: '*, at, mode, policy_hash, leading, duration=, decisions=, landed=, troubles='
+  CycleResult: '*, at, mode, policy_hash, leading, duration=, decisions=, landed=, troubles=, status=, moves=, judged=, top_users='
   decisions_of: outcomes, attempts
-  DecisionKind: '*, EVICTED=, OBSERVED=, UNKNOWN=, REFUSED='
-  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence='
+  DecisionKind: '*, EVICTED=, OBSERVED=, SURGING=, UNKNOWN=, REFUSED='
+  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, evidence=, surge='
   notices: result, cluster
   DecisionLogger: ''
   describe_surge: record
@@ -94,15 +94,15 @@ descheduler.eventing:
   EventWriter: api, *, instance, clock, repeat=, most=
 descheduler.evictor:
   Evictor: '*args, **kwargs'
-  ApiEvictor: api, *, barred
+  ApiEvictor: api, *, barred, halted=
   barring: '*, leads, stopping, outdated'
   RecordingEvictor: api
   look: api, pod
   still_runs: api, pod
   pod_path: pod
-  AnswerKind: '*, ACCEPTED=, BACKGROUND=, OBSERVED=, NOT_CALLED=, NOT_REACHED=, GIVEN_UP=, GONE=, REPLACED=, TERMINATING=, VETOED=, BARRED=, CONFLICT=, BUDGET=, BUDGET_UNSETTLED=,
-    THROTTLED=, FORBIDDEN=, SEVERAL_BUDGETS=, UNKNOWN=, OTHER='
-  EvictionAnswer: kind, text=, retry_after=
+  AnswerKind: '*, ACCEPTED=, BACKGROUND=, OBSERVED=, DETACHED=, NOT_CALLED=, NOT_REACHED=, GIVEN_UP=, GONE=, REPLACED=, TERMINATING=, VETOED=, BARRED=, CONFLICT=,
+    BUDGET=, BUDGET_UNSETTLED=, THROTTLED=, FORBIDDEN=, SEVERAL_BUDGETS=, DENIED=, UNKNOWN=, OTHER='
+  EvictionAnswer: kind, text=, retry_after=, timed_out=
   classify: error
   last_check_for: '*, leads, stopping, outdated'
   recheck_pod: api, pod
@@ -130,13 +130,13 @@ descheduler.metrics:
   grids: history
 descheduler.observing:
   Scene: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles='
-  evaluate: cluster, ledger, history, policy
+  evaluate: cluster, ledger, history, policy, *, inhabitants=
   on_one_clock: cluster, ledger
-  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed='
+  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed=, idle=, expected=, controls=, top_users='
   requested_by_workload: pods
-  inventory_of: cluster
+  inventory_of: cluster, inhabitants=
   history_scope: cluster, ledger, policy
-  propose: scene, rules=
+  propose: scene, rules=, *, context=
   measure_landed: scene
   settling_time: policy
   without_destination: outcome
@@ -613,7 +613,7 @@ descheduler.recording:
   forgettable: records, policy, *, now
   is_open: record
 descheduler.reporting:
-  Reporter: api, *, namespace
+  Reporter: api, *, namespace, clock=
   last_plan: plan
   last_run: result
   added: totals, result
@@ -643,7 +643,7 @@ descheduler.verifying:
   LandingTimes: '*, ready_for, timeout'
   HeadroomAndSlack: '*, headroom, slack'
 extender.admin:
-  create_admin_app: readiness, registry, explain
+  create_admin_app: readiness, registry, explain, *, nodes=, private_diagnostics=
   AdminServer: app, *, host, port
   Readiness: '*, rulings, health, conditions, remarks, plan='
 extender.app:
@@ -665,7 +665,7 @@ extender.codec:
   NodesRequest: pod, names, items=
   Victims: uids, violations, priorities
   PreemptRequest: pod, nodes, whole=
-  read_nodes_request: body
+  read_nodes_request: body, decode=
   read_preempt_request: body
   filter_answer: request, decision
   pass_all: request
@@ -695,7 +695,7 @@ extender.ledger:
 extender.memory:
   Memory: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
   ReplicaState: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
-  watched_kinds: namespace
+  watched_kinds: namespace, pods=
   WatchDispatcher: '*, memory, clock'
 extender.metrics:
   Fault: '*, MALFORMED=, UNREADABLE_POD=, INTERNAL=, TOO_LARGE='
@@ -750,7 +750,7 @@ extender.sampling:
 extender.service:
   Surroundings: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock='
   Service: around
-  ExtenderDependencies: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock=, run_probes=, page='
+  ExtenderDependencies: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock=, run_probes=, page=, private_diagnostics='
   ExtenderService: around
 extender.serving:
   Served: '*args, **kwargs'
@@ -907,7 +907,7 @@ policies.feasibility.node_state:
 policies.feasibility.node_usable:
   closures: _pod, occupancy
 policies.feasibility.occupancy:
-  Occupancy: view
+  Occupancy: view, *, ignored=
   NodeRows: nodes
   term_matches_pod: term, pod, cluster, *, unknown
   LabelGroup: pods=
@@ -961,7 +961,7 @@ policies.model.eviction:
   Eviction: '*, mode=, paused=, limits=, victimsPerNode=, minReadyReplicas=, minPodAge=, readyFor=, consecutive=, coolDown=, onlyIfNodeBelow=, maxBreachedShare=,
     fallBack=, destination=, netGain=, maxUnusableNodes=, evictPodsWithClaims=, protectedNamespaces=, retryFor=, landingTimeout=, maxRecords='
   Steering: '*, avoidSource='
-  Limit: '*, scope, max, window'
+  Limit: '*, scope, max, window, orShare='
   duplicate_limits: limits
   limit_warnings: limits
   CoolDown: '*, initial=, factor=, max='
@@ -998,10 +998,10 @@ policies.model.loading:
   Loaded: '*, policy, hash, warnings='
   load: text, *, file
   fields_by_yaml_key: section
-  section_at: at, root=
-  field_at: at, root=
-  describe_validation_error: error, *, written, root=
-  LoadedPolicy: '*, policy, hash, warnings=, broken='
+  section_at: at, root=, *, data=
+  field_at: at, root=, *, data=
+  describe_validation_error: error, *, written, root=, data=
+  LoadedPolicy: '*, policy, hash, warnings=, broken=, preset='
   validate_document: document, root
   policy_to_dict: policy
   dump: policy
@@ -1145,9 +1145,9 @@ policies.plans.converging:
   deadline: plan, evicted_at, *, since, realise_within
 policies.plans.end_state:
   EndState: '*, cluster, coming='
-  end_state: plan, cluster
+  end_state: plan, cluster, *, scheduler=
   why_not: plan, cluster
-  check_end_state: plan, cluster
+  check_end_state: plan, cluster, *, scheduler=
 policies.plans.force:
   PlanInForce: plan, nodes, pods=
 policies.plans.gains:
@@ -1223,7 +1223,7 @@ policies.plans.reservations:
   terminating_predecessors: plan, pods, *, left=
   unbound_pins: plan, pods
   Reservation: '*, whom, count, priority, requests=, host_ports='
-  NodeTargets: '*, quotas=, pins='
+  NodeTargets: '*, quotas=, pins=, kinds='
   UnreservedCapacity: left, host_ports=
   NodeReservations: '*, free=, promises=, nominated='
   scale_requests: requests, count
@@ -1384,13 +1384,13 @@ policies.values.pdbs:
 policies.values.plans:
   PlanPhase: '*, COMPUTING=, INSTALLING=, EVICTING=, REALISING=, COMPLETED=, TIMED_OUT=, ABORTED='
   PlanAction: '*, PLACE=, MOVE=, EVICT='
-  PlanEntry: '*, action, namespace, pod, uid, source=, target=, workload=, controller=, requests=, host_ports=, priority=, grace_seconds=, reason='
+  PlanEntry: '*, action, namespace, pod, uid, source=, target=, workload=, controller=, requests=, host_ports=, priority=, grace_seconds=, reason=, surge='
   Quota: '*, controller, node, wanted, requests=, host_ports=, priority='
-  Headcount: '*, controller, requests, unplaced, replicas='
+  Headcount: '*, controller, requests, unplaced, replicas=, or_smaller='
   PlanCondition: '*, kind, met, reason=, message=, at='
   PlanProgress: '*, placed=, moved=, evicted='
-  Plan: '*, name, uid=, revision=, phase=, reason=, trigger=, hold=, blocking=, observing=, entries=, quotas=, headcounts=, abort=, writer=, policy_hash=, started_at=,
-    finished_at=, vector=, progress=, conditions=, resource_version='
+  Plan: '*, name, uid=, revision=, phase=, reason=, trigger=, hold=, blocking=, block_for=, observing=, entries=, quotas=, headcounts=, ignored_resources=, preempts_up_to=,
+    abort=, writer=, policy_hash=, started_at=, finished_at=, vector=, progress=, conditions=, resource_version='
   PlanSlot: '*, plan=, plan_uid=, revision=, holder=, renewal=, resource_version='
 policies.values.pods:
   Phase: '*, PENDING=, RUNNING=, SUCCEEDED=, FAILED=, UNKNOWN='
@@ -1399,15 +1399,15 @@ policies.values.pods:
   PodTerm: topology_key, selector, namespaces=, namespace_selector=
   SpreadConstraint: topology_key, max_skew, selector, min_domains=, honour_affinity=, honour_taints=
   HostPort: port, protocol=, address=
-  Constraints: '*, node_selector=, node_terms=, tolerations=, affinity=, anti_affinity=, spread=, host_ports='
+  Constraints: '*, node_selector=, node_terms=, tolerations=, affinity=, anti_affinity=, spread=, host_ports=, node_features=, added_node_terms=, preferences='
   Pod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=, ready_since=,
-    unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, requests=, constraints=, local_storage=,
-    claims=, disks=, devices='
+    unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, constraints=, local_storage=,
+    node_volumes=, claims=, disks=, devices=, groups=, request_parts=, as_created=, soft_spread=, detached=, health='
   relevant_annotations: annotations
   volume_names: value
   duration: value
   Group: '*, kind, namespace, name, minimum=, singly=, whole='
-  NodeVolume: '*, name, host_path=, memory=, size_limit='
+  NodeVolume: '*, name, host_path=, memory=, size_limit=, mounts='
   live_pods: pods
   Preferences: '*, nodes=, pods=, spread='
 policies.values.quantities:
@@ -1446,8 +1446,8 @@ policies.values.selectors:
 policies.values.signals:
   Freshness: '*, FRESH=, STALE=, MISSING=, NAN='
   Grid: '*, objects=, values, states, ages, verified=, row='
-  ResourceReadings: '*, node, pressure=, pod=, workload='
-  SignalHistory: '*, times, step, resources=, slos=, failures='
+  ResourceReadings: '*, node, pressure=, pod=, workload=, history='
+  SignalHistory: '*, times, step, resources=, slos=, failures=, lost=, rate_windows='
   Traces: '*, times=, use=, nodes='
   Undecided: '*, resources, slos'
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
@@ -1458,7 +1458,7 @@ policies.values.standings:
   NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
 policies.values.volumes:
   Attachment: driver, volume
-  Claim: '*, namespace, name, volume=, node=, storage_class=, access_modes='
+  Claim: '*, namespace, name, volume=, node=, storage_class=, access_modes=, owners=, terminating='
   Volume: '*, name, node_terms=, driver=, handle=, local='
   StorageClass: '*, name, waits_for_first_consumer=, allowed_topologies=, driver=, static='
   CsiNode: '*, name, attachable=, drivers='
@@ -1621,10 +1621,10 @@ sources.kube.calling:
   open_stream: pool, call, timeout
   json_lines: response, call
 sources.kube.client:
-  connect: kubeconfig=
-  KubeClient: kubeconfig
+  connect: kubeconfig=, *, trim=, context=
+  KubeClient: kubeconfig, *, trim=, context=
   PreparedApiRequest: '*, method, url, headers, body='
-  exchange: pool, call, timeout
+  exchange: pool, call, timeout, *, trim=
   open_stream: pool, call, timeout
   json_lines: response, call
 sources.kube.cluster_watch:
@@ -1632,10 +1632,10 @@ sources.kube.cluster_watch:
   WatchSettings: '*, kinds=, server_time=, health=, clock=, stale_after=, seed='
   ClusterWatch: api, *, settings=, on_change=
 sources.kube.credentials:
-  load: kubeconfig
+  load: kubeconfig, *, context=
   authorization: configuration
   kubeconfig_files: given
-  apply_kubeconfig: given, configuration
+  apply_kubeconfig: given, configuration, *, context=
   KubeConfiguration: host=, api_key=, api_key_prefix=, username=, password=, access_token=, server_index=, server_variables=, server_operation_index=, server_operation_variables=,
     ignore_operation_servers=, ssl_ca_cert=, retries=, ca_cert_data=, cert_file=, key_file=, verify_ssl=, assert_hostname=, tls_server_name=, connection_pool_maxsize=,
     proxy=, no_proxy=, proxy_headers=, proxy_ssl_context=, safe_chars_for_path_param=, client_side_validation=, socket_options=, datetime_format=, date_format=, *,
@@ -1729,7 +1729,7 @@ sources.kube.listing:
   RawList: items, date, resource_version=
   Listed: '*, values, resource_version, skipped='
   raw_pages: api, path, *, limit=, select=
-  list_raw: api, path, *, limit=
+  list_raw: api, path, *, limit=, select=
   list_kind: api, kind, *, path=, select=
   list_cluster: api, *, kinds=, server_time=
   WatchedKind: '*, name, path, decode, key, page=, select=, older=, optional='
@@ -1832,19 +1832,19 @@ sources.signals.opening:
   open_signals: policy, inventory, *, api=, clock=
   keeps_reader: old, new
 sources.signals.probing:
-  Probe: '*, name, query, series=, matched=, trouble='
+  Probe: '*, name, query, series=, matched=, trouble=, kind=, expected=, fresh=, age=, interval=, window=, warnings='
   probe: policy, source, inventory, *, at
-  Targets: '*, at, inventory, expected='
-  Report: '*, policy, probes=, lost=, troubles='
+  Targets: '*, at, inventory, expected=, left_out=, by_node='
+  Report: '*, policy, probes=, lost=, troubles=, left_out='
   probe_prometheus: policy, source, targets
   probe_metrics_server: policy, api, targets
   probe_kubelets: policy, api, targets
 sources.signals.prometheus_reader:
   QuerySource: '*args, **kwargs'
-  PrometheusReader: policy, source, inventory, *, clock=
+  PrometheusReader: policy, source, inventory, *, clock=, asker=
   Namings: policy, inventory
   QueryRound: '*, asked, tables, errors, times'
-  NameResolvers: policy, inventory
+  NameResolvers: policy, inventory, *, nodes=
   clock_skew: dated, *, at, began
 sources.signals.queries:
   resource_queries: policy, fields, *, resource=
@@ -1868,7 +1868,7 @@ sources.signals.queries:
 sources.signals.reader:
   SignalReader: '*args, **kwargs'
   OpenReader: '*args, **kwargs'
-  Inventory: '*, nodes=, pods='
+  Inventory: '*, nodes=, pods=, history=, traces='
   HistoryScope: '*, slo_evaluations, undecided'
   TraceScope: '*, nodes, pods'
   QueryErrorLog: ''
@@ -1884,7 +1884,7 @@ sources.snapshots.flaws:
   members_at: at
   shown: value
 sources.snapshots.masking:
-  mask: snapshot, *, salt
+  mask: snapshot, *, salt, ignored=
   name_masker: salt
 sources.snapshots.reading:
   read_snapshot: path
@@ -1900,13 +1900,13 @@ sources.snapshots.reading:
   snapshot_in: content, path
   read_kubectl_files: paths, *, read=
 sources.snapshots.snapshot:
-  Snapshot: '*, cluster, records=, standings=, use='
+  Snapshot: '*, cluster, records=, standings=, use=, deviations=, lacks='
   Document: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
     namespace_labels=, unreadable=, records=, standings=, use='
   document: snapshot
   snapshot_of: saved
-  SnapshotDocument: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
-    dra_resources=, namespace_labels=, groups=, unreadable=, records=, standings=, use='
+  SnapshotDocument: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, templates=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=,
+    volume_attachments=, dra_resources=, namespace_labels=, enrolled=, groups=, unreadable=, records=, standings=, use=, deviations='
   dump_snapshot: snapshot
   write_snapshot: snapshot, path
   write_private: content, path
@@ -1929,7 +1929,7 @@ bayplan.cli:
 bayplan.common:
   LogLevel: '*, DEBUG=, INFO=, WARNING=, ERROR='
   LogFormat: '*, TEXT=, JSON='
-  ProcessSettings: '*, kubeconfig=, policy=, log_level=, log_format=, namespace=, pod_name=, node_name='
+  ProcessSettings: '*, kubeconfig=, policy=, log_level=, log_format=, namespace=, pod_name=, node_name=, context='
   duration: _ctx, _param, text
   default_kubeconfig_path: ''
   in_pod: ''
@@ -1968,7 +1968,7 @@ bayplan.doctor.crds:
   render: folder
   check_crds: site
 bayplan.doctor.findings:
-  Severity: '*, ERROR=, UNCHECKED=, WARNING='
+  Severity: '*, ERROR=, UNCHECKED=, WARNING=, NOTE='
   Finding: severity, seen, fix
   error: seen, fix
   warning: seen, fix
@@ -1988,7 +1988,7 @@ bayplan.doctor.pods:
   check_evictable: site
   check_reservations: site
 bayplan.doctor.replicas:
-  ReplicaStatus: '*, name, readyz=, samples=, failure='
+  ReplicaStatus: '*, name, readyz=, samples=, failure=, remarks_failure='
   read_replicas: get_page, pods
 bayplan.doctor.rights:
   NeededRight: verb, resource, namespace=, name=
@@ -1998,7 +1998,7 @@ bayplan.doctor.rights:
   is_allowed: installation, account, right
 bayplan.doctor.scheduler:
   ExtenderEntry: '*, urlPrefix=, filterVerb=, prioritizeVerb=, preemptVerb=, bindVerb=, httpTimeout=, nodeCacheCapable=, ignorable=, managedResources='
-  ProfileEntry: '*, schedulerName=, percentageOfNodesToScore='
+  ProfileEntry: '*, schedulerName=, percentageOfNodesToScore=, plugins=, pluginConfig='
   LeaderElectionEntry: '*, leaderElect=, resourceNamespace=, resourceName='
   KubeSchedulerConfiguration: '*, origin, extenders=, profiles=, percentageOfNodesToScore=, leaderElection='
   parse_configuration: text, origin
@@ -2054,7 +2054,7 @@ bayplan.policy_live:
   as_json: report
   print_report: report
 bayplan.trials.printing:
-  TrialReport: '*, source, seed, duration, notes, start=, outcomes='
+  TrialReport: '*, source, seed, duration, notes, start=, description=, outcomes='
   report_as_dict: report
   print_report: report, out
   total_rows: outcomes
@@ -2069,7 +2069,7 @@ descheduler.evicting:
   RetryBackoff: '*, first=, factor=, longest=, jitter='
   EvictionAttempt: '*, victim, record=, answer=, refusal='
   Revalidate: '*args, **kwargs'
-  EvictionOptions: '*, observing, evictor, retry_for, good_for, draft, waited_for='
+  EvictionOptions: '*, observing, evictor, retry_for, good_for, draft, waited_for=, mover=, plan=, announce='
   EvictionDependencies: '*, keeper, leads, stopping, outdated, pause, clock, rng, pauses='
   evict_victims: victims, *, orders, hands, revalidate
   draft_record: victim, *, policy_hash
@@ -2083,20 +2083,21 @@ descheduler.plans.cluster_view:
   IncrementalPlanView: watch, plan, clock
   WatchingClusterReader: watch, api, clock
   ListingClusterReader: api, clock
-  ScalableOwnersReader: sight, scales, policy
+  ScalableOwnersReader: sight, scales, policy, enrolment=
 descheduler.plans.constraints:
   Eligibility: sets, of
-  eligibility: layout, demand
+  eligibility: layout, demand, *, within=
   host_port_constraints: layout
   anti_affinity_constraints: layout
   affinity_constraints: layout
-  spreads: layout
+  spreads: layout, *, pods=
   budgets: layout
   most_disruptions: layout
 descheduler.plans.context:
   PlanMetrics: registry
   ClusterReader: '*args, **kwargs'
-  PlanDependencies: '*, api, namespace, sight, store, slot, replicas, keeper, events, reporter, metrics, gate, clock, leads, stopping, policy, pause, rng='
+  PlanDependencies: '*, api, namespace, sight, store, slot, replicas, keeper, events, reporter, metrics, gate, clock, leads, stopping, policy, pause, measured_nodes=,
+    rng=, rejection='
 descheduler.plans.dry_run:
   PricePoint: '*, price, placed=, moved=, evicted=, proof=, seconds='
   RoomDryRun: '*, now, after, computed, moves_left, waits'
@@ -2120,19 +2121,19 @@ descheduler.plans.from_solution:
   quotas_and_headcounts: built, assignment, kinds
   to_plan: built, solution, template
 descheduler.plans.guard:
-  PlanGuard: tools, plan, policy_hash, good_until=
+  PlanGuard: tools, plan, policy_hash, good_until=, confirmed_until=, requested_for=
   AbortWatcher: guard, _read_at=
   RepairStop: watcher, reason=
   BlockingSolveStop: asked, hearing
   retry_transient: tools, attempt
   GuardedEvictor: guard, stay=
-  PlanEvictions: tools, plan, loaded, *, guard, overtaken=
+  PlanEvictions: tools, plan, loaded, *, guard, overtaken=, purpose=
   victim_of: step, pod, *, rule
   rule_of: plan
 descheduler.plans.layout:
-  PodPartition: '*, movable=, leaving=, pending=, standing=, fixed=, left_out='
-  partition_pods: situation, *, relief=, resting=
-  ProblemLayout: '*, situation, fates, pods'
+  PodPartition: '*, movable=, leaving=, pending=, standing=, fixed=, left_out=, surge_only='
+  partition_pods: situation, *, relief=, resting=, rule=
+  ProblemLayout: '*, situation, fates, pods, arriving='
   gangs: layout
   incomplete_gangs: layout
   grouped: pairs
@@ -2146,7 +2147,7 @@ descheduler.plans.layout:
   expected_replacements: context
   replacement_amounts: layout
 descheduler.plans.measurements:
-  LoadMeasurements: '*, standings=, use=, ratios='
+  LoadMeasurements: '*, ratios=, replicas=, residents=, standings=, use=, idle='
   collect_measurements: scene, *, pods, workloads
 descheduler.plans.outcome:
   StopReason: '*, word, reason, passing=, overtaken='
@@ -2162,7 +2163,7 @@ descheduler.plans.outcome:
   no_plan_events: pods, why
 descheduler.plans.planner:
   PlanRun: inquiry
-  Planner: tools, computer
+  Planner: tools, computer, handover=
 descheduler.plans.printing:
   ObjectiveRow: '*, name, meaning, plan, nothing, bound='
   rows: built, solution
@@ -2177,17 +2178,17 @@ descheduler.plans.printing:
 descheduler.plans.problem:
   load_amounts: layout, measured
   accepting: layout, measured
-  BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources='
-  build: situation, *, measured=, relief=, resting=, placeholders=
+  BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources=, arriving=, preempts_up_to=, surge_only=, misplaced='
+  build: situation, *, measured=, relief=, resting=, placeholders=, misplaced=
   item_of: pod, layout, *, requests, eligible, priorities
 descheduler.plans.recovery:
   UnwrittenResult: '*, plan, word, counted='
   PlanRecovery: tools, _recent=, _settled=, _looked_at=, _doubtful_until=, _owed=, _trouble=
 descheduler.plans.replicas:
-  ObservedLease: '*, name, version, plan, dropped, watched_since, changed_after, changed_at, left_out='
+  ObservedLease: '*, name, version, plan, dropped, watched_since, changed_after, changed_at, left_out=, schedulers='
   Replicas: api, *, namespace, clock
 descheduler.plans.requests:
-  PlanRequest: '*, trigger, relief=, otherwise=, measured=, at='
+  PlanRequest: '*, trigger, relief=, otherwise=, measured=, at=, purpose='
   PlanRequestQueue: _lock=, _waiting=, _asked=, _cancelled=, _computing=, _measured=, _busy=
   StopOnRequest: desk
   relief_request: candidates, measured, *, at
@@ -2198,7 +2199,8 @@ descheduler.plans.room:
   build_for_room: situation, room, *, measured, resting
 descheduler.plans.service:
   PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=
-  PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, open_solver=, on_failed_event='
+  PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, open_solver=, on_failed_event=, rejection=,
+    installed=, handover='
   PlanService: setting, gate
 descheduler.plans.solving:
   SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, for_room=, only_if_quiet=, start='
@@ -2221,7 +2223,7 @@ descheduler.plans.why_not:
   as_fields: verdict
 descheduler.probes:
   ProbeCallbacks: '*, metrics, readiness'
-  ProbeServer: pages, *, host, port
+  ProbeServer: pages, *, host, port, private_diagnostics=
 descheduler.solver.arrays:
   ProblemArrays: '*, requests, room, scale, tier, weight, origin, left, home, running, leaving, keep_first, mask_of, masks, closed, tiers, exact'
   tabulate: problem
@@ -2255,7 +2257,7 @@ descheduler.solver.baselines.repaired:
   PodModel: problem, ground
   RepairedSolver: ''
 descheduler.solver.checker.assignment:
-  ViolationKind: '*, FATE=, CAPACITY=, ELIGIBILITY=, EXCLUSIVE=, SEPARATION=, ATTRACTION=, SPREAD=, GANG=, BUDGET=, EVICTION=, VECTOR=, USAGE=, STEP='
+  ViolationKind: '*, FATE=, CAPACITY=, ELIGIBILITY=, EXCLUSIVE=, SEPARATION=, ATTRACTION=, SPREAD=, GANG=, BUDGET=, EVICTION=, VECTOR=, USAGE=, STEP=, NODE=, MARGIN='
   Violation: '*, rule, where, seen, allowed'
   ResolvedAssignment: '*, problem, assignment, options, steps, places, comers'
   resolve_assignment: problem, assignment, options, steps
@@ -2483,18 +2485,18 @@ extender.active_plan:
   OmissionTracker: ''
 extender.decisions:
   NodeScoreSource: '*args, **kwargs'
-  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room='
+  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room=, reservations=, pins='
   ExtenderHandler: state
   explain: pod, names, *, judge, nodes, objects=
   Gathered: scores, node
 extender.holds:
-  Hold: since, until, asleep=, wakes=
+  Hold: since, until, asleep=, wakes=, congested=
   BuoyancyHolds: ''
   PlanWait: '*, at, pod=, held=, claimed=, kind='
   PlanWaitList: ''
   FirstPreemptCalls: ''
 extender.lease:
-  PlanAcknowledgement: plans, synced, clock
+  PlanAcknowledgement: plans, synced, clock, schedulers=, reservations=
   Replica: namespace, name
   LeaseAnnotations: '*args, **kwargs'
   ReplicaLease: api, replica, *, clock, word
@@ -2516,12 +2518,12 @@ extender.page.timeline:
   describe_rails: report
   describe_record: record
   describe_plan: plan
-  describe_budgets: policy, records, *, now
+  describe_budgets: policy, records, *, now, pods=
   describe_benefits: records
   describe_slo: slo
   describe_rule_budgets: policy, records, *, now
 extender.room:
-  RoomTracker: census, rulings
+  RoomTracker: census, rulings, *, left_out=
 extender.server:
   DirectWebhooks: '*args, **kwargs'
   ServedApplication: '*args, **kwargs'
@@ -2534,11 +2536,11 @@ extender.signal_reader:
 extender.state:
   PodAndNodeCache: '*, memory='
   LedgerCache: ''
-  ReportStatus: '*, totals=, last_run=, last_run_at=, no_plan='
+  ReportStatus: '*, totals=, last_run=, last_run_at=, no_plan=, state=, cause=, stale_at=, consolidation='
   ReportTotals: ''
   decode_report: raw
   decode_totals: raw
-  CompiledPolicy: policy, digest, reach
+  CompiledPolicy: policy, digest, reach, decode_pod=
   CompiledPolicyCache: first
 policies.eviction.choosing:
   choose: proposals, situation, standings, troubled
@@ -2546,7 +2548,8 @@ policies.eviction.choosing:
   promising_destinations: candidate, situation, ranked
 policies.eviction.context:
   ClusterIndex: cluster, records
-  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, hypothetical=, view='
+  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, hypothetical=, controls=, measured=, idle=,
+    expected=, surge_obstacle=, view=, chosen='
   VictimIndex: victims, cluster
 policies.eviction.destinations:
   ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
@@ -2554,7 +2557,7 @@ policies.eviction.destinations:
   awaiting_replacement: situation
   representative_pod: record, situation
   Destination: node, headroom
-  DestinationSearch: '*, ranked=, closed, useless, afterwards='
+  DestinationSearch: '*, ranked=, closed, useless, afterwards=, preempts_up_to='
   destinations: candidate, situation, *, standings, troubled
   search_destinations: candidate, outlook, *, only=
   nodes_that_cause_repairs: pod, forecast
@@ -2582,7 +2585,7 @@ policies.eviction.rails.history:
   describe_move_count: moves
 policies.eviction.rails.limits:
   check_per_cycle: candidate, situation
-  evictions_in_window: candidate, limit, situation
+  evictions_in_window: candidate, limit, situation, *, rule=
   check_limits: candidate, situation
   check_pdb: candidate, situation
   budgets_of: pod, situation
@@ -2632,8 +2635,8 @@ policies.eviction.rails.workload:
   check_ready_floor: candidate, situation
   check_min_age: candidate, situation
 policies.eviction.rules.analysis:
-  SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores='
-  analyse_signals: cluster, history, *, records, policy
+  SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores=, memory='
+  analyse_signals: cluster, history, *, records, policy, inhabitants=
   undecided: recent, *, cluster, records, policy
   nodes_of_concern: world
   without_departed_load: seen, history, traces
@@ -2661,7 +2664,7 @@ policies.eviction.rules.departures:
   pod_scores_in: recorded
   requests_of: requests
   requests_in: recorded
-  PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload='
+  PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload=, origins='
   read_ledger: records, cluster
   PossibleDepartures: staying=
   possible_departures: cluster, *, since
@@ -2724,7 +2727,7 @@ policies.model.document:
   PolicyErrors: problems
   path_text: at
   use_core_schema: kind
-  YamlDocument: file, data=, lines=, problems=
+  YamlDocument: file, data=, lines=, problems=, blank=, merged=
   value_at: data, at
   parse_yaml_document: text, *, file, kind=
   parse_yaml_documents: text, *, file
@@ -2734,8 +2737,8 @@ policies.model.queries:
   placeholders_in: query
   find_syntax_error: query
 policies.placement.filter:
-  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM='
-  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room='
+  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM=, PLACEHOLDERS=, SURGE=, LEFT_OUT=, DESTINATION=, AWAITING='
+  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room=, preemption=, confined_to=, reserved=, gathering='
   CandidateNodes: asked, left, safe
   most_refusals: asked, *, share
   may_empty: '*, share, hold_over'
@@ -2748,7 +2751,7 @@ policies.placement.filter:
   check_steering: _pod, field, view
   check_kept_room: pod, field, view
   FilterDecision: '*, passed, refused=, exempt='
-  decide_filter: pod, names, view
+  decide_filter: pod, names, view, *, asked=
   special_nodes: pod, view
   check_placeholders: _pod, field, view
   check_surge: _pod, field, view
@@ -2771,7 +2774,7 @@ policies.placement.verdicts:
   ask_filter: pod, names, view, standing
   view_of_snapshot: pod, context, standings
   describe_placement: answer, nodes, standing
-  describe_nodes: nodes, ratings, standing
+  describe_nodes: nodes, ratings, standing, *, pod=
 policies.plans.barriers:
   BarrierKind: '*, PDB=, FLOOR=, GRACE=, AGE=, PRICE=, SIZE=, TOGETHER=, CLUSTER=, NAMESPACE=, NODE=, WORKLOAD='
   Barrier: '*, name, allowed, enough, says='
@@ -2809,11 +2812,11 @@ policies.plans.progress:
   deadline: plan, evicted_at, *, since, realise_within
 policies.plans.room:
   Placeholder: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
-    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, requests=, constraints=,
-    local_storage=, node_volumes=, claims=, disks=, devices=, groups='
-  placeholder: entry
-  KeptRoom: '*, entries=, places=, largest=, spare='
-  RoomIndex: entries, nodes, pods
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, constraints=,
+    local_storage=, node_volumes=, claims=, disks=, devices=, groups=, request_parts=, as_created=, soft_spread=, detached=, health='
+  placeholder: entry, node_terms=
+  KeptRoom: '*, entries=, places=, largest=, spare=, placeholder_room=, node_terms='
+  RoomIndex: entries, nodes, pods, *, placeholder_room=, node_terms=
   kept_room: situation, pods=
   newly_unschedulable: situation, *, besides=
   why_not_quiet: situation, room
@@ -2822,9 +2825,9 @@ policies.plans.room:
   scheduler_node_terms: policy
   suits: node, pod
 policies.plans.validation:
-  validate_plan: plan, situation, *, resting=
-  validate_step: plan, entry, situation
-  validate_later_steps: plan, entry, situation
+  validate_plan: plan, situation, *, resting=, purpose=
+  validate_step: plan, entry, situation, *, purpose=
+  validate_later_steps: plan, entry, situation, *, purpose=
   check_room_plan: plan, situation
   check_room_gain: plan, situation, *, waiting=
 policies.scoring.assumed_load:
@@ -2844,7 +2847,7 @@ policies.scoring.assumed_load:
   PodTransition: at, pod, workload, ended=
   use_ratios: history, *, signals, requested, turns
   WorkloadPod: pod, workload
-  LoadEstimator: '*, saturation, signals, nodes, ratios='
+  LoadEstimator: '*, ratios=, replicas=, residents=, saturation, signals, nodes'
 policies.scoring.contention:
   largest_score: scores
   headroom: scores
@@ -2882,7 +2885,7 @@ policies.scoring.node_scores:
   NodeSlacks: '*, any=, verified=, objectives=, workloads='
   Standings: '*, nodes, row, headroom, filter_buoyancy, score_buoyancy, scores, full, known, loads, newest'
   score_nodes: saturation, *, include_slack, slacks=, loads=
-  Ratings: '*, below=, scores=, capped='
+  Ratings: '*, below=, scores=, capped=, left_out=, ranking='
   Rating: below=, score=, capped=
   rate_node: standing, *, filter_below
   rate_all: standings, *, filter_below
@@ -2920,14 +2923,15 @@ policies.scoring.slack:
   evaluate_soft_limit: samples, limit
 policies.values.cluster:
   Taint: key, value, effect
-  Node: '*, name, uid=, labels=, annotations=, addresses=, taints=, allocatable=, cordoned=, ready=, terminating=, created_at=, ready_since=, declared_features='
+  Node: '*, name, uid=, labels=, annotations=, addresses=, taints=, allocatable=, cordoned=, ready=, terminating=, created_at=, ready_since=, declared_features=,
+    conditions='
   why_unusable: node
   ready_for: node, now
   WorkloadRef: kind, namespace, name
-  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations='
-  Pdb: '*, namespace, name, selector, disruptions_allowed, healthy=, desired_healthy=, always_allows_unhealthy=, failure='
+  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations=, strategy='
+  Pdb: '*, namespace, name, selector, disruptions_allowed, healthy=, desired_healthy=, always_allows_unhealthy=, failure=, never_allows='
   Cluster: '*, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=, namespace_labels=,
-    groups=, dra_resources=, unreadable='
+    groups=, dra_resources=, unreadable=, templates=, enrolled='
   newly_ready: cluster, min_age
   list_of: workload, controller
   NodeCondition: type, status, since=
@@ -2935,15 +2939,15 @@ policies.values.evictions:
   Scope: '*, POD=, WORKLOAD=, NODE=, NAMESPACE=, CLUSTER='
   Refusal: rail, message, scope=
   PlacementGain: otherwise, holds
-  Candidate: '*, pod, node, rule, reason, workload=, evidence=, scores=, hypothetical=, gain='
-  Proposal: '*, rule, trouble, node=, workload=, candidates=, refusal='
+  Candidate: '*, pod, node, rule, reason, workload=, evidence=, scores=, hypothetical=, gain=, needs_extender=, action=, surge=, replacement='
+  Proposal: '*, rule, trouble, node=, workload=, candidates=, refusal=, overload=, max_victims='
   Victim: '*, candidate, destination, destination_headroom=, alternatives='
   Outcome: '*, proposal, victim=, refused='
-  RecordState: '*, INTENT=, ACCEPTED=, REFUSED=, UNKNOWN=, OBSERVED='
+  RecordState: '*, INTENT=, ACCEPTED=, REFUSED=, DENIED=, UNKNOWN=, OBSERVED='
   Landing: '*, PENDING=, MOVED=, RETURNED=, SCALED_DOWN=, TIMED_OUT='
-  Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after='
+  Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after=, benefit='
   EvictionRecord: '*, name, pod_uid, pod, namespace, node, rule, reason, at, ended_at=, state=, workload=, controller=, destination=, alternatives=, writer=, policy_hash=,
-    answer=, evidence=, verification=, resource_version='
+    answer=, evidence=, verification=, resource_version=, surge='
   Action: '*, MOVE=, RESTART=, CLEAN_UP='
   Gain: '*args, **kwargs'
   Overload: '*, resource, additive, score, gap, needed, pressure=, leverage=, pods=, unmeasured='
@@ -2954,7 +2958,7 @@ simulator.cluster:
   deployment: name, *, namespace, replicas, cores, annotations=, spec=
   budget: name, *, namespace, unavailable=
   spread_over_nodes: name, *, strictly=
-  SimulatedCluster: seed=, machine=, loads=, start_after=, preemption=, solve_pace=
+  SimulatedCluster: seed=, machine=, loads=, start_after=, preemption=, solve_pace=, memory=, packs=
   daemon_set: name, *, namespace, cores
 simulator.controllers.workloads:
   kind_named: plural, group=
@@ -3018,8 +3022,8 @@ simulator.kube.rbac:
 simulator.kube.server:
   RequestRouter: '*, lister, writer'
   SimulatedController: '*args, **kwargs'
-  ApiServer: clock=, *, controllers=, reaction_time=
-  NonBlockingApi: server, user
+  ApiServer: clock=, *, controllers=, reaction_time=, share_lists=
+  NonBlockingApi: server, user, rights=
 simulator.kube.store:
   StoreChange: '*, version, kind, type, now, before='
   key_of: raw
@@ -3056,13 +3060,13 @@ simulator.loads:
   cache_misses: demand
 simulator.page:
   PageRecorder: cluster, *, name, policy=
-  write_page: file, runs, *, title, notes=
+  write_page: file, runs, *, title, notes=, summary=
   RunSummary: '*, description=, totals=, warnings='
 simulator.prometheus:
   SimulatedScrape: '*, at, values, places'
   RunningPod: name, app, node
   ReplaySource: '*args, **kwargs'
-  Scraper: '*, server, loads, machine=, interval=, lag=, noise=, seed=, silent=, scrapes=, replayed='
+  Scraper: '*, server, loads, machine=, memory=, interval=, lag=, noise=, seed=, silent=, scrapes=, archive=, replayed='
   running: pods
   contentions: pods, demands, machine
   SimulatedPrometheus: policy, scraper, down=
@@ -3080,7 +3084,7 @@ simulator.replay.objects:
 simulator.replay.signals:
   ReplayedSignals: policy, series, *, times, step, pods
 simulator.replay.trial:
-  ReplayTrial: recording, policy, *, seed=
+  ReplayTrial: recording, policy, *, seed=, enrol_all=
   recording_notes: recording
 simulator.scenarios.model:
   NodePool: '**data'
@@ -3140,12 +3144,12 @@ simulator.scheduling.queue:
   QueuedPodInfo: info, since, pool=, ticket=, refusals=, errors=, refused_by=, tried_at=, tries=
   Queue: _all=, _heaps=, _asleep=, _tickets=
 simulator.scheduling.scheduler:
-  KubeScheduler: server, *, name=, extenders=, preemption=, seed=
+  KubeScheduler: server, *, name=, extenders=, preemption=, seed=, other_names=, packs=
   existing_objects: writer
 simulator.scheduling.scores:
   spread_scores: info, standing, chosen, siblings
   affinity_scores: info, standing, chosen
-  score: info, standing, chosen, siblings
+  score: info, standing, chosen, siblings, *, packs=
   least_allocated: info, standing, chosen
   balanced_allocation: info, standing, chosen
   taint_scores: info, standing, chosen
@@ -3156,11 +3160,11 @@ simulator.services:
   own_pod: name
   WatchPollTrigger: server
   SimulatedExtender: server, scraper, policy, *, name=
-  SimulatedDescheduler: server, scraper, policy, *, seed=, pace=
+  SimulatedDescheduler: server, scraper, policy, *, seed=, pace=, name=, rights=
   PacedSolver: solver, wait, seconds=, effort=
 simulator.story.observations:
   ReportedDecision: '*, kind, rule, node, pod, rail, why'
-  RecordedMove: '*, pod, workload, rule, reason, source, state, landing, replacement, node'
+  RecordedMove: '*, pod, workload, rule, reason, source, state, landing, replacement, node, surge='
   decisions: report
   move: record
   GroundTruth: '*, at, waiting, demand, pods, slowest, slow_on, free'
@@ -3171,7 +3175,7 @@ simulator.story.results:
   minutes: story, what
   picture: alone, ours
 simulator.story.run:
-  ScenarioFrame: '*, moment, news'
+  ScenarioFrame: '*, moment, news, injected='
   Refused: at, decision
   ScenarioRun: policy, seed=, frames=, refused=, evicted=, moves=, plans=, beginning=, ending=, granted=, open_recorder=, recorder=
 simulator.story.scenario:
@@ -3216,7 +3220,7 @@ simulator.trials.outcome:
   Trial: '*args, **kwargs'
   RefusalSpan: '*, subject, rail, message, first, last, cycles='
   PodWait: '*, pod, since, message, seconds=, pending=, node='
-  TrialOutcome: '*, name, policy, start, records=, refusals=, plans=, waits=, preempted=, cycles=, troubles=, no_plan=, measures=, missing_queries=, warnings='
+  TrialOutcome: '*, name, policy, start, records=, refusals=, plans=, waits=, preempted=, cycles=, troubles=, no_plan=, measures=, missing_queries=, warnings=, overload='
   OutcomeCollector: trial, *, name, policy
   selection_warnings: policy, pods
 sources.kube.custom_resources:
@@ -3297,7 +3301,7 @@ sources.kube.related:
   named: kind, name, namespace=
   RelatedObjects: api, pool
 sources.kube.workloads:
-  PodController: '*, workload, owner=, selector='
+  PodController: '*, workload, owner=, selector=, template=, terminating=, failure='
   decode_deployment: raw
   decode_replica_set: raw
   decode_stateful_set: raw
@@ -3339,10 +3343,10 @@ sources.recordings.format:
   query_digests: policy
   change_between: before, after
   apply_change: before, change
-  for_recording: snapshot
+  for_recording: snapshot, *, keep_ended=
   HistoryLine: '*, kind=, at, values='
 sources.recordings.reading:
-  RecordedSeries: '*, row, values, failed_steps='
+  RecordedSeries: '*, row, values, failed_steps=, times='
   Recording: '*, header, snapshot, times, changes=, series=, truncated=, from_snapshot='
   read_recording: path
 sources.recordings.recorder:
@@ -3372,7 +3376,7 @@ sources.signals.grids:
   without_port: value
   SampleTable: '*, objects, values, present, trouble='
   Ages: '*, table, stale_after'
-  tabulate: series, naming, times
+  tabulate: series, naming, times, *, resolved=, merge=
   ages_of: moments, times
   grid_of: table, ages
   align_to_step: at, step
@@ -3414,7 +3418,7 @@ sources.text_files:
   reject_bom: file
 extender.packed_calls:
   filter_packed: pod, names, view, table
-  score_packed: names, table, ratings
+  score_packed: names, table, ratings, pod=
 extender.packed_names:
   PackedNames: text, count
   IndexedNames: text, data, starts, lengths

@@ -4,7 +4,8 @@ from functools import partial
 
 import pytest
 
-from policies.values.handover import CLOSED_TAINT, DELETION_CANDIDATE
+from policies.values.cluster import CLOSED_TAINT
+from policies.values.handover import DELETION_CANDIDATE
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup, ScalingLog
 from simulator.autoscaling.replicas import ReplicaAutoscaler
 from simulator.cluster import SimulatedCluster, budget, daemon_set, deployment, node
@@ -125,6 +126,17 @@ def test_a_drain_waits_for_the_disruption_budget():
     run(cluster, 60)
 
     assert (len(log.evicted), len(log.deleted)) == (2, 1)
+
+
+def test_a_node_that_somebody_deletes_during_its_drain_is_forgotten():
+    web = app("web", replicas=2, cores=0.5)
+    cluster, log = start([app("big", cores=2.1)], [web], extra=[budget("web", namespace="default")])
+    run(cluster, 620)
+
+    cluster.server.remove("nodes", "node-2")
+    run(cluster, 120)
+
+    assert (len(log.evicted), log.deleted) == (1, [])
 
 
 def test_each_order_makes_up_for_one_deletion():

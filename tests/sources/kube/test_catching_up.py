@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.moves import snapshots
+from descheduler.moves import rereading
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -74,8 +74,8 @@ def test_a_refused_request_needs_a_list(server):
 
 @pytest.mark.parametrize(("api", "relisted"), [(NonBlockingApi, False), (WithoutBookmarks, True)])
 def test_a_single_run_sees_the_same_with_a_watch_as_with_a_second_list(server, monkeypatch, api, relisted):
-    monkeypatch.setattr(snapshots, "_LONG_LIST", 3)
-    clusters = snapshots.ListedClusters(api(server, "test"), server.clock)
+    monkeypatch.setattr(rereading, "_LONG_LIST", 3)
+    clusters = rereading.ListedClusters(api(server, "test"), server.clock)
     clusters.snapshot()
     change(server)
     server.calls.clear()

@@ -25,7 +25,7 @@ from requests.structures import CaseInsensitiveDict
 
 from policies.model.signals import Prometheus
 from sources.prometheus import cloud as cloud_module
-from sources.prometheus.cloud import THREAD, CloudAuth, azure_cloud
+from sources.prometheus.cloud import _THREAD, CloudAuth, _azure_cloud
 from sources.prometheus.responses import QueryRefused, SourceUnreachable
 from tests.sources.http_fake import TLS, HttpFake, Reply, serve
 from tests.sources.prometheus.answers import AT, INSTANT, one, success
@@ -58,7 +58,7 @@ def _no_real_cloud(monkeypatch, tmp_path):
     monkeypatch.setattr(socket, "getaddrinfo", only_loopback)
     yield
     for thread in threading.enumerate():  # none may outlive these precautions
-        if thread.name == THREAD:
+        if thread.name == _THREAD:
             thread.join()
 
 
@@ -187,7 +187,7 @@ def test_azure_exchanges_the_token_of_the_service_account(opening, monkeypatch, 
     ],
 )
 def test_azure_cloud_follows_from_the_url_or_the_login(url, given, domain, login):
-    assert azure_cloud(url, given) == (f"https://prometheus.monitor.azure.{domain}/.default", login)
+    assert _azure_cloud(url, given) == (f"https://prometheus.monitor.azure.{domain}/.default", login)
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
@@ -198,7 +198,7 @@ def test_a_silent_sts_is_asked_once_and_given_up_at_the_timeout(server, opening,
     with pytest.raises(SourceUnreachable, match=r"cloudAuth aws: (no answer within 0.2 s|Read timeout)"):
         opening(url=server.url, cloudAuth="aws", timeout=0.2).instant("up", AT)
 
-    eventually(lambda: THREAD not in {thread.name for thread in threading.enumerate()})
+    eventually(lambda: _THREAD not in {thread.name for thread in threading.enumerate()})
     assert [one.path for one in server.asked] == ["/"]
 
 
@@ -218,7 +218,7 @@ def test_a_library_that_hangs_holds_up_no_query_and_its_late_answer_is_kept(serv
             auth(request())
     answered.set()
 
-    eventually(lambda: THREAD not in {thread.name for thread in threading.enumerate()})
+    eventually(lambda: _THREAD not in {thread.name for thread in threading.enumerate()})
     assert len(started) == 1
     assert auth._sign is not None
 

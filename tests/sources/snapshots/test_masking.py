@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 from hypothesis import given
 
-from policies.eviction.rules.departures import REQUEST_PREFIX
 from policies.feasibility.occupancy import attached_volumes, attachments, node_attach_limit
 from policies.scope import unmeasurable_kind
 from policies.values.cluster import Cluster, NodeCondition, Taint, WorkloadRef
@@ -37,7 +36,7 @@ SECRETS = (
     "secretzone",
     "secretkind",
 )
-EVIDENCE = {"pod.cpu": 1.0, f"{REQUEST_PREFIX}example.org/secretgpu": 1.0}
+EVIDENCE = {"pod.cpu": 1.0, "request.example.org/secretgpu": 1.0, "forRule.secretreason": 1.0}
 
 
 def secretive() -> Snapshot:

@@ -2,13 +2,13 @@
 
 import sys
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import AuditedRequest, ObjectRevision
 from controlplane.soak.leftovers import left_behind
-from controlplane.soak.moves import AuditedMove, Limit, over_limits, sent_back, trace_moves
+from controlplane.soak.moves import AuditedMove, Limit, over_limits, over_rule_limits, sent_back, trace_moves
 from controlplane.soak.room import pending_beside_room
 
 AUDITED_KINDS: Final = frozenset(
@@ -20,11 +20,12 @@ AUDITED_KINDS: Final = frozenset(
 class SoakRules:
     """What must hold. Times are in seconds.
 
-    `limits` is keyed by `AuditedMove.budget`. `users` are Bayplan's, and `outsiders` others who evict. `longest_open`
-    bounds how long a node may be closed, and a plan or record unfinished.
+    `limits` is keyed by `AuditedMove.budget`, and `rule_limits` by rule. `users` are Bayplan's, and `outsiders` others
+    who evict. `longest_open` bounds how long a node may be closed, and a plan or record unfinished.
     """
 
     limits: Mapping[str, Sequence[Limit]]
+    rule_limits: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
     longest_pending: float = 60.0
@@ -59,6 +60,7 @@ def audit_soak(
     findings = (
         *audit_evictions(changes, calls, basic).findings,
         *over_limits(moves, rules.limits),
+        *over_rule_limits(moves, rules.rule_limits),
         *sent_back(moves, within=rules.no_return_within),
         *pending_beside_room(changes, longest=rules.longest_pending, until=until),
         *left_behind(changes, longest=rules.longest_open),

@@ -16,6 +16,7 @@ from controlplane.soak.leftovers import is_open
 SINGLE: Final = "single"
 PLAN: Final = "plan"
 CONSOLIDATION: Final = "consolidation"
+_FOR_RULE: Final = "forRule."
 _REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
 _ROUNDING: Final = 1.0  # records have whole seconds
 
@@ -34,6 +35,7 @@ class AuditedMove:
     """An eviction by Bayplan, or a surge. `ended` is infinite while it lasts, and `done` says that the pod was evicted.
 
     `budget` is `SINGLE`, `PLAN` or `CONSOLIDATION`. `earlier` is the move of which this pod was the replacement.
+    `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`.
     """
 
     pod: str
@@ -41,6 +43,7 @@ class AuditedMove:
     source: str
     began: float
     rule: str
+    asked_by: str
     budget: str
     earlier: "AuditedMove | None"
     ended: float = math.inf
@@ -66,7 +69,7 @@ class _Tracer:
     evicted: Container[str]
     state: ReplayedState = field(default_factory=ReplayedState)
     moves: list[AuditedMove] = field(default_factory=list)
-    rules: dict[str, str] = field(default_factory=dict)  # by pod UID, like the next two
+    records: dict[str, Object] = field(default_factory=dict)  # their specs by pod UID, like the next two
     surging: dict[str, AuditedMove] = field(default_factory=dict)
     origins: dict[str, AuditedMove] = field(default_factory=dict)
     unreplaced: dict[AuditedMove, str] = field(default_factory=dict)  # with the `_seat` that is empty
@@ -74,7 +77,7 @@ class _Tracer:
     def step(self, change: ObjectRevision) -> None:
         body = change.body
         if change.kind == "EvictionRecord":
-            self.rules[body["spec"]["pod"]["uid"]] = body["spec"]["rule"]
+            self.records[body["spec"]["pod"]["uid"]] = body["spec"]
         elif change.kind == "Pod":
             before = self.state.find("Pod", body["metadata"]["namespace"], body["metadata"]["name"])
             if before is None:
@@ -107,13 +110,15 @@ class _Tracer:
 
     def _begin(self, pod: Object, at: float) -> AuditedMove:
         metadata = pod["metadata"]
-        rule = self.rules.get(metadata["uid"], "no rule")
+        record = self.records.get(metadata["uid"], {})
+        rule, evidence = record.get("rule", "no rule"), record.get("evidence") or ()
         move = AuditedMove(
             pod=metadata["name"],
             workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),
             source=pod["spec"].get("nodeName", ""),
             began=at,
             rule=rule,
+            asked_by=next((key.removeprefix(_FOR_RULE) for key in evidence if key.startswith(_FOR_RULE)), rule),
             budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if self._is_planned(metadata["uid"]) else SINGLE,
             earlier=self.origins.get(metadata["uid"]),
         )
@@ -146,12 +151,23 @@ def over_limits(moves: Sequence[AuditedMove], limits: Mapping[str, Sequence[Limi
     """Yield each move that began although one of its limits was used up. Consolidation is counted apart."""
     for at, move in enumerate(moves):
         peers = [one for one in moves[: at + 1] if (one.budget == CONSOLIDATION) == (move.budget == CONSOLIDATION)]
-        for limit in limits[move.budget]:
-            where, since = move.counted_in(limit.scope), move.began - limit.window + _ROUNDING
-            count = sum(one.began > since and one.counted_in(limit.scope) == where for one in peers)
-            if count > limit.most:
-                place = f"{limit.scope} {where}".strip()
-                yield f"{move}: {count} moves within {limit.window:g} s in the {place}; the limit is {limit.most}"
+        yield from _exceeded(move, peers, limits[move.budget], "the limit")
+
+
+def over_rule_limits(moves: Sequence[AuditedMove], limits: Mapping[str, Sequence[Limit]]) -> Iterator[str]:
+    """Yield each move that began although a limit of the rule that asked for it was used up."""
+    for at, move in enumerate(moves):
+        peers = [one for one in moves[: at + 1] if one.asked_by == move.asked_by]
+        yield from _exceeded(move, peers, limits.get(move.asked_by, ()), f"the limit of {move.asked_by}")
+
+
+def _exceeded(move: AuditedMove, peers: Sequence[AuditedMove], limits: Sequence[Limit], name: str) -> Iterator[str]:
+    for limit in limits:
+        where, since = move.counted_in(limit.scope), move.began - limit.window + _ROUNDING
+        count = sum(one.began > since and one.counted_in(limit.scope) == where for one in peers)
+        if count > limit.most:
+            place = f"{limit.scope} {where}".strip()
+            yield f"{move}: {count} moves within {limit.window:g} s in the {place}; {name} is {limit.most}"
 
 
 def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[str]:

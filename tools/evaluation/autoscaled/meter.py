@@ -3,7 +3,7 @@
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 
-from policies.values.handover import is_closed
+from policies.values.cluster import is_closed
 from simulator.autoscaling.nodes import ScalingLog
 from simulator.controllers.replicas import is_active
 from simulator.controllers.standard import NODES

@@ -15,7 +15,7 @@ from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
 from evaluation.crashes.disturbances import DRAIN, LASTS, Disturbances
 from evaluation.crashes.processes import LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
-from policies.eviction.reservations import RESERVED_FOR, landed_on
+from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.controllers.standard import DisruptionController, Kubelets, QuotaController
@@ -133,7 +133,7 @@ def _count_moves(server: ApiServer) -> Counter[str]:
     """Count the swaps by their end, and the reserved moves by where their replacements landed."""
     plans, records = map(decode_plan, server.all("placementplans")), map(decode_record, server.all("evictionrecords"))
     swaps = Counter(f"swaps {plan.phase.lower()}" for plan in plans if not plan.observing)
-    landings = (landed_on(one, one.verification) for one in records if RESERVED_FOR in one.evidence)
+    landings = (landed_on(one, one.verification) for one in records if one.reserved_for is not None)
     return swaps + Counter(f"reserved moves landed on: {node}" for node in landings if node is not None)
 
 

@@ -13,7 +13,6 @@ import numpy as np
 
 from evaluation.recorded.clusters import CORES
 from evaluation.recorded.traces import SLOTS_PER_DAY
-from policies.eviction.reservations import RESERVED_FOR
 from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.signals import Floats
@@ -69,7 +68,7 @@ class Pace:
         """Extend `busy_until` if a plan or a reservation was written."""
         if change.kind.plural == "placementplans":
             self.busy_until = writer.clock.monotonic() + _PLAN_SECONDS
-        elif change.kind.plural == "evictionrecords" and RESERVED_FOR in decode_record(change.now).evidence:
+        elif change.kind.plural == "evictionrecords" and decode_record(change.now).reserved_for:
             self.busy_until = max(self.busy_until, writer.clock.monotonic() + IDLE_STEP)
 
 

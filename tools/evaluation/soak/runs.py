@@ -15,7 +15,7 @@ from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
 from evaluation.crashes.processes import RequestLog
 from evaluation.soak.disturbances import DRAIN, Disturbances, Emergency
-from evaluation.soak.setting import LIMITS, autoscale, policy, populate
+from evaluation.soak.setting import LIMITS, RULE_LIMITS, autoscale, policy, populate
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
 from simulator.kube.store import StoreChange
@@ -26,7 +26,7 @@ CYCLE: Final = 15.0  # the preset's `signals.step`
 _AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move and nodes may close
 _HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it meets optional work
 _ROUNDING: Final = 1.0  # cycles of two runs drift apart by fractions of a second
-_NOISE: Final = 0.01  # of samples; with more, a stray one restarts a rule's wait in one run and not in the other
+_NOISE: Final = 0.001  # of samples; well below a cycle's growth of memory, or noise would decide which run is first
 _SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
 _LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
 _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
@@ -115,14 +115,19 @@ def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
         ends = stage.clock.now() + _LONGEST_CALM
         while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
             stage.run(CYCLE)
-        rules = SoakRules(limits=LIMITS, users=frozenset(stage.users), outsiders=frozenset({DRAIN}))
+        rules = SoakRules(
+            limits=LIMITS,
+            rule_limits=RULE_LIMITS if optional else {},
+            users=frozenset(stage.users),
+            outsiders=frozenset({DRAIN}),
+        )
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
     story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
     return Soak(
         findings=audit.findings,
         reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
-        lost=(*kubelets.evicted, *kubelets.killed),
+        lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
         counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves),
         story=tuple(f"{clock(at)} {text}" for at, text in story if at > START),
     )

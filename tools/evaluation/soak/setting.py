@@ -22,9 +22,14 @@ _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 
 _ALONE: Final[Raw] = {"preset": "recommended", "eviction": {"mode": "enforce"}}
-_OPTIONAL: Final[Raw] = {
+_RULES: Final[Raw] = {
     # The policy refuses to even out and to empty the same nodes.
-    "rules": FURTHER_RULES | {"lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}}},
+    "lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}},
+    "duplicates": {"limits": [{"scope": "cluster", "max": 3, "window": "10m"}]},
+    "expectedOverload": {"limits": [{"scope": "cluster", "max": 4, "window": "10m"}]},
+}
+_OPTIONAL: Final[Raw] = {
+    "rules": FURTHER_RULES | _RULES,
     "plan": {
         "mode": "enforce",
         "trigger": "scheduling-failure",
@@ -39,6 +44,10 @@ LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     SINGLE: (Limit("workload", 1, 600), Limit("namespace", 5, 600), Limit("node", 1, 180), Limit("cluster", 10, 600)),
     PLAN: (Limit("workload", 1, 600), Limit("node", 5, 600), Limit("cluster", 40, 600)),
     CONSOLIDATION: (Limit("workload", 3, 600), Limit("cluster", 60, 600)),
+}
+RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
+    "duplicates": (Limit("cluster", 3, 600),),
+    "expectedOverload": (Limit("cluster", 4, 600),),
 }
 
 

@@ -10,8 +10,9 @@ from descheduler.plans.problem import BuiltProblem, build
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
 from descheduler.solver.solution import Options
-from policies.values.evictions import Landing
+from policies.values.evictions import Landing, RecordState
 from policies.values.pods import Group, Owner, Phase, Pod
+from policies.values.surges import Surge, SurgePhase
 from policies.values.volumes import Claim, Volume
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_resources, make_workload
 from tests.descheduler.builders import landed, make_record
@@ -295,3 +296,17 @@ def test_a_node_with_more_pods_than_slots_takes_nobody() -> None:
     cluster = make_cluster([make_node("n1", pods=1), make_node("n2")], [*there, make_pod("web", node=None)])
 
     assert eligible(build(make_situation(cluster)), "web") == ["n2"]
+
+
+@pytest.mark.parametrize(
+    ("state", "phase"), [(RecordState.INTENT, SurgePhase.DETACHED), (RecordState.REFUSED, SurgePhase.UNDONE)]
+)
+def test_no_room_is_made_for_the_replacement_of_a_surge(state: RecordState, phase: SurgePhase) -> None:
+    seen = landed(Landing.PENDING, replacement_uid="uid-web-1")
+    record = replace(make_record(state=state, surge=Surge(phase=phase), verification=seen), at=NOW - 20)
+
+    found = fates_of(make_pod("web-0"), make_pod("web-1", node=None), records=(record,))
+
+    assert (found.pending, found.left_out["uid-web-1"].rail) == ((), "not-placed")
+    later = fates_of(make_pod("web-0"), make_pod("web-1", node=None), records=(replace(record, at=NOW - 300),))
+    assert bool(later.pending) is (phase is SurgePhase.UNDONE)  # the workload has kept the pod

@@ -238,7 +238,7 @@ def test_plan_stops_when_the_target_of_a_move_has_flapped():
     flapped = problem(make_cluster([NODES[0], ready_for(20)], pods)).context
 
     assert validate_plan(plan, built.context) is None
-    assert "has been Ready for 20 s" in validate_plan(plan, flapped).message
+    assert "Ready for less than plan.eviction.minPodAge" in validate_plan(plan, flapped).message
     assert validate_step(plan, plan.entries[0], flapped) == validate_plan(plan, flapped)
     assert [each.enough for each in barriers(flapped, plan.entries)[BarrierKind.AGE]] == ["20s"]
 

@@ -24,3 +24,12 @@ def test_every_rail_says_more_than_its_name() -> None:
 
 def test_no_two_rails_share_a_name() -> None:
     assert len({rail.name for rail in RAILS}) == len(RAILS)
+
+
+def test_a_section_ends_with_the_traits_of_its_rail() -> None:
+    section = render().partition("## `ready-floor`")[2].partition("\n## ")[0]
+
+    assert section.splitlines()[-1] == (
+        "Not for clean-ups. A surge lifts it. It does not stop a surge that has begun. "
+        "If it lasts, run more replicas, or lower `eviction.minReadyReplicas`."
+    )

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.values.handover import CLOSED_TAINT
+from policies.values.cluster import CLOSED_TAINT
 from policies.values.pods import Constraints, Owner, Toleration
 from tests.builders import make_node, make_pod
 from tests.policies.eviction.rules.settling import Settling

@@ -9,9 +9,9 @@ import pytest
 
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
-from policies.eviction.rules.departures import departed_loads, evidence, pod_scores_in, possible_departures, read_ledger
+from policies.eviction.rules.departures import departed_loads, possible_departures, read_ledger
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import RecordState
+from policies.values.evictions import RecordState, as_evidence
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Traces
 from tests.builders import make_cluster, make_node, make_pod
@@ -20,10 +20,10 @@ from tests.policies.scoring.histories import NOW, STEP, Series, make_grid, make_
 
 
 def test_a_pods_scores_come_back_out_of_its_record() -> None:
-    written = evidence(node={"cpu": 1.1}, pod={"cpu": 0.3, "mbw": 0.2}, headroom=-0.1, slack=None)
+    written = as_evidence(node_scores={"cpu": 1.1}, pod_scores={"cpu": 0.3, "mbw": 0.2}, headroom=-0.1, slack=None)
 
     assert written == {"headroom": -0.1, "node.cpu": 1.1, "pod.cpu": 0.3, "pod.mbw": 0.2}
-    assert pod_scores_in(written) == {"cpu": 0.3, "mbw": 0.2}
+    assert make_record(evidence=written).pod_scores == {"cpu": 0.3, "mbw": 0.2}
 
 
 WEB = WorkloadRef("Deployment", "default", "web")
@@ -143,13 +143,24 @@ def test_a_name_that_is_on_its_node_is_taken_off_nowhere(ago: float) -> None:
     assert victims(buoyancy.propose(judged(make_traces({GONE: FADING}, batch="n1"), others=[there]))) == [["web"]]
 
 
-def test_who_was_evicted_is_taken_off_once() -> None:
-    record = make_record("batch", ago=30.0, evidence={"pod.cpu": 0.1, "grace": 0.0})
-    given = {"records": [record]}
+@pytest.mark.parametrize("recorded", [0.1, 0.9])
+def test_an_evicted_pod_is_taken_off_once_by_the_larger_of_record_and_samples(recorded: float) -> None:
+    records = [make_record("batch", ago=30.0, evidence={"pod.cpu": recorded, "grace": 0.0})]
+    traces = make_traces({GONE: FADING}, batch="n1")
 
-    assert judged(make_traces({GONE: FADING}, batch="n1"), **given).contention.headroom_of("n1") == judged(
-        Traces(), **given
-    ).contention.headroom_of("n1")
+    both, *alone = (
+        world.contention.headroom_of("n1")
+        for world in (judged(traces, records=records), judged(traces), judged(Traces(), records=records))
+    )
+
+    assert both == pytest.approx(max(alone))
+
+
+@pytest.mark.parametrize(("use", "proposed"), [([1.6] * 4, [["web"]]), (FADING, [])], ids=["level", "falling"])
+def test_a_series_that_outlives_an_evicted_pod_hides_no_overload(use: Series, proposed: list[list[str]]) -> None:
+    records = [make_record("batch", ago=120.0, evidence={"pod.cpu": 0.4, "grace": 0.0})]
+
+    assert victims(buoyancy.propose(judged(make_traces({GONE: use}, batch="n1"), records=records))) == proposed
 
 
 def test_what_cannot_be_traced_is_not_known() -> None:

@@ -1,13 +1,17 @@
-"""Snapshots of a live cluster: the ledger, what is measured, and what is not known."""
+"""Reading a live cluster, for a snapshot or a last check: the ledger, what is measured, and what is not known."""
 
 from collections.abc import Mapping
+from dataclasses import fields
 from typing import Any
 
 import pytest
 
 from descheduler.cycle.live_snapshot import take_live_snapshot
-from descheduler.moves.snapshots import ListedClusters
+from descheduler.ledger.keeper import Ledger
+from descheduler.moves.rereading import ContextReader, ControlsReader, KnownLoad, ListedClusters
+from policies.eviction.context import EvictionContext
 from policies.values import cluster
+from policies.values.evictions import Candidate, Victim
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
 from sources.kube.custom_resources import encode_record
@@ -91,3 +95,19 @@ def test_a_single_run_lists_again_and_decodes_only_what_has_changed():
 
     assert after["web-0"].labels["new"] == "label"
     assert after["web-1"] is before["web-1"]
+
+
+def test_a_reread_context_has_all_that_is_known_of_the_load() -> None:
+    site = Site()
+    site.add("web", "n1")
+    clusters = ListedClusters(site.server, site.clock)
+    (pod,) = clusters.snapshot().pods.values()
+    victim = Victim(candidate=Candidate(pod=pod, node="n1", rule="buoyancy", reason=""), destination=None)
+    known: dict[str, Any] = {one.name: frozenset({one.name}) for one in fields(KnownLoad)}
+    reader = ContextReader(clusters, ControlsReader(api=site.server, namespace=OWN, clock=site.clock))
+
+    context = reader.reread(victim, Ledger(records=(), now=0.0), POLICY, KnownLoad(**known))
+
+    assert isinstance(context, EvictionContext)
+    assert {name for name, value in known.items() if getattr(context, name, value) != value} == set()
+    assert (context.own_namespace, context.controls.schedulers) == (OWN, {"bayplan-scheduler"})

@@ -1,0 +1,247 @@
+"""Reads what must be current before an eviction, and builds the context in which it is checked again.
+
+That is the cluster, from a watch or from lists, and the controls: state outside the policy that can halt evictions.
+"""
+
+from collections.abc import Callable, Container, Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any, Final, Protocol
+
+from descheduler.ledger.keeper import Ledger, on_one_clock
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.order import first_halt
+from policies.eviction.rails.pod import SCOPE
+from policies.model.policy import Policy
+from policies.scope import relies_on_enrolment
+from policies.scoring.expected_use import ExpectedUse
+from policies.values.cluster import PODS, Cluster
+from policies.values.controls import Controls
+from policies.values.enrolment import SECOND_SCHEDULER
+from policies.values.evictions import Candidate, Refusal, Scope, Victim
+from policies.values.pods import Pod
+from policies.values.signals import NodeStanding
+from sources.kube import listing
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.catching_up import catch_up
+from sources.kube.enrolment import EnrolmentReader, admission_enrols, scheduler_is_live
+from sources.kube.informers import ClusterWatch
+from sources.kube.leases import read_controls
+from sources.kube.refreshing import RefreshTarget
+from sources.kube.workloads import ScaleReader, controller_refs
+from sources.runtime import COLLECTOR, Clock
+
+_LASTING: Final = 60.0  # seconds; longer than a restart of the extender or the API server
+# Listing ten thousand pods takes seconds, so victims evicted in quick succession share one list.
+_FRESH_FOR: Final = 5.0
+_LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a second or two for a watch bookmark
+
+
+class StopTracker:
+    """Remembers for how long each cluster-wide rail has refused all evictions. The cycle writes, any thread reads.
+
+    `lasting` has the refusals that have held for a minute. A shorter stop is not worth undoing any work for.
+    """
+
+    def __init__(self) -> None:
+        self.lasting: tuple[Refusal, ...] = ()
+        self._since: dict[str, float] = {}
+
+    def note(self, stops: Iterable[Refusal], *, at: float) -> None:
+        """Take the stops that hold at `at` (monotonic seconds)."""
+        holding = {stop.rail: stop for stop in stops}
+        self._since = {rail: self._since.get(rail, at) for rail in holding}
+        self.lasting = tuple(stop for rail, stop in holding.items() if at - self._since[rail] >= _LASTING)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ControlsReader:
+    """Reads the `Controls`, such as a pause, from the Leases in Bayplan's namespace. Nothing is cached.
+
+    `rejection` returns why the newest policy was rejected, if it was. `schedulers` returns the schedulers that live
+    extender replicas serve, for a caller that tracks the replicas itself, as plans do.
+    """
+
+    api: KubeApi
+    namespace: str
+    clock: Clock
+    rejection: Callable[[], str | None] = lambda: None
+    schedulers: Callable[[], frozenset[str] | None] | None = None
+    stops: StopTracker = field(default_factory=StopTracker)
+
+    def read(self, policy: Policy) -> Controls:
+        """Return the controls as they are now."""
+        controls = read_controls(
+            self.api, self.namespace, schedulers=policy.scope.scheduler_names, now=self.clock.now()
+        )
+        served = controls.schedulers if self.schedulers is None else self.schedulers()
+        return replace(controls, schedulers=served, rejection=self.rejection(), lasting_stops=self.stops.lasting)
+
+    def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
+        """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
+        pod, steered = candidate.pod, not policy.serves_every_scheduler(candidate.rule)
+        enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
+        cluster = Cluster(now=0.0, enrolled=enrolled)
+        context = EvictionContext(cluster=cluster, policy=policy, observing=False, controls=self.read(policy))
+        return first_halt(candidate, context) or (self._check_enrolment(pod.namespace) if enrolled else None)
+
+    def _check_enrolment(self, namespace: str) -> Refusal | None:
+        try:
+            if not scheduler_is_live(self.api, self.namespace, now=self.clock.now()):
+                return Refusal(SCOPE, f"{SECOND_SCHEDULER} does not renew its Lease")
+            if not admission_enrols(self.api, namespace):
+                return Refusal(SCOPE, f"admission no longer enrols the pods of {namespace}")
+        except ApiError as error:
+            return Refusal(READABLE, f"enrolment could not be checked: {error}")
+        return None
+
+
+class ClusterSource(Protocol):
+    """Provides cluster snapshots, from a watch in the loop or from list requests in a single run."""
+
+    def snapshot(self) -> Cluster:
+        """Return a cluster snapshot. Its `unreadable` lists the object kinds that could not be read."""
+        ...
+
+    def fresh(self, victim: Victim) -> Cluster:
+        """Return the cluster after rereading every object that could forbid this victim's eviction."""
+        ...
+
+
+@dataclass(slots=True)
+class WatchedClusters:
+    """Cluster snapshots from a watch. They may lag, so objects are reread before an eviction."""
+
+    watch: ClusterWatch
+
+    def snapshot(self) -> Cluster:
+        """Return the cluster as last seen."""
+        return self.watch.snapshot()
+
+    def fresh(self, victim: Victim) -> Cluster:
+        """Return the cluster after rereading the objects that this eviction depends on.
+
+        They are reread because a watch can stall for a minute.
+
+        Raises:
+            ApiError: one of the objects could not be read.
+        """
+        candidate = victim.candidate
+        focus = RefreshTarget(pod=candidate.pod, workload=candidate.workload, destination=victim.destination)
+        return self.watch.refreshed(focus)
+
+
+@dataclass(slots=True)
+class ListedClusters:
+    """Cluster snapshots from list requests.
+
+    In a large cluster the pods are listed once, and only their changes are read afterwards.
+    """
+
+    api: KubeApi
+    clock: Clock
+    _last: tuple[float, Cluster] | None = field(default=None, init=False)
+    _pods: listing.DecodedList[Pod] | None = field(default=None, init=False)
+    _kinds: tuple[listing.WatchedKind[Any], ...] = field(
+        default_factory=lambda: tuple(map(listing.remembering, listing.DESCHEDULER_KINDS)), init=False
+    )
+
+    def snapshot(self) -> Cluster:
+        """List the cluster.
+
+        Raises:
+            ApiError: the cluster cannot be read at all.
+        """
+        lists = listing.list_kinds(self.api, self._kinds)
+        self._pods = lists.listed.get(PODS)
+        return lists.cluster()
+
+    def fresh(self, _victim: Victim) -> Cluster:
+        """Read the cluster again before an eviction.
+
+        A result of this method is reused for a few seconds. Results of `snapshot` are never reused.
+
+        Raises:
+            ApiError: the cluster cannot be read at all.
+        """
+        began = self.clock.monotonic()
+        if self._last is None or began - self._last[0] >= _FRESH_FOR:
+            with COLLECTOR.paused():
+                self._last = began, self._caught_up() or self.snapshot()
+        return self._last[1]
+
+    def _caught_up(self) -> Cluster | None:
+        """Apply the pod changes since the last list, then list all other objects. Return None if that fails.
+
+        The other objects are listed last so that they are as fresh as possible. In a small cluster this also returns
+        None, and the caller lists everything.
+        """
+        if self._pods is None or len(self._pods.values) < _LONG_LIST:
+            return None
+        self._pods = catch_up(self.api, listing.PODS, self._pods)
+        if self._pods is None:
+            return None
+        others = listing.list_kinds(self.api, (kind for kind in self._kinds if kind.name != PODS))
+        return replace(others, listed={**others.listed, PODS: self._pods}).cluster()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class KnownLoad:
+    """What the latest cycle has learned from the signals. Checks between cycles reuse it.
+
+    `troubled` holds the nodes with a sustained overload. `EvictionContext` describes the other fields.
+    """
+
+    measured: Container[str] = ()
+    standings: Mapping[str, NodeStanding] = field(default_factory=dict)
+    troubled: Container[str] = ()
+    heating: frozenset[str] = frozenset()
+    idle: frozenset[str] = frozenset()
+    expected: ExpectedUse = field(default_factory=ExpectedUse)
+
+    def context(
+        self, cluster: Cluster, ledger: Ledger, policy: Policy, *, own_namespace: str, observing: bool
+    ) -> EvictionContext:
+        """Return the context of a cluster under this load, as yet without controls."""
+        return EvictionContext(
+            cluster=cluster,
+            policy=policy,
+            observing=observing,
+            records=ledger.records,
+            own_namespace=own_namespace,
+            measured=self.measured,
+            standings=self.standings,
+            heating=self.heating,
+            idle=self.idle,
+            expected=self.expected,
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class ContextReader:
+    """Rereads the cluster and the controls for the last check of a pod, whether a rule or a plan moves it.
+
+    `scales` reads the pod's owner of a kind in `eviction.scalableOwners`, for a source that does not.
+    """
+
+    clusters: ClusterSource
+    controls: ControlsReader
+    scales: ScaleReader | None = None
+
+    def reread(
+        self, victim: Victim, ledger: Ledger, policy: Policy, load: KnownLoad, *, observing: bool = False
+    ) -> EvictionContext | Refusal:
+        """Return the current context of a victim's eviction, or a refusal if the cluster cannot be read."""
+        controls = self.controls
+        try:
+            cluster = self.clusters.fresh(victim)
+        except ApiError as error:
+            return Refusal(READABLE, f"the cluster could not be read again: {error}", Scope.CLUSTER)
+        if self.scales is not None:
+            cluster = self.scales.add_to(cluster, policy, only=controller_refs(victim.candidate.pod), fresh=True)
+        if policy.scope.enrolment:
+            cluster = EnrolmentReader(controls.api, controls.namespace, controls.clock).add_to(cluster, policy)
+        context = load.context(
+            *on_one_clock(cluster, ledger), policy, own_namespace=controls.namespace, observing=observing
+        )
+        return replace(context, controls=controls.read(policy))

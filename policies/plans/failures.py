@@ -1,0 +1,49 @@
+"""What is left of a running plan when some of its steps fail."""
+
+from collections.abc import Collection, Container, Iterable
+from dataclasses import replace
+
+from policies.plans.progress import progress
+from policies.values.cluster import Cluster
+from policies.values.plans import Plan, PlanEntry
+
+
+def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container[str]) -> Plan:
+    """Return the plan without these steps, the entries that need their room, and the steps that only served those.
+
+    A controller's pods are interchangeable, so its entries go together. `evicted` has the UIDs of the pods that left.
+    """
+    lost, more = list[PlanEntry](), list(failed)
+    kept = plan.entries
+    while more:
+        lost += more
+        gone, controllers = {one.uid for one in lost}, {one.controller for one in lost} - {None}
+        kept = tuple(one for one in kept if one.uid not in gone)
+        blocked = {one.source for one in lost if one.uid not in evicted} - {None}
+        unneeded = {one.target for one in lost} - {one.target for one in kept} - {None}
+        more = [
+            one
+            for one in kept
+            if one.controller in controllers
+            or one.target in blocked
+            or (one.source in unneeded and one.uid not in evicted)
+        ]
+    # A step may clear a topology domain rather than a node, which shows only when nothing is left to place.
+    in_vain = all(one.disrupts for one in kept) and not all(one.disrupts for one in lost)
+    return _only(plan, () if in_vain else kept)
+
+
+def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list[PlanEntry]:
+    """Return the steps that changes in the cluster would end even if their controller were the only one planned."""
+    own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
+    return [step for step, entries in own if progress(_only(plan, entries), now, before=before).abort is not None]
+
+
+def _only(plan: Plan, entries: Collection[PlanEntry]) -> Plan:
+    controllers = {entry.controller for entry in entries}
+    return replace(
+        plan,
+        entries=tuple(entries),
+        quotas=tuple(one for one in plan.quotas if one.controller in controllers),
+        headcounts=tuple(one for one in plan.headcounts if one.controller in controllers),
+    )

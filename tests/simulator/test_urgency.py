@@ -1,0 +1,103 @@
+"""Urgent work while consolidation waits for a slow replacement, with the shipped services in the simulated cluster."""
+
+import pytest
+
+from simulator.loads import Profile
+from tests.simulator.handover import PINNED, QUICK, SpareNode
+from tests.simulator.test_plan_surges import plans
+
+SLOW = QUICK | {
+    "containers": [{"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 300}}]
+}
+_ELSEWHERE = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "NotIn", "values": ["n2"]}]}
+NOT_N2 = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [_ELSEWHERE]}}}
+PLANS = {"plan": {"trigger": "scheduling-failure", "mode": "enforce"}}
+FOR_LOAD = {
+    "preset": "recommended",
+    "scope": {"enrolment": False},
+    "signals": {"source": "prometheus", "resources": {"memory": None, "io": None}},
+    "buoyancy": {"descheduleAfter": "30s"},
+}
+
+
+class Emptying(SpareNode):
+    """n2 is being emptied, and the replacement of `slow` takes five minutes. `api` runs on n1."""
+
+    def populate(self, web):
+        """Start the workloads."""
+        self.deploy("db", "n1", "n3", uses=1, requests=2, annotations=PINNED)
+        self.deploy("api", "n1", uses=0.5, requests=2, spec=QUICK)
+        self.deploy("batch", "n3", uses=0.1, requests=2, spec=QUICK)
+        self.deploy("hog", "n1", uses=1, annotations=PINNED)
+        self.deploy("slow", "n2", *web, uses=0.1, spec=SLOW)
+        self.cluster.clock.advance(300)
+
+    def begin(self, policy):
+        """Run until the surge has begun."""
+        self.start(policy=policy, removeWithin="30m").hurry().until(self.detached)
+        self.run(3)
+
+    def use_more(self, **cores):
+        """Change the load of apps."""
+        self.use |= {app: Profile(cores=each, cache=0, bandwidth=0, sways=0) for app, each in cores.items()}
+
+    def ends(self):
+        """Return the trigger and phase of each plan."""
+        return sorted((plan.trigger, str(plan.phase)) for plan in plans(self))
+
+
+def test_overloaded_node_is_relieved_while_the_plan_goes_on():
+    with Emptying(web=()) as site:
+        site.begin(FOR_LOAD)
+        site.use_more(hog=4.5, api=3.5)
+
+        site.until(lambda: "api" in site.evicted(), 150)
+
+        assert site.ends() == [("consolidation", "Evicting")]
+
+
+def test_plan_makes_way_if_its_surge_holds_up_the_workload_that_must_move():
+    with Emptying(web=("n1",)) as site:
+        site.begin(FOR_LOAD)
+        site.use_more(hog=5.2, slow=2.2, api=0)
+
+        site.until(lambda: any(pod["spec"]["nodeName"] == "n1" for pod in site.detached()), 150)
+
+        assert plans(site)[0].reason.startswith("it made way for the move of shop/slow")
+
+
+@pytest.mark.parametrize(
+    ("cores", "ends"),
+    [(5, [("consolidation", "Aborted"), ("scheduling-failure", "Completed")]), (7, [("consolidation", "Evicting")])],
+)
+def test_pending_pod_ends_the_plan_only_if_another_plan_places_it(cores, ends):
+    with Emptying(web=()) as site:
+        site.begin(PLANS)
+        site.deploy("large", None, uses=0.1, requests=cores, spec={"affinity": NOT_N2})
+
+        site.run(25)
+
+        assert site.ends() == ends
+
+
+class Retiring(SpareNode):
+    """`api` can relieve n1, and `slow`, which takes five minutes to start, does not tolerate its new taint."""
+
+    def populate(self, _web):
+        """Start the workloads."""
+        stays = {"tolerations": [{"key": "old", "operator": "Exists"}]}
+        self.deploy("hog", "n1", uses=1, annotations=PINNED, spec=stays)
+        self.deploy("api", "n1", uses=0.5, spec=QUICK | stays)
+        self.deploy("slow", "n1", uses=0.1, spec=SLOW)
+
+
+def test_repair_leaves_the_limit_of_a_node_that_has_just_become_overloaded_to_its_relief():
+    with Retiring() as site:
+        site.start(policy=FOR_LOAD | {"buoyancy": {"descheduleAfter": "2m"}}, mode="off").run(1)
+        Emptying.use_more(site, hog=5.5, api=4.5)
+        site.run(75)
+        site.change_node({"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}}, "n1")
+
+        site.until(site.detached, 150)
+
+        assert [pod["metadata"]["labels"]["app"] for pod in site.detached()] == ["api"]
