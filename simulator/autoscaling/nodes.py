@@ -210,7 +210,9 @@ class ClusterAutoscaler:
         """Evict a node's pods, and delete it once they are gone. Give up if PDBs refuse for too long."""
         pods = self._workload_pods(name)
         running = [pod for pod in pods if "deletionTimestamp" not in pod["metadata"]]
-        if not pods or name in writer.lost_nodes:
+        if writer.store.get(NODES, ("", name)) is None:  # somebody else has deleted it
+            del self._draining[name]
+        elif not pods or name in writer.lost_nodes:
             del self._draining[name]
             writer.store.remove(NODES, ("", name))
             self.log.deleted.append(self._now)
