@@ -26,7 +26,6 @@ CYCLE: Final = 15.0  # the preset's `signals.step`
 _AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move and nodes may close
 _HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it meets optional work
 _ROUNDING: Final = 1.0  # cycles of two runs drift apart by fractions of a second
-_NOISE: Final = 0.001  # of samples; well below a cycle's growth of memory, or noise would decide which run is first
 _SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
 _LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
 _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
@@ -100,7 +99,7 @@ def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened."""
     dice, log = random.Random(seed), RequestLog()  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
-        stage.cluster.scraper.noise = _NOISE
+        stage.cluster.scraper.noise = 0.0  # or it would decide which run first sees a node pass its limit
         history = _History(stage)
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
         stage.server.faults.add(log, user=DRAIN, times=math.inf)
