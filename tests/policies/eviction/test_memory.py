@@ -91,6 +91,15 @@ def test_one_pod_moves_if_the_node_stays_full_or_is_about_to_run_out(share, reas
     assert [one.victim.candidate.reason.partition(";")[0] for one in outcomes] == ([reason] if reason else [])
 
 
+@pytest.mark.parametrize(
+    ("share", "expected"),
+    [(lambda at: 0.98 if at == NOW else 0.8, [("web-0", "n2")]), (rising(0.98, per_minute=0.24), [])],
+    ids=["a large pod has just arrived", "growth that no move can outrun"],
+)
+def test_one_jump_is_not_taken_for_growth_that_makes_every_pod_too_small(share, expected):
+    assert moves(decide({"n1": share, "n2": 0.3}, [(pod("web-0", "n1"), 10)])) == expected
+
+
 @pytest.mark.parametrize(("sibling", "expected"), [(10, [("web-0", "n2")]), (30, [])])
 def test_the_replacement_must_fit_at_the_size_of_its_siblings(sibling, expected):
     pods = [(pod("web-0", "n1"), 10), (pod("web-1", "n2"), sibling)]
