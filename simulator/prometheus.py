@@ -265,8 +265,8 @@ class SimulatedPrometheus:
             return self.scraper.replayed.evaluate(name, times)
         what = _QuerySpec.of(name, self.policy)
         if what.age or not what.window:
-            moments, objects, values = self.scraper.table(what.metric, after=times[0] - _LOOKBACK_DELTA)
-            found = _newest(moments, values, times, taken=what.age)
+            moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.lookback)
+            found = _newest(moments, values, times, taken=what.age, lookback=what.lookback)
         else:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
             found = _means(moments, values, times, window=what.window)
@@ -287,14 +287,15 @@ class SimulatedPrometheus:
 class _QuerySpec:
     """How to answer a named query: with the mean of `metric` over `window` or, if `age` is set, with its sample age.
 
-    A `window` of 0 selects the newest sample. `labels` turns the name of a node, pod or workload into the series labels
-    that the policy expects.
+    A `window` of 0 selects the newest sample within `lookback`. `labels` turns the name of a node, pod or workload into
+    the series labels that the policy expects.
     """
 
     metric: str
     window: float
     age: bool
     labels: Callable[[str], dict[str, str]]
+    lookback: float = _LOOKBACK_DELTA
 
     @staticmethod
     def of(name: str, policy: Policy) -> "_QuerySpec":
@@ -307,10 +308,11 @@ class _QuerySpec:
         workload = signals.namespace_label[0], signals.workload_label[0]
         by_field |= {"workload": (workload, "workload"), "history": (workload, "history")}
         labels, measured = by_field.get(field, ((signals.node_label[0],), field))
-        window = signals.resources[resource].rate_window
-        if is_working_set(resource, signals.resources[resource]):
-            resource, window = WORKING_SET, 0.0
-        return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=is_age(name), labels=_labelled(*labels))
+        window, age, labelled = signals.resources[resource].rate_window, is_age(name), _labelled(*labels)
+        if not is_working_set(resource, signals.resources[resource]):
+            return _QuerySpec(metric=f"{resource}.{measured}", window=window, age=age, labels=labelled)
+        lookback = window if window and not age else _LOOKBACK_DELTA  # as the presets' `last_over_time`
+        return _QuerySpec(metric=f"{WORKING_SET}.{measured}", window=0.0, age=age, labels=labelled, lookback=lookback)
 
 
 @cache
@@ -332,7 +334,7 @@ def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> 
     return found
 
 
-def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> Floats:
+def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool, lookback: float) -> Floats:
     """Return the newest sample at each time. With `taken`, return its timestamp instead, for age queries."""
     if not len(moments):
         return np.full((len(times), values.shape[1]), np.nan)
@@ -340,7 +342,7 @@ def _newest(moments: Floats, values: Floats, times: Floats, *, taken: bool) -> F
     latest = np.maximum.accumulate(np.where(np.isfinite(values), np.arange(len(moments))[:, None], -1))
     scrapes = np.searchsorted(moments, times, side="right") - 1
     rows = latest[scrapes]
-    usable = (scrapes >= 0)[:, None] & (rows >= 0) & (moments[rows] > (times - _LOOKBACK_DELTA)[:, None])
+    usable = (scrapes >= 0)[:, None] & (rows >= 0) & (moments[rows] > (times - lookback)[:, None])
     return np.where(usable, moments[rows] if taken else values[rows, np.arange(values.shape[1])], np.nan)
 
 

@@ -6,8 +6,9 @@ from bayplan.policy import load_preset
 from policies.values.signals import Freshness
 from simulator.cluster import SimulatedCluster, deployment, node, spread_over_nodes
 from simulator.loads import DemandModel, NodeDemand, Profile
-from simulator.prometheus import simulated_reader
+from simulator.prometheus import SimulatedPrometheus, simulated_reader
 from sources.kube.decode import decode_node
+from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 
 
@@ -34,3 +35,14 @@ def test_latency_has_a_knee() -> None:
     assert quiet < 0.045
     assert busy < 0.125
     assert full > 0.9
+
+
+def test_the_working_set_of_a_deleted_pod_ends_after_the_presets_range() -> None:
+    cluster, policy = SimulatedCluster(), load_preset("recommended").policy
+    cluster.server.put(node("n1"), deployment("web", namespace="shop", replicas=1, cores=1))
+    cluster.run(60.0)
+    cluster.server.remove("deployments", "web", "shop")
+    cluster.run(120.0)
+    prometheus, query = SimulatedPrometheus(policy, cluster.scraper), all_queries(policy)["memory.pod"]
+
+    assert [len(prometheus.instant(query, cluster.clock.now() - ago)) for ago in (90, 0)] == [1, 0]
