@@ -115,6 +115,14 @@ def test_eviction_of_the_only_ready_pod_is_a_gap(cluster):
     assert cluster.findings() == ("web-0 was evicted with 0 Ready pods of Deployment web left; the floor is 1",)
 
 
+def test_eviction_of_a_pod_that_is_not_ready_is_no_gap(cluster):
+    cluster.deploy("web", "n1")
+    cluster.tell("Pod", cluster.pods["web-0"] | {"status": {"phase": "Running"}})
+    cluster.move("web-0", "n2")
+
+    assert cluster.findings() == ()
+
+
 def test_pod_that_the_kubelet_evicts_after_a_surge_is_no_gap(cluster):
     cluster.deploy("web", "n1")
     cluster.move("web-0", "n2", surge=True)

@@ -1,11 +1,11 @@
 """Two short runs of `make test-soak`, and what its comparison of two policies notices."""
 
-import math
 from collections import Counter
 
 import pytest
 
-from evaluation.soak.runs import Relief, Soak, compare, run_and_compare
+from evaluation.soak.comparison import SoakPair, run_pair, totals
+from evaluation.soak.runs import Relief, Soak
 from evaluation.stage import FURTHER_RULES, recommended
 from policies.model.rules.catalog import RULE_TYPES
 from simulator.services import policy_file
@@ -15,11 +15,12 @@ from simulator.services import policy_file
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("seed", [1, 5])  # in both, disturbances meet a consolidation
 def test_all_features_together_keep_their_promises(seed):
-    soak = run_and_compare(seed, minutes=8)
+    pair = run_pair(seed, minutes=8)
 
-    assert not soak.findings, "\n".join((*soak.story, *soak.findings))
-    assert soak.counts["emergencies compared"]
-    assert any(line.endswith("is closed") for line in soak.story)
+    found = [*pair.findings, *pair.setbacks()]
+    assert not found, "\n".join((*pair.story, *found))
+    assert any(relief.regular and name in pair.together.reliefs for name, relief in pair.alone.reliefs.items())
+    assert any(line.endswith("is closed") for line in pair.together.story)
 
 
 def test_soak_has_every_rule():
@@ -29,23 +30,36 @@ def test_soak_has_every_rule():
 
 
 def soak(waited, *, regular=True, lost=()):
-    reliefs = {"load on n1": Relief(waited=waited, regular=regular)}
+    reliefs = {"load on n1": Relief(kind="load", waited=waited, regular=regular)}
     return Soak(findings=(), reliefs=reliefs, lost=lost, counts=Counter(), story=())
 
 
-@pytest.mark.parametrize(("waited", "told"), [(215, None), (230, "took 230 s"), (math.inf, "never came")])
-def test_relief_may_be_one_cycle_later(waited, told):
-    found = [*compare(soak(waited), soak(200))]
+def setbacks(together, alone):
+    return [*SoakPair(together, alone).setbacks()]
 
-    assert found == [f"relief for load on n1 {told}; without the optional features it took 200 s"] * bool(told)
+
+def test_relief_may_be_one_cycle_later():
+    assert not setbacks(soak(215), soak(200))
+    assert setbacks(soak(230), soak(200)) == ["load on n1 waited 230 s for relief, and 200 s alone"]
 
 
 def test_relief_by_luck_sets_no_standard():
-    assert not [*compare(soak(200), soak(20, regular=False))]
+    assert not setbacks(soak(200), soak(20, regular=False))
 
 
 def test_kubelet_may_evict_no_more():
-    assert not [*compare(soak(200, lost=("shop/a",)), soak(200, lost=("shop/b",)))]
-    assert [*compare(soak(200, lost=("shop/a",)), soak(200))] == [
-        "lost for memory: shop/a; without the optional features only 0 pods"
+    assert not setbacks(soak(200, lost=("shop/a",)), soak(200, lost=("shop/b",)))
+    assert setbacks(soak(200, lost=("shop/a",)), soak(200)) == ["lost for memory: shop/a; alone only 0 pods"]
+
+
+@pytest.mark.parametrize(("waited", "lost", "met"), [(330, (), True), (332, ("shop/c",), False)])
+def test_totals_count_luck_on_both_sides(waited, lost, met):
+    pairs = [
+        SoakPair(soak(waited, lost=("shop/a",)), soak(200)),
+        SoakPair(soak(100, regular=False, lost=lost), soak(200, lost=("shop/b",))),
     ]
+
+    waits, losses = totals(pairs)
+
+    assert waits.text.endswith("and 200 s (200 s) alone; 1 over a cycle longer, 1 over a cycle shorter")
+    assert (waits.met, losses.met) == (met, met)

@@ -105,11 +105,11 @@ def _replicas(workload: Object | None) -> int:
 class AuditRules:
     """The limits to check: evictions per workload, node and cluster within `window` seconds.
 
-    `floor` is the number of Ready replicas a workload must keep. Workloads in `pending` may end with pods that are not
-    Ready. Each eviction from a workload in `budgeted` must be covered by a PodDisruptionBudget, so that the check
-    cannot pass vacuously. `users` may evict pods but not delete them. Evictions by `outsiders`, such as a drain's, are
-    not held to the limits or the floor. A surge counts against the limits from its start, and may keep a pod detached
-    for `longest_surge` seconds.
+    `floor` is the number of Ready replicas a workload must keep, unless `unready_may_go` and the evicted pod was not
+    Ready. Workloads in `pending` may end with pods that are not Ready. Each eviction from a workload in `budgeted` must
+    be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may evict pods but not delete
+    them. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A surge counts against
+    the limits from its start, and may keep a pod detached for `longest_surge` seconds.
     """
 
     workload: int = 1
@@ -117,6 +117,7 @@ class AuditRules:
     cluster: int = 40
     window: float = 600.0
     floor: int = 1
+    unready_may_go: bool = False
     pending: frozenset[str] = frozenset()
     budgeted: frozenset[str] = frozenset()
     users: frozenset[str] = frozenset()
@@ -133,6 +134,7 @@ class AuditedEviction:
     node: str
     workload: Key | None
     left: int
+    was_ready: bool = True
 
 
 @dataclass
@@ -192,6 +194,7 @@ class _Replay:
                 node=before["spec"].get("nodeName", ""),
                 workload=workload,
                 left=len(others),
+                was_ready=is_healthy(before),
             )
         )
 
@@ -318,7 +321,8 @@ def _over_windows(moves: Sequence[tuple[float, _Move]], what: str, rules: AuditR
 
 def _under_floor(evictions: Sequence[AuditedEviction], rules: AuditRules) -> Iterator[str]:
     for eviction in evictions:
-        if eviction.workload is not None and eviction.left < rules.floor:
+        counts = eviction.was_ready or not rules.unready_may_go
+        if counts and eviction.workload is not None and eviction.left < rules.floor:
             kind, _, name = eviction.workload
             left = f"{eviction.left} Ready pods of {kind} {name} left"
             yield f"{eviction.pod} was evicted with {left}; the floor is {rules.floor}"

@@ -1,4 +1,4 @@
-"""Soak a disturbed cluster with every feature on, and with `recommended` alone. Exits with 1 if anything is found."""
+"""Soak a disturbed cluster with every feature on, and with `recommended` alone. Exits with 1 if a goal is missed."""
 
 import argparse
 import logging
@@ -8,12 +8,13 @@ from collections.abc import Sequence
 from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 
-from evaluation.soak.runs import Soak, run, run_and_compare
+from evaluation.soak.comparison import SoakPair, run_pair, totals
+from evaluation.soak.runs import Soak, run
 
 
-def _play(given: argparse.Namespace, seed: int) -> Soak:
+def _play(given: argparse.Namespace, seed: int) -> Soak | SoakPair:
     logging.basicConfig(level=logging.INFO if given.log else logging.CRITICAL)
-    return (run if given.no_comparison else run_and_compare)(seed, minutes=given.minutes)
+    return (run if given.no_comparison else run_pair)(seed, minutes=given.minutes)
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -29,17 +30,25 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = parser.parse_args(arguments)
     seeds = range(given.seed, given.seed + given.runs)
     counts: Counter[str] = Counter()
+    pairs: list[SoakPair] = []
     failed = 0
     with ProcessPoolExecutor(given.jobs) as pool:
-        for seed, soak in zip(seeds, pool.map(partial(_play, given), seeds), strict=True):
-            counts += soak.counts
-            failed += bool(soak.findings)
-            for line in (*(soak.story if given.story else ()), *soak.findings):
+        for seed, played in zip(seeds, pool.map(partial(_play, given), seeds), strict=True):
+            failed += bool(played.findings)
+            lines = [*(played.story if given.story else ()), *played.findings]
+            if isinstance(played, SoakPair):
+                pairs.append(played)
+                lines += (f"note: {one}" for one in played.setbacks())
+            counts += played.together.counts if isinstance(played, SoakPair) else played.counts
+            for line in lines:
                 print(f"seed {seed}: {line}", flush=True)
     for name, count in sorted(counts.items()):
         print(f"{count:7,} {name}")
     print(f"{failed:,} of {given.runs:,} seeds had findings")
-    return 1 if failed else 0
+    compared = [*totals(pairs)] if pairs else []
+    for total in compared:
+        print(f"{'met' if total.met else 'missed'}: {total.text}")
+    return 1 if failed or not all(total.met for total in compared) else 0
 
 
 if __name__ == "__main__":

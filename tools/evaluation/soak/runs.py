@@ -1,11 +1,11 @@
-"""One seeded soak, its audit, and the comparison of two soaks that differ only in their policy."""
+"""One seeded soak and its audit."""
 
 import math
 import random
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
 
@@ -25,7 +25,6 @@ from simulator.memory import MemoryEnforcer
 CYCLE: Final = 15.0  # the preset's `signals.step`
 _AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move and nodes may close
 _HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it meets optional work
-_ROUNDING: Final = 1.0  # cycles of two runs drift apart by fractions of a second
 _SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
 _LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
 _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
@@ -33,12 +32,13 @@ _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "rel
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Relief:
-    """For how many seconds a node was over its limit until an urgent move began, or it was relieved otherwise.
+    """For how many seconds a node was over its limit until an urgent move began, or the trouble ended otherwise.
 
     Only a move that ended in an eviction counts. How long its replacement took to start is left out. Relief is
     `regular` unless luck brought it early: a pod left for another reason, or a jump in use hurried the rule.
     """
 
+    kind: str
     waited: float
     regular: bool
 
@@ -132,17 +132,6 @@ def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
     )
 
 
-def run_and_compare(seed: int, *, minutes: float) -> Soak:
-    """Run a seed with every feature on. Add what is found under `recommended` alone, and by comparing the two."""
-    together, alone = run(seed, minutes=minutes), run(seed, minutes=minutes, optional=False)
-    return replace(
-        together,
-        findings=(*together.findings, *(f"alone: {one}" for one in alone.findings), *compare(together, alone)),
-        counts=together.counts + Counter({"emergencies compared": len(_comparable(together, alone))}),
-        story=(*together.story, *(f"alone: {line}" for line in alone.story)),
-    )
-
-
 def _is_at_rest(stage: Stage) -> bool:
     """Return whether every workload has its pods, and all are Ready."""
     workloads = (one for kind in ("deployments", "statefulsets") for one in stage.server.peek(kind))
@@ -160,20 +149,5 @@ def _relief(emergency: Emergency, moves: Sequence[AuditedMove]) -> Relief:
     since, until = emergency.since, emergency.until
     urgent = (one for one in moves if one.rule in _URGENT_RULES and one.done and one.source == emergency.node)
     began = min((one.began for one in urgent if since <= one.ended and one.began < emergency.ends), default=math.inf)
-    return Relief(waited=min(began, until) - since, regular=since + _SUSTAINED[emergency.kind] - CYCLE <= began < until)
-
-
-def _comparable(together: Soak, alone: Soak) -> list[str]:
-    """Return the emergencies that arose in both runs, and that `recommended` alone relieved regularly."""
-    return [name for name, relief in alone.reliefs.items() if relief.regular and name in together.reliefs]
-
-
-def compare(together: Soak, alone: Soak) -> Iterator[str]:
-    """Yield what the optional features made worse than it is under `recommended` alone."""
-    for name in _comparable(together, alone):
-        waited, soonest = together.reliefs[name].waited, alone.reliefs[name].waited
-        if waited > soonest + CYCLE + _ROUNDING:
-            came = "never came" if math.isinf(waited) else f"took {waited:.0f} s"
-            yield f"relief for {name} {came}; without the optional features it took {soonest:.0f} s"
-    if len(together.lost) > len(alone.lost):
-        yield f"lost for memory: {', '.join(together.lost)}; without the optional features only {len(alone.lost)} pods"
+    regular = since + _SUSTAINED[emergency.kind] - CYCLE <= began < until
+    return Relief(kind=emergency.kind, waited=min(began, until, emergency.ends) - since, regular=regular)
