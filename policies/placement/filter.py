@@ -255,9 +255,11 @@ def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
 
     If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
     not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
-    may be rejecting the remaining nodes.
+    may be rejecting the remaining nodes. A move that takes kept room has ruled those out already.
     """
-    shut = [name for name in view.kept_room if name in field.left]
+    own = view.reserved.own
+    granted = view.reserved.choices() if own is not None and own.record.takes_kept_room else ()
+    shut = [name for name in view.kept_room if name in field.left and name not in granted]
     if not shut or (view.hold_over and pod.unschedulable_since is not None):
         return Reason.KEPT_ROOM, []
     below, kept = view.ratings.below, set(shut)

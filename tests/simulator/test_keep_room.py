@@ -7,6 +7,7 @@ import yaml
 from rich.console import Console
 
 from descheduler.plans.printing import print_plans
+from evaluation.stage import Stage, make_node, recommended
 from simulator.cluster import SimulatedCluster, deployment, node
 from sources.kube.custom_resources import decode_plan
 
@@ -72,3 +73,16 @@ def test_an_observed_plan_is_shown_and_moves_nothing():
 
         assert "for plan.keepRoom: observed, not carried out" in shown.getvalue()
         assert (used(cluster), kept(cluster)) == ({*"abc"}, 0)
+
+
+def test_a_move_that_needs_the_kept_room_is_not_diverted_to_a_node_that_it_would_overload():
+    with closing(Stage(1)) as stage:
+        stage.server.put(*map(make_node, ("retiring", "empty", "busy")))
+        stage.cluster.enrol("shop")
+        stage.deploy("web", ["retiring"], cores=1, uses=3)
+        stage.deploy("batch", ["busy"], cores=2, uses=6, pinned=True)
+        stage.taint("retiring", "retiring")
+        stage.install(recommended({"plan": {"keepRoom": [{"requests": {"cpu": "7500m"}}]}}), after=600)
+        stage.run(240)
+
+        assert [pod["spec"]["nodeName"] for pod in stage.pods("web")] == ["empty"]

@@ -16,6 +16,7 @@ from policies.eviction.verdict.destinations import (
 )
 from policies.eviction.verdict.intents import NO_DESTINATION, check_landing, check_needed, gain_of, with_advice
 from policies.eviction.verdict.method import surge_or_evict
+from policies.eviction.verdict.nodes import nodes_with_kept_room
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.evictions import (
     Action,
@@ -103,6 +104,8 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     if found.preempts_up_to is not None:
         reason = f"{candidate.reason}; its replacement will preempt a placeholder"
         candidate = replace(candidate, reason=reason).noting(preempts_up_to=found.preempts_up_to)
+    if best and best.node in nodes_with_kept_room(candidate.pod, forecast):
+        candidate = candidate.noting(takes_kept_room=True)
     return Victim(
         candidate=candidate,
         destination=best.node if best else None,

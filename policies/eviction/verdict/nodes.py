@@ -1,6 +1,6 @@
 """The nodes that a move keeps off, whoever proposes it. An intent says which of these checks it does without."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from typing import Final
@@ -113,11 +113,17 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
     yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
 
 
+def nodes_with_kept_room(pod: Pod, forecast: ClusterForecast) -> Sequence[str]:
+    """Return the nodes where a pod, or its replacement, would take room that is kept for larger pods."""
+    if not forecast.context.policy.plan.keep_room:
+        return ()
+    room = forecast.memo(_room_left, partial(_room_left, forecast))
+    return room.closed_to(forecast.replacements.of(pod) if pod.node else pod)
+
+
 def _with_kept_room(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    if forecast.context.policy.plan.keep_room:
-        room = forecast.memo(_room_left, partial(_room_left, forecast))
-        if nodes := room.closed_to(forecast.replacements.of(pod) if pod.node else pod):
-            yield RejectedNodes("whose room is kept for larger pods", forecast.occupancy.rows.named(nodes))
+    if nodes := nodes_with_kept_room(pod, forecast):
+        yield RejectedNodes("whose room is kept for larger pods", forecast.occupancy.rows.named(nodes))
 
 
 def _room_left(forecast: ClusterForecast) -> KeptRoom:

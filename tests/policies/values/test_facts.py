@@ -36,6 +36,7 @@ READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evid
         ("destination_headroom", 0.5, {"destination.headroom": 0.5}),
         ("preempts_up_to", -10, {"destination.preemptsUpTo": -10}),
         ("reserved_for", 60.0, {"destination.reservedSeconds": 60.0}),
+        ("takes_kept_room", True, {"destination.takesKeptRoom": 1.0}),
     ],
 )
 def test_a_fact_keeps_its_stored_key(fact, value, stored):
