@@ -46,6 +46,8 @@ from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 
 _FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
+_FEWEST_FOR_GROWTH: Final = 4  # evaluations that tell growth from a jump
+_JUMP: Final = 2.0  # times all other rises together; arbitrary
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -371,13 +373,23 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     layer, signal = saturation.resources.index(MEMORY), policy.signals.resources[MEMORY]
     if len(saturation.times) < needed or not saturation.verified[layer]:
         return {}
-    scores = np.where(saturation.whole[layer, :, -needed:], saturation.scores[layer, :, -needed:], np.nan)
+    span = max(needed, evaluations_over(signal.rate_window, saturation.step), _FEWEST_FOR_GROWTH)
+    past = np.where(saturation.whole[layer, :, -span:], saturation.scores[layer, :, -span:], np.nan)
+    scores = past[:, -needed:]
     steady = (np.diff(scores, axis=1) >= 0).all(axis=1)
     rate = np.where(steady, scores[:, -1] - scores[:, 0], 0.0) / (max(1, needed - 1) * saturation.step)
-    expected = scores[:, -1] + rate * MOVE_TAKES
+    expected = scores[:, -1] + np.minimum(rate, _rise_beside_jump(past) / saturation.step) * MOVE_TAKES
     over = below(1.0 - scores, policy.buoyancy.deschedule_below).all(axis=1)
     # The past of a node with more headroom than `clearAbove` is not read.
     close = below(1.0 - scores[:, -1], policy.buoyancy.clear_above)
     exhausted = normalise(np.ones(1), Anchors(signal.zero, signal.full))
-    short = over | (close & (rate > 0) & (expected >= exhausted))
+    short = over | (close & (expected > scores[:, -1]) & (expected >= exhausted))
     return {saturation.nodes[row]: expected.item(row) for row in np.flatnonzero(short)}
+
+
+def _rise_beside_jump(scores: Floats) -> Floats:
+    """Return each row's rise per evaluation without its one jump, as when a pod arrives; infinity if it has none."""
+    rises = np.fmax(np.diff(scores, axis=1), 0.0)
+    largest = rises.max(axis=1, initial=0.0)
+    rest = rises.sum(axis=1) - largest
+    return np.where(largest > _JUMP * rest, rest / max(1, rises.shape[1] - 1), np.inf)

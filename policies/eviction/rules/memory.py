@@ -4,20 +4,16 @@ It ranks pods as the buoyancy rule does, but acts sooner. A pod that leaks is na
 node too, and the kubelet evicts the pod that is furthest above its request.
 """
 
-import math
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
 from typing import Final
-
-import numpy as np
 
 from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit
 from policies.eviction.rules import buoyancy
 from policies.eviction.rules.analysis import SignalAnalysis, short_of_memory
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.rules.memory import MemoryRule
-from policies.scoring.contention import evaluations_over
 from policies.scoring.resource_scores import below
 from policies.values.evictions import Proposal, Refusal
 from policies.values.formatting import format_duration, format_quantity, format_share
@@ -57,20 +53,10 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
     lasts = max(0.0, exhausted - score) * MOVE_TAKES / (expected - score) if rise >= _NOTABLE_RISE else None
     since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
-    # A pod that has just arrived looks like steep growth, beside which every other pod would be too small to matter.
-    lasting = min(expected - score, max(exhausted - score, _rise_without_jump(analysis, node, after=after)))
-    proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=lasting)
+    proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in leaking}
     candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
     yield replace(proposal, candidates=tuple(candidates))
-
-
-def _rise_without_jump(analysis: SignalAnalysis, node: str, *, after: float) -> float:
-    """Return by how much a node's score rises during a move, going by all of its latest steps but the largest."""
-    seen = analysis.contention.saturation
-    scores = seen.scores[seen.resources.index(MEMORY), seen.row[node], -evaluations_over(after, seen.step) :]
-    steps = np.sort(np.diff(scores))[:-1]
-    return max(0.0, float(steps.mean())) * MOVE_TAKES / seen.step if len(steps) else math.inf
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

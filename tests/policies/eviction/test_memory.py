@@ -91,13 +91,31 @@ def test_one_pod_moves_if_the_node_stays_full_or_is_about_to_run_out(share, reas
     assert [one.victim.candidate.reason.partition(";")[0] for one in outcomes] == ([reason] if reason else [])
 
 
-@pytest.mark.parametrize(
-    ("share", "expected"),
-    [(lambda at: 0.98 if at == NOW else 0.8, [("web-0", "n2")]), (rising(0.98, per_minute=0.24), [])],
-    ids=["a large pod has just arrived", "growth that no move can outrun"],
-)
-def test_one_jump_is_not_taken_for_growth_that_makes_every_pod_too_small(share, expected):
-    assert moves(decide({"n1": share, "n2": 0.3}, [(pod("web-0", "n1"), 10)])) == expected
+def with_arrival(share):
+    """Return a node's share of memory of which 15% came with the newest sample."""
+    return lambda at: share(at) - 0.15 * (at < NOW)
+
+
+@pytest.mark.parametrize("size", [10, 30])
+def test_one_jump_to_below_the_limit_moves_nothing(size):
+    assert decide({"n1": with_arrival(lambda _: 0.91), "n2": 0.3}, [(pod("web-0", "n1"), size)]) == ()
+
+
+def test_growth_is_judged_without_the_jump_that_a_new_pod_causes():
+    share = with_arrival(rising(0.98, per_minute=0.02))
+
+    (outcome,) = decide({"n1": share, "n2": 0.3}, [(pod("web-0", "n1"), 10)])
+
+    assert "rising by 2% a minute" in outcome.victim.candidate.reason
+
+
+@pytest.mark.parametrize("late", [0, 15])
+def test_growth_is_no_jump_if_scrapes_are_rarer_than_evaluations(late):
+    share = rising(0.98, per_minute=0.12)
+
+    (outcome,) = decide({"n1": lambda at: share(at - (at - NOW + late) % 30), "n2": 0.3}, [(pod("web-0", "n1"), 3)])
+
+    assert outcome.victim is None
 
 
 @pytest.mark.parametrize(("sibling", "expected"), [(10, [("web-0", "n2")]), (30, [])])
