@@ -255,15 +255,16 @@ def check_kept_room(pod: Pod, field: CandidateNodes, view: PlacementView) -> tup
 
     If no uncongested node would remain, just one of the nodes with kept capacity passes, so that a burst of pods does
     not fill them all. The check is skipped once a pod has been unschedulable for `maxHold`, because another extender
-    may be rejecting the remaining nodes. A move that takes kept room has ruled those out already.
+    may be rejecting the remaining nodes. One also passes for a move that has ruled out all nodes without kept room.
     """
-    own = view.reserved.own
-    granted = view.reserved.choices() if own is not None and own.record.takes_kept_room else ()
-    shut = [name for name in view.kept_room if name in field.left and name not in granted]
+    shut = [name for name in view.kept_room if name in field.left]
     if not shut or (view.hold_over and pod.unschedulable_since is not None):
         return Reason.KEPT_ROOM, []
     below, kept = view.ratings.below, set(shut)
-    if not field.safe and all(name in kept or name in below for name in field.left):
+    checked = view.reserved.choices() if view.reserved.own and view.reserved.own.record.takes_kept_room else ()
+    if granted := next((name for name in reversed(shut) if name in checked and name not in below), None):
+        shut.remove(granted)
+    elif not field.safe and all(name in kept or name in below for name in field.left):
         shut.remove(next((name for name in reversed(shut) if name not in below), shut[-1]))
     return Reason.KEPT_ROOM, shut
 

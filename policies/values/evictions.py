@@ -149,7 +149,7 @@ class _Facts:
     destination_headroom = _Figure("destination.headroom")  # of the best destination, after the move
     preempts_up_to = _Figure("destination.preemptsUpTo")  # the highest priority that the replacement may preempt
     reserved_for = _Figure("destination.reservedSeconds")
-    takes_kept_room = _Flag("destination.takesKeptRoom")  # as a last resort
+    takes_kept_room = _Flag("destination.takesKeptRoom")  # every destination has kept room
 
     def noting(self, **facts: bool | float | Mapping[str, float] | None) -> Self:
         """Return a copy with more facts."""

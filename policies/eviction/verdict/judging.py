@@ -104,7 +104,8 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     if found.preempts_up_to is not None:
         reason = f"{candidate.reason}; its replacement will preempt a placeholder"
         candidate = replace(candidate, reason=reason).noting(preempts_up_to=found.preempts_up_to)
-    if best and best.node in nodes_with_kept_room(candidate.pod, forecast):
+    kept = nodes_with_kept_room(candidate.pod, forecast)
+    if ranked and all(each.node in kept for each in ranked):
         candidate = candidate.noting(takes_kept_room=True)
     return Victim(
         candidate=candidate,

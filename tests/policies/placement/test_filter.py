@@ -1,5 +1,6 @@
 """The filter: refusals and their limits, with and without an active plan."""
 
+import math
 import random
 from typing import Any
 
@@ -7,6 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.placement.filter import (
     PLAN_REASONS,
     TEXTS,
@@ -24,6 +26,7 @@ from policies.values.pods import Constraints, Owner, Pod, PodTerm
 from policies.values.resources import LabelSelector
 from policies.values.signals import NodeStanding
 from tests.builders import make_node, make_pod
+from tests.descheduler.builders import make_record
 from tests.policies.placement.cases import OWN_NAMESPACE, fleets, make_standing, make_view, requests
 from tests.policies.placement.planned import FORCE, NAMES, NODES, TIGHT
 from tests.policies.plans.making import in_force, look_at, make_plan, make_quota, moving_off, pending
@@ -309,3 +312,12 @@ def test_no_more_than_the_share_is_refused_for_buoyancy_and_only_measured_conges
 
     assert len(refused) <= share * len(names) + 1e-6
     assert set(refused) <= congested
+
+
+@pytest.mark.parametrize(("granted", "passed"), [(True, ["bronze"]), (False, ["other"])])
+def test_a_move_that_found_only_kept_room_takes_the_least_important(granted, passed) -> None:
+    record = make_record(destination="gold", alternatives=("gold", "bronze")).noting(takes_kept_room=granted)
+    reserved = ReservedNodes(own=Reservation(record, "gold", until=math.inf))
+    view = make_view(kept_room=("gold", "bronze", "unchecked"), reserved=reserved)
+
+    assert decide_filter(make_pod(node=None), ["gold", "bronze", "unchecked", "other"], view).passed == passed
