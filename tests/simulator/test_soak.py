@@ -29,8 +29,8 @@ def test_soak_has_every_rule():
     assert RULE_TYPES.keys() - policy.rules.keys() <= {"buoyancy", "soft-slo"}  # these run without being listed
 
 
-def soak(waited, *, regular=True, lost=()):
-    reliefs = {"load on n1": Relief(kind="load", waited=waited, regular=regular)}
+def soak(waited, *, regular=True, missed=False, lost=()):
+    reliefs = {"load on n1": Relief(kind="load", waited=waited, regular=regular, missed=missed)}
     return Soak(findings=(), reliefs=reliefs, lost=lost, counts=Counter(), story=())
 
 
@@ -59,7 +59,15 @@ def test_totals_count_luck_on_both_sides(waited, lost, met):
         SoakPair(soak(100, regular=False, lost=lost), soak(200, lost=("shop/b",))),
     ]
 
-    waits, losses = totals(pairs)
+    waits, _, losses = totals(pairs)
 
     assert waits.text.endswith("and 200 s (200 s) alone; 1 over a cycle longer, 1 over a cycle shorter")
     assert (waits.met, losses.met) == (met, met)
+
+
+def test_relief_that_never_came_counts_even_if_the_other_run_had_no_such_emergency():
+    calm = Soak(findings=(), reliefs={}, lost=(), counts=Counter(), story=())
+
+    never, _ = totals([SoakPair(soak(600, regular=False, missed=True), calm)])
+
+    assert never == ("1 of 1 emergencies were never relieved, and 0 of 0 alone", False)

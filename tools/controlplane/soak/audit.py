@@ -51,7 +51,7 @@ def audit_soak(
         workload=unlimited,
         node=unlimited,
         cluster=unlimited,
-        unready_may_go=True,  # for broken constraints; a pod that does not serve leaves no gap
+        unready_may_go=True,  # a pod that does not serve leaves no gap
         users=rules.users,
         outsiders=rules.outsiders,
         longest_surge=rules.longest_surge,

@@ -1,7 +1,7 @@
 """Compares the soaks of a seed with every feature on and under `recommended` alone.
 
-Once an optional move has been made, other pods run on each node, so either run may be the unlucky one in a single
-emergency. Long soaks are therefore judged by their totals.
+Once an optional move has been made, other pods run on each node, so a single emergency shows luck as well as what the
+optional features cost. Long soaks are therefore judged by their totals.
 """
 
 from collections.abc import Iterator, Sequence
@@ -60,7 +60,7 @@ class Total(NamedTuple):
 
 
 def totals(pairs: Sequence[SoakPair]) -> Iterator[Total]:
-    """Yield the waits, which may be a cycle longer on average, and the pods lost for memory, which may be no more."""
+    """Yield the waits, which may be a cycle longer on average, and the reliefs missed and pods lost: no more."""
     for kind in _KINDS:
         if waits := [one for pair in pairs for one in pair.waits(kind)]:
             together, alone = zip(*waits, strict=True)
@@ -72,5 +72,9 @@ def totals(pairs: Sequence[SoakPair]) -> Iterator[Total]:
                 f"{later} over a cycle longer, {sooner} over a cycle shorter",
                 met=mean(together) <= mean(alone) + CYCLE,
             )
+    ours = [relief.missed for pair in pairs for relief in pair.together.reliefs.values()]
+    theirs = [relief.missed for pair in pairs for relief in pair.alone.reliefs.values()]
+    text = f"{sum(ours)} of {len(ours)} emergencies were never relieved, and {sum(theirs)} of {len(theirs)} alone"
+    yield Total(text, met=sum(ours) <= sum(theirs))
     lost, lost_alone = sum(len(pair.together.lost) for pair in pairs), sum(len(pair.alone.lost) for pair in pairs)
     yield Total(f"{lost} pods were lost for memory, and {lost_alone} alone", met=lost <= lost_alone)

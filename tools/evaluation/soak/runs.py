@@ -36,11 +36,13 @@ class Relief:
 
     Only a move that ended in an eviction counts. How long its replacement took to start is left out. Relief is
     `regular` unless luck brought it early: a pod left for another reason, or a jump in use hurried the rule.
+    It is `missed` if it was due, but had not come when the emergency's pods were removed.
     """
 
     kind: str
     waited: float
     regular: bool
+    missed: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -149,5 +151,10 @@ def _relief(emergency: Emergency, moves: Sequence[AuditedMove]) -> Relief:
     since, until = emergency.since, emergency.until
     urgent = (one for one in moves if one.rule in _URGENT_RULES and one.done and one.source == emergency.node)
     began = min((one.began for one in urgent if since <= one.ended and one.began < emergency.ends), default=math.inf)
-    regular = since + _SUSTAINED[emergency.kind] - CYCLE <= began < until
-    return Relief(kind=emergency.kind, waited=min(began, until, emergency.ends) - since, regular=regular)
+    due = since + _SUSTAINED[emergency.kind]
+    return Relief(
+        kind=emergency.kind,
+        waited=max(0.0, min(began, until, emergency.ends) - since),
+        regular=due - CYCLE <= began < until,
+        missed=due + CYCLE < emergency.ends <= min(began, until),
+    )
