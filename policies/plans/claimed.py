@@ -4,13 +4,14 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import PLAN_ACTIVE
+from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.destinations import destinations
 from policies.plans.gains import victim_is_running
 from policies.plans.in_force import PlanInForce
 from policies.plans.pod_view import barred_by_anti_affinity
 from policies.plans.purposes.base import PlanPurpose
-from policies.values.evictions import Action, Candidate, Outcome, Refusal, Urgency, Victim
+from policies.values.evictions import Action, Candidate, Outcome, Refusal, Scope, Urgency, Victim
 from policies.values.plans import Plan
 from policies.values.signals import NodeStanding
 
@@ -66,8 +67,9 @@ class PlanClaims:
     ) -> Candidate | None:
         """Return a pod for whose move the plan must end."""
         context = self._context
-        surges = (one for one in context.records if one.surging and one.surge and one.surge.plan == self.plan.name)
+        surges = [one for one in context.records if one.surging and one.surge and one.surge.plan == self.plan.name]
         surging = {record.workload for record in surges}
+        limited = {record.node for record in surges if not context.policy.own_limits_of(record.rule)}
         for outcome in (one for one in outcomes if self.yields_to(one.proposal.rule)):
             if (victim := outcome.victim) is not None:
                 if self.plan.hold == "all" or self.check(victim.candidate, victim.destination):
@@ -75,6 +77,7 @@ class PlanClaims:
                 continue
             for candidate, refusal in outcome.refused:
                 behind = refusal.rail in rails_with(Trait.BEHIND_A_SURGE) and context.ref(candidate) in surging
+                behind |= (refusal.rail, refusal.scope) == (LIMITS, Scope.NODE) and candidate.node in limited
                 waits = behind and candidate.pod.detached is None and candidate.pod.ready
                 if waits and destinations(candidate, context, standings=standings, troubled=troubled).ranked:
                     return candidate

@@ -1,8 +1,12 @@
-"""Urgent work while consolidation waits for a slow replacement, with the shipped services in the simulated cluster."""
+"""Urgent work while other work waits for a slow replacement, with the shipped services in the simulated cluster."""
+
+from contextlib import closing
 
 import pytest
 
+from evaluation.stage import Stage, make_node, recommended
 from simulator.loads import Profile
+from simulator.memory import MemoryEnforcer
 from tests.simulator.handover import PINNED, QUICK, SpareNode
 from tests.simulator.test_plan_surges import plans
 
@@ -101,3 +105,36 @@ def test_repair_leaves_the_limit_of_a_node_that_has_just_become_overloaded_to_it
         site.until(site.detached, 150)
 
         assert [pod["metadata"]["labels"]["app"] for pod in site.detached()] == ["api"]
+
+
+def retire(stage):
+    stage.taint("n1", "old")
+
+
+def add_large_pod(stage):
+    stage.deploy("large", [None], cores=5.5, uses=0.1, gib=0.1)
+
+
+@pytest.mark.parametrize("cause", [retire, add_large_pod])
+def test_slow_surge_off_a_node_does_not_hold_up_its_relief_for_memory(cause):
+    stays = {"tolerations": [{"key": "old", "operator": "Exists"}]}
+    with closing(Stage(1)) as stage:
+        stage.server.put(make_node("n1"), make_node("n2"))
+        stage.cluster.enrol("shop")
+        stage.deploy("cache", ["n1"], cores=1, gib=14, pinned=True, spec=stays)
+        stage.deploy("api", ["n1"], cores=1, gib=6, spec=stays)
+        stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.1, starts_in=540)
+        stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
+        kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
+        stage.install(recommended(PLANS), after=900)
+        stage.run(30)  # until enrolment is on
+        cause(stage)
+        stage.run(45)
+        assert len(stage.pods("slow")) == 2
+
+        stage.deploy("agent", ["n1"], cores=0.1, gib=6, pinned=True, spec=stays)
+        stage.grow(stage.pods("cache")[0], gib=6.5, over=450)
+        stage.run(450)
+
+        assert [pod["spec"]["nodeName"] for pod in stage.pods("api")] == ["n2"]
+        assert not kubelets.evicted + kubelets.killed

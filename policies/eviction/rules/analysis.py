@@ -84,7 +84,7 @@ def analyse_signals(
     """
     seen = trim_history(history, span=policy.history_span)
     bound_pods = bound_pods or LiveBoundPods.of(cluster)
-    evictions = read_ledger(records, cluster)
+    evictions = read_ledger(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
     return SignalAnalysis(
@@ -115,7 +115,8 @@ def undecided(
     measured = compute_saturation(
         trim_history(recent, span=0.0), policy.signals, nodes=_judged_nodes(cluster, recent, policy)
     )
-    newest = without_departed(measured, read_ledger(records, cluster).departures, arithmetic=arithmetic(policy.signals))
+    departures = read_ledger(records, cluster, policy=policy).departures
+    newest = without_departed(measured, departures, arithmetic=arithmetic(policy.signals))
     clear = newest.whole & ends_trouble(1.0 - newest.scores, buoyancy_trigger(policy, step=recent.step))
     return Undecided(
         resources={

@@ -10,11 +10,13 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
+from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal
 from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
 from policies.values.evictions import EvictionRecord
+from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.signals import Floats, Traces
 
@@ -33,14 +35,15 @@ class PastEvictions:
     origins: Mapping[str, EvictionRecord] = field(default_factory=dict)  # by the UID of the replacement
 
 
-def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvictions:
+def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy | None = None) -> PastEvictions:
     """Return the evictions that removed, or may have removed, load from a node.
 
     The ledger does not record when a pod exited, so the end of its grace period is assumed. A terminating pod has not
     left yet. Assuming too late an exit is safe, whereas too early an exit could cause a needless second eviction.
 
     Observed and refused evictions are skipped. Records in the Intent and Unknown states count, so that the same load
-    never causes two evictions.
+    never causes two evictions. Given the `policy`, a surge that is not for load counts only once its pod goes:
+    it may take many minutes, in which its node's trouble would not be seen.
     """
     by_node: dict[str, float] = {}
     by_workload: dict[WorkloadRef, float] = {}
@@ -50,11 +53,12 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
     for record in records:
         if not record.counts:
             continue
-        left_at = _left_at(record, cluster)
-        found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
-        pod = f"{record.namespace}/{record.pod}", record.node
-        departed[pod] = max(left_at, departed.get(pod, -math.inf))
-        by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
+        if not (record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy)):
+            left_at = _left_at(record, cluster)
+            found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
+            pod = f"{record.namespace}/{record.pod}", record.node
+            departed[pod] = max(left_at, departed.get(pod, -math.inf))
+            by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
         if record.workload is not None:
             by_workload[record.workload] = max(record.at, by_workload.get(record.workload, -math.inf))
         if record.verification.replacement_uid is not None:
@@ -62,6 +66,11 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster) -> PastEvic
     return PastEvictions(
         departures=tuple(found), left_at=departed, last_by_node=by_node, last_by_workload=by_workload, origins=origins
     )
+
+
+def _relieves_nothing_yet(record: EvictionRecord, cluster: Cluster, policy: Policy) -> bool:
+    pod = cluster.pods.get(record.pod_uid)
+    return pod is not None and _stays(pod) and (record.rule == RULE or policy.urgency_of(record.rule).can_wait)
 
 
 def _left_at(record: EvictionRecord, cluster: Cluster) -> float:
