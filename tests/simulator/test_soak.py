@@ -71,3 +71,11 @@ def test_relief_that_never_came_counts_even_if_the_other_run_had_no_such_emergen
     never, _ = totals([SoakPair(soak(600, regular=False, missed=True), calm)])
 
     assert never == ("1 of 1 emergencies were never relieved, and 0 of 0 alone", False)
+
+
+def test_one_very_unlucky_seed_does_not_excuse_the_losses_of_others():
+    worse, better = SoakPair(soak(200, lost=("a",)), soak(200)), SoakPair(soak(200), soak(200, lost=tuple("abc")))
+
+    *_, losses = totals([worse, worse, better])
+
+    assert losses == ("2 pods were lost for memory, and 3 alone; more in 2 seeds, fewer in 1", False)

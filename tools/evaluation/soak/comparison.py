@@ -76,5 +76,9 @@ def totals(pairs: Sequence[SoakPair]) -> Iterator[Total]:
     theirs = [relief.missed for pair in pairs for relief in pair.alone.reliefs.values()]
     text = f"{sum(ours)} of {len(ours)} emergencies were never relieved, and {sum(theirs)} of {len(theirs)} alone"
     yield Total(text, met=sum(ours) <= sum(theirs))
-    lost, lost_alone = sum(len(pair.together.lost) for pair in pairs), sum(len(pair.alone.lost) for pair in pairs)
-    yield Total(f"{lost} pods were lost for memory, and {lost_alone} alone", met=lost <= lost_alone)
+    # Also by seed, since one pod that is evicted over and over can outweigh all others.
+    losses = [(len(pair.together.lost), len(pair.alone.lost)) for pair in pairs]
+    lost, lost_alone = map(sum, zip(*losses, strict=True))
+    more, fewer = sum(one > other for one, other in losses), sum(one < other for one, other in losses)
+    text = f"{lost} pods were lost for memory, and {lost_alone} alone; more in {more} seeds, fewer in {fewer}"
+    yield Total(text, met=lost <= lost_alone and more <= fewer)
