@@ -138,10 +138,11 @@ class NodeScoreCache:
             if computed is None or node not in computed.standings.row:
                 return
             assumed = computed.expected.of_node(node, self._cache.turns(node))
-            standing = computed.by_name[node] = computed.standings.after(node, assumed)
+            standing = computed.standings.after(node, assumed)
             if self.ratings.ranking is not None:
                 self.ratings.ranking.update(node, assumed, *self._cache.workloads_on([node]))
             self._rerate(standing)
+            computed.by_name[node] = standing
 
     def standing(self, node: str) -> NodeStanding | None:
         """Return a node's scores, or None if it is unknown."""
@@ -255,19 +256,20 @@ class NodeScoreCache:
             left_out = left_out_nodes(nodes, policy, measured=self._measured)
             scored = tuple(name for name in nodes if name not in left_out)
             saturation = compute_saturation(history, policy.signals, nodes=scored)
-            self.coverage = self.coverage.after(saturation)
             expected = LoadEstimator(
                 saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
             )
             loads = expected.of_all(self._cache.all_turns(now=now))
             include = policy.buoyancy.include_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
-            self._computed = _Computed(standings, expected, {})
             ratings = rate_all(standings, filter_below=policy.buoyancy.filter_below)
             ranking = self._rank(standings, expected, policy)
             self._rated(
                 replace(ratings, left_out=left_out, sick=sick_nodes(nodes, policy), ranking=ranking), tuple(nodes)
             )
+            # Last, so that `/explain` and `/readyz` never show scores that the filter does not use yet.
+            self._computed = _Computed(standings, expected, {})
+            self.coverage = self.coverage.after(saturation)
 
     def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy) -> RiskRanking | None:
         """Rank the nodes by risk if the policy reads a history of use."""

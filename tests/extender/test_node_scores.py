@@ -8,7 +8,7 @@ import pytest
 
 from extender.codec import Victims
 from extender.node_scores import NodeScoreCache, Readings, ResourceSample
-from extender.packed_names import UNRATED, IndexedNames
+from extender.packed_names import UNRATED, IndexedNames, NodeTable
 from extender.state import CompiledPolicy, CompiledPolicyCache, PodAndNodeCache
 from policies.model.policy import Policy
 from policies.model.signals import ResourceSignal, Signals
@@ -71,6 +71,16 @@ def test_a_poll_rates_every_node(scene: Scene) -> None:
 
     assert scene.board.ratings.below == {"n1": pytest.approx(0.05)}
     assert scene.board.ratings.scores == {"n1": 1, "n2": 4}
+
+
+def test_scores_are_not_shown_before_the_filter_uses_them(scene: Scene, monkeypatch) -> None:
+    board, shown = scene.board, []
+    monkeypatch.setattr(NodeTable, "rate_all", lambda *_: shown.append((board.standing("n1"), board.coverage.ever)))
+
+    scene.read(0.95)
+
+    assert shown == [(None, frozenset())]
+    assert board.standing("n1").scores["cpu"] == pytest.approx(0.95)
 
 
 def test_the_table_follows_polls_and_pods(scene: Scene) -> None:
