@@ -1,12 +1,16 @@
 """What a running plan claims, and so which single moves go on beside it, wait for it or end it."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import cache
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.moves import PLAN_ACTIVE
 from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.destinations import destinations
+from policies.eviction.verdict.judging import judge
 from policies.plans.gains import victim_is_running
 from policies.plans.in_force import PlanInForce
 from policies.plans.pod_view import barred_by_anti_affinity
@@ -70,14 +74,22 @@ class PlanClaims:
         surges = [one for one in context.records if one.surging and one.surge and one.surge.plan == self.plan.name]
         surging = {record.workload for record in surges}
         limited = {record.node for record in surges if not context.policy.own_limits_of(record.rule)}
+
+        @cache
+        def without_plan() -> ClusterForecast:
+            records = tuple(one for one in context.records if one not in surges)
+            return forecast_cluster(replace(context, records=records), standings, troubled)
+
         for outcome in (one for one in outcomes if self.yields_to(one.proposal.rule)):
             if (victim := outcome.victim) is not None:
                 if self.plan.hold == "all" or self.check(victim.candidate, victim.destination):
                     return victim.candidate
                 continue
             for candidate, refusal in outcome.refused:
+                at_limit = (refusal.rail, refusal.scope) == (LIMITS, Scope.NODE) and candidate.node in limited
+                if at_limit and isinstance(judge(candidate, without_plan()), Victim):
+                    return candidate
                 behind = refusal.rail in rails_with(Trait.BEHIND_A_SURGE) and context.ref(candidate) in surging
-                behind |= (refusal.rail, refusal.scope) == (LIMITS, Scope.NODE) and candidate.node in limited
                 waits = behind and candidate.pod.detached is None and candidate.pod.ready
                 if waits and destinations(candidate, context, standings=standings, troubled=troubled).ranked:
                     return candidate

@@ -144,6 +144,7 @@ class _Facts:
     working_set = _Figure("workingSet")  # the pod's, in bytes
     grace = _Figure("grace")  # the pod's grace period, in seconds
     outstanding = _Figure("set.outstanding")  # the load that the rest of a set of evictions must still remove
+    is_backup = _Flag("backup")  # a pod that is already surging off its node would relieve it too
     overload_gain = _Figure("overload.gain")
     overload_price = _Figure("overload.price")
     destination_headroom = _Figure("destination.headroom")  # of the best destination, after the move

@@ -119,20 +119,31 @@ def _as_against(urgent: Candidate, record: EvictionRecord, limit: Limit, context
     if record.surging:
         # A limit of 1 has no part to keep. The surge is overtaken, and `_is_overtaken` makes it wait in turn.
         single = context.section == "eviction" and not (context.purpose or surge.plan)
-        yields = lesser and single and limit.max == 1 and surge.phase is SurgePhase.DETACHED
+        about_to_help = urgent.is_backup and record.verification.ready_at is not None
+        yields = lesser and single and limit.max == 1 and surge.phase is SurgePhase.DETACHED and not about_to_help
     else:
         yields = surge.cause is Cause.PLAN_ENDED or (lesser and not record.happened)
     return replace(record, at=surge.started_at) if yields else record
 
 
 def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> bool:
-    """Return whether a more urgent single move holds the only place of a limit."""
-    urgency, policy = context.urgency(begun), context.policy
-    recent = (one for one in _records(begun, limit.scope, context) if one.at > context.now - limit.window)
-    return limit.max == 1 and any(
-        one.rule not in _URGENT_PLANS and context.uses_limits(one) and policy.urgency_of(one.rule) < urgency
-        for one in recent
-    )
+    """Return whether another single move holds the only place of a limit.
+
+    Of two open surges the more urgent one holds it, unless that is only a backup: then the first to evict does.
+    """
+    if limit.max != 1:
+        return False
+    urgency = context.urgency(begun)
+    for one in _records(begun, limit.scope, context):
+        if one.at <= context.now - limit.window or one.rule in _URGENT_PLANS or not context.uses_limits(one):
+            continue
+        other, surge = context.policy.urgency_of(one.rule), one.surge
+        evicts = surge is None or surge.phase in {SurgePhase.EVICTING, SurgePhase.DONE}
+        if other < urgency and (evicts or not one.is_backup or one.node != begun.node):
+            return True
+        if other > urgency and evicts and surge is not None and not surge.plan:
+            return True
+    return False
 
 
 def limit_key_of(candidate: Candidate, limit: Limit, context: EvictionContext) -> LimitKey:
@@ -217,6 +228,7 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart.
     Consolidation's moves count only against its own limits. A surge that has begun keeps its place.
     Under a limit of 1, a more urgent move overtakes a surge that has waited a whole window, which then waits its turn.
+    If that surge would relieve the node too, the first of the two to land evicts, and the other waits.
     All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
     Evictions with an unknown outcome count; observed ones count only while observing.
     The refusal names the exhausted limit and when it allows the next eviction.

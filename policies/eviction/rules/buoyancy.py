@@ -128,7 +128,7 @@ def _proposal(
     has_minimum = eviction.net_gain != "off" and eviction.min_relief > 0
     # Without a minimum, a cheap pod goes first only if it closes the whole gap.
     overload = _overload(analysis, trouble, (*ranked.values(),), share=eviction.min_relief if has_minimum else 1)
-    ordered = [ranked[pod.uid] for pod in working]
+    ordered = _note_backups([ranked[pod.uid] for pod in working], overload)
     if cheapest_first:
         ordered = _cheapest_first(ordered, overload, analysis.policy)
     tried = apply_fall_back([one.pod for one in ordered], fall_back=eviction.fall_back)
@@ -140,6 +140,18 @@ def _proposal(
         candidates=tuple(by_uid[pod.uid] for pod in tried),
         overload=overload if has_minimum else None,
     )
+
+
+def _note_backups(candidates: list[Candidate], overload: Overload) -> list[Candidate]:
+    """Mark the moves that must not hold up the node's open surges, because those would relieve it too."""
+    leaving = [one for one in overload.pods if one.pod.detached is not None]
+    if not leaving:
+        return candidates
+    least = min(leaving, key=overload.share)
+    return [
+        one.noting(is_backup=overload.suffices(least) or overload.share(least) >= overload.share(one))
+        for one in candidates
+    ]
 
 
 def _cheapest_first(candidates: Sequence[Candidate], overload: Overload, policy: Policy) -> list[Candidate]:

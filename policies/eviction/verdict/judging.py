@@ -104,14 +104,15 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     if found.preempts_up_to is not None:
         reason = f"{candidate.reason}; its replacement will preempt a placeholder"
         candidate = replace(candidate, reason=reason).noting(preempts_up_to=found.preempts_up_to)
-    kept = nodes_with_kept_room(candidate.pod, forecast)
+    kept, alternatives = nodes_with_kept_room(candidate.pod, forecast), found.ranked
     if ranked and all(each.node in kept for each in ranked):
-        candidate = candidate.noting(takes_kept_room=True)
+        # The extender grants any of these.
+        candidate, alternatives = candidate.noting(takes_kept_room=True), ranked
     return Victim(
         candidate=candidate,
         destination=best.node if best else None,
         destination_headroom=best.headroom if best and not math.isnan(best.headroom) else None,
-        alternatives=tuple(each.node for each in found.ranked[:MAX_ALTERNATIVES]),
+        alternatives=tuple(each.node for each in alternatives[:MAX_ALTERNATIVES]),
     )
 
 

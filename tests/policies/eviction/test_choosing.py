@@ -7,6 +7,7 @@ import pytest
 from policies.eviction.choosing import choose
 from policies.eviction.verdict.judging import recheck
 from policies.model.eviction import Limit
+from policies.model.plan import Plan
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope, Victim
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.situations import (
@@ -201,3 +202,15 @@ def test_shuffled_snapshot_gives_the_same_choice() -> None:
     backwards = make_situation(make_cluster(reversed(NODES), reversed(pods)))
 
     assert choose(proposals, backwards, dict(reversed(STANDINGS.items())), HOT) == first
+
+
+@pytest.mark.parametrize("usable", [("n2", "n3"), ("n2",)])
+def test_kept_room_is_granted_only_on_nodes_that_the_move_may_take(usable) -> None:
+    pod, *_ = web = [make_pod(f"web-{at}") for at in range(3)]
+    plan = Plan.model_validate({"keepRoom": [{"requests": {"cpu": "4"}, "count": 2}]})
+    policy = make_policy().model_copy(update={"plan": plan})
+    situation = make_situation(make_cluster(NODES, web), policy=policy, beside_plan=lambda _candidate, _nodes: usable)
+
+    (outcome,) = choose([make_proposal(pod)], situation, STANDINGS, HOT)
+
+    assert (outcome.victim.candidate.takes_kept_room, outcome.victim.alternatives) == (True, usable)

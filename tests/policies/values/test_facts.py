@@ -31,6 +31,7 @@ READS_A_KEY = re.compile(r"\.evidence(\[|\.(get|items|keys)\()|\bin [\w.]+\.evid
         ("working_set", 1e9, {"workingSet": 1e9}),
         ("grace", 0.0, {"grace": 0.0}),
         ("outstanding", 0.1, {"set.outstanding": 0.1}),
+        ("is_backup", True, {"backup": 1.0}),
         ("overload_gain", 3.0, {"overload.gain": 3.0}),
         ("overload_price", 1.0, {"overload.price": 1.0}),
         ("destination_headroom", 0.5, {"destination.headroom": 0.5}),

@@ -130,6 +130,33 @@ def test_overtaken_surge_evicts_once_the_limit_has_room_again(rule, ago, waits):
     assert bool(check_limits(make_candidate(rule="nodeTaints", replacement="uid-new"), context)) is waits
 
 
+@pytest.mark.parametrize(
+    ("ready_at", "backup", "refused"), [(NOW, False, False), (None, True, False), (NOW, True, True)]
+)
+def test_backup_does_not_overtake_a_surge_whose_replacement_is_ready(ready_at, backup, refused):
+    slow = surge_off_n1("nodeTaints", began=601)
+    slow = replace(slow, verification=replace(slow.verification, ready_at=ready_at))
+    context = make_situation(policy=one_per_node(), records=(slow,))
+
+    assert bool(check_limits(make_candidate(rule="memory").noting(is_backup=backup), context)) is refused
+
+
+@pytest.mark.parametrize(
+    ("begun", "other", "waits"),
+    [
+        ("nodeTaints", surge_off_n1("memory", began=5), True),
+        ("nodeTaints", surge_off_n1("memory", began=5).noting(is_backup=True), False),
+        ("nodeTaints", surge_off_n1("memory", began=5, phase=SurgePhase.EVICTING).noting(is_backup=True), True),
+        ("memory", surge_off_n1("nodeTaints", began=700, phase=SurgePhase.LANDED), False),
+        ("memory", surge_off_n1("nodeTaints", began=700, phase=SurgePhase.EVICTING), True),
+    ],
+)
+def test_only_one_of_two_open_surges_evicts_under_a_limit_of_one(begun, other, waits):
+    context = make_situation(policy=one_per_node(), records=(other,))
+
+    assert bool(check_limits(make_candidate(rule=begun, replacement="uid-new"), context)) is waits
+
+
 def test_refusal_says_what_is_kept_and_when_the_next_place_is_free():
     records = tuple(make_record(f"p{ago}", ago=ago) for ago in (400, 300, 200, 100))
     context = make_situation(policy=make_policy(rules=RULES, eviction={"limits": limit(5)}), records=records)
