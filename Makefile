@@ -44,7 +44,7 @@ test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the descheduler whi
 	$(BIN)/python -m evaluation.crashes $(ARGS)
 
 .PHONY: test-soak
-test-soak: $(INSTALLED) ## 100 audited runs of three simulated hours with every feature on (hours; ARGS=--help)
+test-soak: $(INSTALLED) ## 100 audited runs of three simulated hours with every feature on (over an hour; ARGS=--help)
 	$(BIN)/python -m evaluation.soak $(ARGS)
 
 .PHONY: record-behaviour
