@@ -107,6 +107,17 @@ def test_repair_leaves_the_limit_of_a_node_that_has_just_become_overloaded_to_it
         assert [pod["metadata"]["labels"]["app"] for pod in site.detached()] == ["api"]
 
 
+STAYS = {"tolerations": [{"key": "old", "operator": "Exists"}]}
+
+
+@pytest.fixture
+def stage():
+    with closing(Stage(1)) as made:
+        made.server.put(make_node("n1"), make_node("n2"))
+        made.cluster.enrol("shop")
+        yield made
+
+
 def retire(stage):
     stage.taint("n1", "old")
 
@@ -116,77 +127,66 @@ def add_large_pod(stage):
 
 
 @pytest.mark.parametrize("cause", [retire, add_large_pod])
-def test_slow_surge_off_a_node_does_not_hold_up_its_relief_for_memory(cause):
-    stays = {"tolerations": [{"key": "old", "operator": "Exists"}]}
-    with closing(Stage(1)) as stage:
-        stage.server.put(make_node("n1"), make_node("n2"))
-        stage.cluster.enrol("shop")
-        stage.deploy("cache", ["n1"], cores=1, gib=14, pinned=True, spec=stays)
-        stage.deploy("api", ["n1"], cores=1, gib=6, spec=stays)
-        stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.1, starts_in=540)
-        stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
-        kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-        stage.install(recommended(PLANS), after=900)
-        stage.run(30)  # until enrolment is on
-        cause(stage)
-        stage.run(45)
-        assert len(stage.pods("slow")) == 2
+def test_slow_surge_off_a_node_does_not_hold_up_its_relief_for_memory(stage, cause):
+    stage.deploy("cache", ["n1"], cores=1, gib=14, pinned=True, spec=STAYS)
+    stage.deploy("api", ["n1"], cores=1, gib=6, spec=STAYS)
+    stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.1, starts_in=540)
+    stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
+    kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
+    stage.install(recommended(PLANS), after=900)
+    stage.run(30)  # until enrolment is on
+    cause(stage)
+    stage.run(45)
+    assert len(stage.pods("slow")) == 2
 
-        stage.deploy("agent", ["n1"], cores=0.1, gib=6, pinned=True, spec=stays)
-        stage.grow(stage.pods("cache")[0], gib=6.5, over=450)
-        stage.run(450)
+    stage.deploy("agent", ["n1"], cores=0.1, gib=6, pinned=True, spec=STAYS)
+    stage.grow(stage.pods("cache")[0], gib=6.5, over=450)
+    stage.run(450)
 
-        assert [pod["spec"]["nodeName"] for pod in stage.pods("api")] == ["n2"]
-        assert not kubelets.evicted + kubelets.killed
+    assert [pod["spec"]["nodeName"] for pod in stage.pods("api")] == ["n2"]
+    assert not kubelets.evicted + kubelets.killed
 
 
 @pytest.mark.parametrize("starts_in", [180, 210])
-def test_memory_move_does_not_hold_up_a_surge_that_relieves_the_node_sooner(starts_in):
-    stays = {"tolerations": [{"key": "old", "operator": "Exists"}]}
-    with closing(Stage(1)) as stage:
-        stage.server.put(make_node("n1"), make_node("n2"))
-        stage.cluster.enrol("shop")
-        stage.deploy("cache", ["n1"], cores=1, gib=4, pinned=True, spec=stays)
-        stage.deploy("api", ["n1"], cores=1, gib=4, starts_in=240, spec=stays)
-        stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=11, starts_in=starts_in)
-        kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-        stage.install(recommended(), after=900)
-        stage.run(30)  # until enrolment is on
-        retire(stage)
-        stage.run(20)
-        assert len(stage.pods("slow")) == 2
+def test_memory_move_does_not_hold_up_a_surge_that_relieves_the_node_sooner(stage, starts_in):
+    stage.deploy("cache", ["n1"], cores=1, gib=4, pinned=True, spec=STAYS)
+    stage.deploy("api", ["n1"], cores=1, gib=4, starts_in=240, spec=STAYS)
+    stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=11, starts_in=starts_in)
+    kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
+    stage.install(recommended(), after=900)
+    stage.run(30)  # until enrolment is on
+    retire(stage)
+    stage.run(20)
+    assert len(stage.pods("slow")) == 2
 
-        stage.deploy("agent", ["n1"], cores=0.1, gib=8, pinned=True, spec=stays)
-        stage.grow(stage.pods("cache")[0], gib=6.5, over=330)
-        stage.run(360)
+    stage.deploy("agent", ["n1"], cores=0.1, gib=8, pinned=True, spec=STAYS)
+    stage.grow(stage.pods("cache")[0], gib=6.5, over=330)
+    stage.run(360)
 
-        assert [pod["spec"]["nodeName"] for pod in stage.pods("slow")] == ["n2"]
-        assert not kubelets.evicted + kubelets.killed
+    assert [pod["spec"]["nodeName"] for pod in stage.pods("slow")] == ["n2"]
+    assert not kubelets.evicted + kubelets.killed
 
 
-def test_plan_does_not_end_for_a_move_that_a_pdb_would_refuse_anyway():
-    with closing(Stage(1)) as stage:
-        stage.server.put(make_node("n1"), make_node("n2"))
-        stage.cluster.enrol("shop")
-        stage.deploy("cache", ["n1"], cores=1, gib=14, pinned=True)
-        stage.deploy("api", ["n1", "n2", "n2"], cores=0.2, gib=6, kind="StatefulSet")
-        stage.patch("statefulsets", "api", {"metadata": {"annotations": {"bayplan.dev/move-for-load": "true"}}}, "shop")
-        stage.server.put(
-            {
-                "apiVersion": "policy/v1",
-                "kind": "PodDisruptionBudget",
-                "metadata": {"name": "api", "namespace": "shop"},
-                "spec": {"minAvailable": 3, "selector": {"matchLabels": {"app": "api"}}},
-            }
-        )
-        stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.01, starts_in=240)
-        stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
-        stage.install(recommended(PLANS), after=900)
-        stage.run(30)  # until enrolment is on
-        stage.deploy("large", [None], cores=6, uses=0.1, gib=0.1)
-        stage.run(45)
+def test_plan_does_not_end_for_a_move_that_a_pdb_would_refuse_anyway(stage):
+    stage.deploy("cache", ["n1"], cores=1, gib=14, pinned=True)
+    stage.deploy("api", ["n1", "n2", "n2"], cores=0.2, gib=6, kind="StatefulSet")
+    stage.patch("statefulsets", "api", {"metadata": {"annotations": {"bayplan.dev/move-for-load": "true"}}}, "shop")
+    stage.server.put(
+        {
+            "apiVersion": "policy/v1",
+            "kind": "PodDisruptionBudget",
+            "metadata": {"name": "api", "namespace": "shop"},
+            "spec": {"minAvailable": 3, "selector": {"matchLabels": {"app": "api"}}},
+        }
+    )
+    stage.deploy("slow", ["n1"], cores=2, uses=0.1, gib=0.01, starts_in=240)
+    stage.deploy("db", ["n2"], cores=4.5, uses=1, gib=1, pinned=True)
+    stage.install(recommended(PLANS), after=900)
+    stage.run(30)  # until enrolment is on
+    stage.deploy("large", [None], cores=6, uses=0.1, gib=0.1)
+    stage.run(45)
 
-        stage.deploy("agent", ["n1"], cores=0.1, gib=10.6, pinned=True)
-        stage.run(150)
+    stage.deploy("agent", ["n1"], cores=0.1, gib=10.6, pinned=True)
+    stage.run(150)
 
-        assert [plan["status"]["phase"] for plan in stage.server.peek("placementplans")] == ["Evicting"]
+    assert [plan["status"]["phase"] for plan in stage.server.peek("placementplans")] == ["Evicting"]
