@@ -20,6 +20,7 @@ from policies.values.evictions import Action, EvictionRecord, RecordState
 from policies.values.pods import DEFAULT_SCHEDULER, Owner, Pod
 from policies.values.resources import LabelSelector
 from policies.values.signals import Freshness, SignalHistory
+from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_of
 
 SYSTEM_CRITICAL: Final = frozenset({"system-cluster-critical", "system-node-critical"})
 # Kubernetes' scheduling.SystemCriticalPriority; user-defined classes go up to one billion.
@@ -27,7 +28,6 @@ SYSTEM_PRIORITY: Final = 2_000_000_000
 
 # Refused and observed records evicted nothing. An Unknown one may have: the call can still arrive.
 STEERING_STATES: Final = frozenset({RecordState.INTENT, RecordState.ACCEPTED, RecordState.UNKNOWN, RecordState.DENIED})
-_HASH_LABEL: Final = "pod-template-hash"
 
 STOPPED: Final = "stopped by `bayplan enrolment stop`"
 EXCLUDED: Final = "matches scope.excludeNodes"
@@ -72,7 +72,7 @@ class PodScope:
 
     def always_exempt(self, pod: Pod) -> str | None:
         """Return why a pod is exempt whatever the policy says, or None."""
-        if pod.owner is not None and pod.owner.kind == "DaemonSet":
+        if traits_of(pod.owner).per_node:
             return "DaemonSet pod"
         if pod.priority_class in SYSTEM_CRITICAL or pod.priority >= SYSTEM_PRIORITY:
             return "system-critical pod"
@@ -122,11 +122,13 @@ class PodScope:
 
 def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
     """Return a pod's controller and, if that is a Deployment's ReplicaSet, the Deployment; empty for a bare pod."""
-    if pod.owner is None or pod.owner.kind == "Deployment":  # a Deployment's replicas belong to its ReplicaSets
+    if pod.owner is None or traits_of(pod.owner).through is REPLICA_SET:  # its replicas belong to its ReplicaSets
         return ()
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
-    deployment = _deployment(pod.owner, pod.labels.get(_HASH_LABEL))
-    return (controller,) if deployment is None else (controller, WorkloadRef("Deployment", pod.namespace, deployment))
+    deployment = _deployment(pod.owner, pod.labels)
+    return (
+        (controller,) if deployment is None else (controller, WorkloadRef(DEPLOYMENT.name, pod.namespace, deployment))
+    )
 
 
 def workload_of(pod: Pod) -> str:
@@ -136,18 +138,16 @@ def workload_of(pod: Pod) -> str:
     """
     if pod.owner is None:
         return f"{pod.namespace}/{pod.name}"
-    return f"{pod.namespace}/{_deployment(pod.owner, pod.labels.get(_HASH_LABEL)) or pod.owner.name}"
+    return f"{pod.namespace}/{_deployment(pod.owner, pod.labels) or pod.owner.name}"
 
 
-def _deployment(owner: Owner, template_hash: str | None) -> str | None:
+def _deployment(owner: Owner, labels: Mapping[str, str]) -> str | None:
     """Return the name of the Deployment that owns a pod's ReplicaSet, or None.
 
     A Deployment names its ReplicaSets `<name>-<pod-template-hash>`. Deriving the name from the pod's own label
     identifies a replacement before its ReplicaSet has been seen, and after a rollout has created a new one.
     """
-    if owner.kind != "ReplicaSet" or not template_hash or not owner.name.endswith(f"-{template_hash}"):
-        return None
-    return owner.name[: -len(template_hash) - 1]
+    return DEPLOYMENT.name_from(owner.name, labels) if owner.kind == REPLICA_SET.name else None
 
 
 def steers(record: EvictionRecord, *, now: float, avoid_source: float) -> bool:

@@ -12,6 +12,7 @@ from policies.model.workload_names import measured_name_of_pod
 from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.signals import Floats
+from policies.values.workload_kinds import JOB
 from simulator.estimate.outcome import HOT
 from sources.signals.past_use import NodeUse, UseSource, in_base_units
 
@@ -52,7 +53,7 @@ class Workloads:
     def __init__(self, cluster: Cluster) -> None:
         self._pods = {str(pod): pod for pod in cluster.pods.values()}
         self._names = {
-            name: f"{ref.namespace}/{re.sub(f'{_SCHEDULED_AT}$', '', ref.name) if ref.kind == 'Job' else ref.name}"
+            name: f"{ref.namespace}/{re.sub(f'{_SCHEDULED_AT}$', '', ref.name) if ref.kind == JOB.name else ref.name}"
             for name, pod in self._pods.items()
             if (ref := cluster.workload_of.get(pod.uid)) is not None
         }

@@ -15,13 +15,14 @@ from policies.values.cluster import CLOSED_TAINT, is_closed
 from policies.values.formatting import format_share
 from policies.values.handover import OpenCause, closed_until, is_being_removed, rests_until
 from policies.values.pods import OPENED_BECAUSE
+from policies.values.workload_kinds import DEPLOYMENT
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "bayplan-consolidation"
 _INSTALL: Final = "set `consolidation.enabled=true` with Helm, or add deploy/components/consolidation with Kustomize"
 _GRACE_SECONDS: Final = 60.0
 _NODE_POOLS: Final = "/apis/karpenter.sh/v1/nodepools"
-_SYSTEM_DEPLOYMENTS: Final = "/apis/apps/v1/namespaces/kube-system/deployments"
+_SYSTEM_DEPLOYMENTS: Final = DEPLOYMENT.path("kube-system")
 _THRESHOLD_FLAG: Final = "--scale-down-utilization-threshold"
 _THRESHOLD: Final = re.compile(rf"{_THRESHOLD_FLAG}[= ](\d*\.?\d+)")
 _DEFAULT_THRESHOLD: Final = 0.5

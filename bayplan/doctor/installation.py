@@ -16,6 +16,7 @@ from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
+from policies.values.workload_kinds import traits_named
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.decode_fields import label_selector
 from sources.kube.enrolment import EnrolmentReader
@@ -168,7 +169,7 @@ class InstallationReader:
             if selector is not None
             and selector.matches(pod["metadata"].get("labels", {}))
             and pod["status"].get("phase") not in {"Succeeded", "Failed"}
-            and not any(owner["kind"] == "Job" for owner in pod["metadata"].get("ownerReferences", ()))
+            and not any(traits_named(owner["kind"]).finishes for owner in pod["metadata"].get("ownerReferences", ()))
         ]
 
     @cached_property

@@ -45,6 +45,7 @@ from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Traces
 from policies.values.status import State
+from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
 from sources.kube.client import KubeClient
@@ -52,7 +53,7 @@ from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import read_controls
-from sources.kube.related import CONTROLLERS, ObjectQuery, RelatedObjects, named
+from sources.kube.related import ObjectQuery, RelatedObjects, named
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowedQueryRunner
@@ -190,7 +191,7 @@ class LiveInputs:
         wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
         if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
             self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS)])
-            self._objects.read(map(ObjectQuery, CONTROLLERS.values()))
+            self._objects.read(map(ObjectQuery, listing.CONTROLLERS.values()))
         if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
             self._objects.read_constraints(pods)
             self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
@@ -232,7 +233,7 @@ class LiveInputs:
         """
         unchecked = "the descheduler's permission to patch pods"
         owners, found = {pod.owner for pod in pods}, None
-        attached = [pod for pod in pods if pod.owner and pod.owner.kind == "ReplicaSet" and pod.detached is None]
+        attached = [pod for pod in pods if traits_of(pod.owner) is REPLICA_SET and pod.detached is None]
         if len(owners) > 1:
             unchecked += ", Services, NetworkPolicies and quotas"
         elif attached:
@@ -248,7 +249,7 @@ class LiveInputs:
         """List all pods and controllers if the rail `pods-not-starting` may need them."""
         cluster, policy = self._objects.cluster(), self.loaded.policy
         if may_stop_cluster(_context(cluster, policy, self.records, self.namespace, measured=())):
-            self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, CONTROLLERS.values())])
+            self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, listing.CONTROLLERS.values())])
 
     def _with_signals(self, case: EvictionCase) -> EvictionCase:
         policy, cluster = case.context.policy, case.context.cluster

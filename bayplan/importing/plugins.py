@@ -10,6 +10,7 @@ from bayplan.importing import scopes
 from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
 from policies.model.document import path_text
 from policies.model.fields import FROM_TEXT, duration_text, shown
+from policies.values.workload_kinds import JOB
 
 Rules: TypeAlias = dict[str, Raw]
 """The settings of rules by their name. A `limits` entry has no window yet, and `source` marks a rule for load."""
@@ -86,8 +87,8 @@ def _failed_pods(args: Settings) -> Rules:
     rule |= args.carry_over("reasons", list) | args.carry_over("exitCodes", list)
     scope = scopes.excluded_owners(args)
     rules = {"failedPods": rule | {"scope": scope}}
-    if "Job" not in args.words("excludeOwnerKinds"):  # here, the pods of Jobs stay unless a rule names them
-        rules["failedJobPods"] = {"type": "failedPods"} | rule | {"scope": {"ownerKinds": {"include": ["Job"]}}}
+    if JOB.name not in args.words("excludeOwnerKinds"):  # here, the pods of Jobs stay unless a rule names them
+        rules["failedJobPods"] = {"type": "failedPods"} | rule | {"scope": {"ownerKinds": {"include": [JOB.name]}}}
     return rules
 
 

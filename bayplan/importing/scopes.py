@@ -6,12 +6,12 @@ from typing import Final
 
 from bayplan.importing.settings import CannotImportError, Outcome, Raw, Settings
 from policies.model.fields import shown
+from policies.values.workload_kinds import traits_named
 
 _REQUIREMENT: Final = re.compile(
     r"\s*(?:(?P<absent>!)\s*)?(?P<key>[\w./-]+)\s*"
     r"(?:(?P<sign>==?|!=)\s*(?P<value>[\w.-]*)|\b(?P<word>in|notin)\s*\((?P<values>[^)]*)\))?\s*(?:,|$)"
 )
-_INDIRECT_OWNERS: Final = ("CronJob", "Deployment")
 
 
 def selector(args: Settings, key: str, *, to: str) -> Raw:
@@ -43,7 +43,7 @@ def owner_kinds(args: Settings) -> Raw:
     """Return PodLifeTime's `ownerKinds`. There they match only a pod's own controller; here also its workload."""
     found = lists(args, "ownerKinds", to="ownerKinds")
     included = found.get("ownerKinds", {}).get("include", [])
-    if indirect := [kind for kind in included if kind in _INDIRECT_OWNERS]:
+    if indirect := [kind for kind in included if traits_named(kind).through]:
         text = f"no pod is owned directly by a {' or '.join(indirect)}"
         if indirect == included:
             raise CannotImportError(f"{args.name('ownerKinds')}: {text}")

@@ -16,6 +16,7 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Victim
 from policies.values.plans import Plan
 from policies.values.pods import Pod
+from policies.values.workload_kinds import WATCHED
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import PodController
@@ -26,11 +27,8 @@ from sources.runtime import Clock
 
 # Arbitrary: 50 ms of work at 37,000 pods, so one hundredth of a core.
 VIEW_RESYNC_SECONDS: Final = 5.0
-_OWNERS: Final = (cluster.DEPLOYMENTS, cluster.REPLICA_SETS, cluster.STATEFUL_SETS, cluster.DAEMON_SETS, cluster.JOBS)
-_INTERMEDIATE_OWNERS: Final = {
-    "ReplicaSet": cluster.REPLICA_SETS,
-    "Job": cluster.JOBS,
-}  # their owners are the pods' workloads
+_OWNERS: Final = tuple(kind.resource for kind in WATCHED)
+_INTERMEDIATE_OWNERS: Final = {kind.name: kind.resource for kind in WATCHED if kind.delegate}
 _NOTHING_SKIPPED: Final[dict[str, Any]] = {}
 
 # Without a watch, a waiting plan polls by listing: at most once a second and at most a fifth of the time.

@@ -27,11 +27,11 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
 from policies.values.pods import HostPort, Pod, PodTerm, SpreadConstraint
+from policies.values.workload_kinds import traits_of
 
 _NODE_PREDICATES: Final = (USABLE, NODE_AFFINITY, NODE_FEATURES, TAINTS, VOLUMES, CSI_DRIVERS)
 _FIXED_POD_PREDICATES: Final = (HOST_PORTS, ANTI_AFFINITY)
 
-_ONE_BY_ONE: Final = "StatefulSet"  # its rail allows the next eviction only once the previous pod is back
 _NOBODY: Final = Candidate(pod=Pod(namespace="", name="", uid=""), node="", rule=RULE, reason="")
 
 
@@ -372,7 +372,7 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
 def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
     refs, most = layout.cluster.workload_of, layout.context.per_workload
     for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
-        if most == 1 or ref.kind == _ONE_BY_ONE or _sizes_differ(members, layout):
+        if most == 1 or traits_of(ref).ordered or _sizes_differ(members, layout):
             yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
             continue
         if most < math.inf:

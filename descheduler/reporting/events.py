@@ -14,6 +14,7 @@ from typing import Any, Final, Literal
 
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Pod
+from policies.values.workload_kinds import KINDS
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.runtime import Clock
@@ -25,14 +26,7 @@ _LONGEST_NAME: Final = 220  # leaves room for the hash within 253
 _NAMESPACE: Final = "default"  # for events about cluster-scoped objects; the API allows no other namespace
 _API_VERSIONS: Final = {
     "Pod": "v1",
-    "Node": "v1",
-    "ReplicationController": "v1",
-    "Deployment": "apps/v1",
-    "ReplicaSet": "apps/v1",
-    "StatefulSet": "apps/v1",
-    "DaemonSet": "apps/v1",
-    "Job": "batch/v1",
-    "CronJob": "batch/v1",
+    **{name: kind.api_version for name, kind in KINDS.items()},
     "PlacementPlan": "bayplan.dev/v1alpha1",
 }
 

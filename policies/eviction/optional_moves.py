@@ -34,6 +34,7 @@ from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action, Candidate, Gain, Refusal, Victim
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.signals import Floats
+from policies.values.workload_kinds import traits_of
 
 _CERTAIN_ENOUGH: Final = 0.95  # the chance of a good landing that an eviction needs, since it cannot be given back
 
@@ -173,7 +174,7 @@ def _landing_scores(candidate: Candidate, forecast: ClusterForecast) -> Counts:
         possible[occupancy.row_of(pod)] = False
     if candidate.surge:
         return score_nodes(replace(placing, original=replace(pod, labels=detached_labels(pod))), occupancy, possible)
-    if pod.grace_seconds and pod.owner is not None and pod.owner.kind == "ReplicaSet":
+    if pod.grace_seconds and traits_of(pod.owner).replaces_at_once:
         at_once, beside = possible & preferences.with_room(placing.pod, occupancy), replace(placing.pod, uid="")
         for rejected in (*filter_anti_affinity(beside, occupancy), *filter_host_ports(beside, occupancy)):
             at_once &= ~rejected.rows

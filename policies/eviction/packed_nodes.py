@@ -2,6 +2,7 @@
 
 from policies.eviction.context import EvictionContext
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 
 def packed_nodes(context: EvictionContext) -> frozenset[str]:
@@ -30,4 +31,4 @@ def empty_packed_nodes(context: EvictionContext) -> frozenset[str]:
 
 
 def _needs_no_node(pod: Pod) -> bool:
-    return pod.terminating or pod.static or (pod.owner is not None and pod.owner.kind == "DaemonSet")
+    return pod.terminating or pod.static or traits_of(pod.owner).per_node

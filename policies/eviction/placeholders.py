@@ -18,6 +18,7 @@ from policies.values.cluster import PDBS
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 from policies.values.signals import Grid
+from policies.values.workload_kinds import traits_of
 
 PLACEHOLDER: Final = "placeholder"
 IDLE_CORES: Final = 0.01  # arbitrary: more than `sleep` uses, less than a process that polls or serves
@@ -28,8 +29,7 @@ def looks_like_placeholder(pod: Pod) -> bool:
     return (
         pod.priority < 0
         and (pod.pauses or pod.grace_seconds == 0)
-        and pod.owner is not None
-        and pod.owner.kind == "ReplicaSet"
+        and traits_of(pod.owner).replaces_at_once
         and not (pod.local_storage or pod.claims or pod.disks or pod.groups)
         and veto_since_decision({}, pod.annotations) is None
     )

@@ -13,6 +13,7 @@ from policies.eviction.verdict.intents import intent_for
 from policies.scope import STEERING_STATES
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Verification
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 _BINDS_WITHIN: Final = 60.0  # seconds; twice the default `eviction.retryFor`, for which an eviction may be delayed
 
@@ -30,8 +31,7 @@ def reserve_destination(draft: EvictionRecord, pod: Pod, context: EvictionContex
         return draft
     if pod.owner is None or draft.preempts_up_to is not None or not context.is_steered(pod):
         return draft
-    # Only a ReplicaSet is known to create the replacement before the old pod has ended.
-    ending = 0.0 if pod.owner.kind == "ReplicaSet" else min(pod.grace_seconds, policy.eviction.landing_timeout)
+    ending = 0.0 if traits_of(pod.owner).replaces_at_once else min(pod.grace_seconds, policy.eviction.landing_timeout)
     return draft.noting(reserved_for=ending + _BINDS_WITHIN)
 
 
@@ -61,7 +61,7 @@ class Reservation:
             return False
         if (owner.name, owner.kind, pod.namespace) != (controller.name, controller.kind, controller.namespace):
             return False
-        return pod.created_at >= record.at - CLOCKS_APART and (owner.kind != "StatefulSet" or pod.name == record.pod)
+        return pod.created_at >= record.at - CLOCKS_APART and (not traits_of(owner).ordered or pod.name == record.pod)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

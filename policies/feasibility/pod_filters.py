@@ -26,6 +26,7 @@ from policies.values.evictions import Refusal, Scope
 from policies.values.pods import Pod, PodTerm, SpreadConstraint
 from policies.values.resources import NodeSelectorTerm
 from policies.values.volumes import Claim, StorageClass
+from policies.values.workload_kinds import traits_of
 
 
 def filter_volumes(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
@@ -205,7 +206,7 @@ def held_by_terminating(pod: Pod, occupancy: Occupancy, *, waiting: Container[st
     if any(other.uid != pod.uid and occupancy.stays(other) for other in matches):
         return
     # A StatefulSet reuses the name, so it makes the replacement only once the pod is gone.
-    overlaps = pod.node is not None and (pod.owner is None or pod.owner.kind != "StatefulSet")
+    overlaps = pod.node is not None and not traits_of(pod.owner).ordered
     for row in {occupancy.row_of(other) for other in matches if other.uid != pod.uid or overlaps}:
         for term in pod.constraints.affinity:
             yield RejectedNodes(

@@ -24,9 +24,9 @@ from policies.values.cluster import ready_for
 from policies.values.evictions import Candidate, Victim
 from policies.values.formatting import format_count
 from policies.values.plans import PlanEntry
+from policies.values.workload_kinds import traits_of
 
 _PLENTY: Final = 10**6  # disruptions that a PDB allows once it is lifted
-_ONE_BY_ONE: Final = "StatefulSet"
 _Limited = TypeVar("_Limited", PlanEviction, RuleSettings)
 
 
@@ -208,7 +208,7 @@ class _BarrierFinder:
         most = 0
         for victim in self.victims:
             ref = self.context.ref(victim)
-            if ref is None or ref.kind == _ONE_BY_ONE:
+            if ref is None or traits_of(ref).ordered:
                 continue
             moving = max(sum(1 for _ in history.in_flight(ref, freely)), len(history.starting_siblings(victim, freely)))
             pinned = bool(history.starting_siblings(victim, replace(self.context, per_workload=1)))

@@ -28,6 +28,7 @@ from policies.values.formatting import format_count, format_quantity
 from policies.values.plans import Plan, PlanEntry, PlanProgress
 from policies.values.pods import Pod
 from policies.values.resources import total
+from policies.values.workload_kinds import traits_of
 
 HOST_PORT = "a host port"
 
@@ -135,7 +136,7 @@ def _grew(pod: Pod, lost: str, before: Cluster) -> bool:
 def _describe_intruder(pod: Pod) -> str:
     if pod.static:
         return "a static pod"
-    if pod.owner is not None and pod.owner.kind == "DaemonSet":
+    if traits_of(pod.owner).per_node:
         return "a DaemonSet pod"
     return f"priority {pod.priority}, scheduler {pod.scheduler_name}"
 

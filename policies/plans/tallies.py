@@ -22,9 +22,9 @@ from policies.values import cluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.plans import Headcount, Plan
 from policies.values.pods import REVISION
+from policies.values.workload_kinds import traits_of
 
 _UNKNOWN: Final = "unknown"
-_RUN: Final = "Job"  # a CronJob's next Job has the same template as its last
 
 
 def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
@@ -40,7 +40,8 @@ def detect_rollout(plan: Plan, before: Cluster, now: Cluster) -> str | None:
     controllers = {entry.controller for entry in plan.entries}
     for uid in sorted(now.pods.keys() - before.pods.keys()):
         pod, ref = now.pods[uid], now.workload_of.get(uid)
-        if ref not in workloads or pod.owner is None or pod.ended or pod.owner.kind == _RUN:
+        # A CronJob's next Job has the same template as its last.
+        if ref not in workloads or pod.owner is None or pod.ended or traits_of(pod.owner).finishes:
             continue
         if WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) not in controllers:
             return f"{ref} is being rolled out: {pod} belongs to {pod.owner.kind} {pod.owner.name}"

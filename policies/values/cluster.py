@@ -9,6 +9,16 @@ from policies.values.resources import NOTHING, LabelSelector, Resources
 from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
+from policies.values.workload_kinds import (
+    DAEMON_SET,
+    DEPLOYMENT,
+    JOB,
+    KINDS,
+    REPLICA_SET,
+    STATEFUL_SET,
+    WATCHED,
+    Replicas,
+)
 
 # Kinds by their resource name in API paths; the keys of `Cluster.unreadable`.
 NODES: Final = "nodes"
@@ -22,11 +32,11 @@ CSI_DRIVERS: Final = "csidrivers"
 VOLUME_ATTACHMENTS: Final = "volumeattachments"
 DEVICE_CLASSES: Final = "deviceclasses"
 NAMESPACES: Final = "namespaces"
-DEPLOYMENTS: Final = "deployments"
-REPLICA_SETS: Final = "replicasets"
-STATEFUL_SETS: Final = "statefulsets"
-DAEMON_SETS: Final = "daemonsets"
-JOBS: Final = "jobs"
+DEPLOYMENTS: Final = DEPLOYMENT.resource
+REPLICA_SETS: Final = REPLICA_SET.resource
+STATEFUL_SETS: Final = STATEFUL_SET.resource
+DAEMON_SETS: Final = DAEMON_SET.resource
+JOBS: Final = JOB.resource
 POD_GROUPS: Final = "podgroups"
 COSCHEDULED: Final = "podgroups.scheduling.x-k8s.io"
 RECORDS: Final = "evictionrecords"
@@ -36,14 +46,10 @@ LEASES: Final = "leases"
 SCALE: Final = "/scale"  # suffix for an owner kind that is read through this subresource: `CloneSet/scale`
 
 # Owners that the rails know by the name of their kind.
-BUILT_IN: Final = frozenset({"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "Node"})
+BUILT_IN: Final = frozenset(name for name, kind in KINDS.items() if kind.replicas is not Replicas.INDIRECT)
 
 # Other kinds are not listed, so their absence from a snapshot does not mean that they were deleted.
-LISTS_OF: Final[Mapping[str, str]] = {
-    "Deployment": DEPLOYMENTS,
-    "ReplicaSet": REPLICA_SETS,
-    "StatefulSet": STATEFUL_SETS,
-}
+LISTS_OF: Final[Mapping[str, str]] = {kind.name: kind.resource for kind in WATCHED if kind.replicas is Replicas.SPEC}
 
 # Taints that say "this node is going away": Cluster Autoscaler's and Karpenter's (before and since its v1).
 REMOVAL_TAINTS: Final = frozenset(

@@ -3,10 +3,12 @@
 from dataclasses import dataclass
 from typing import Final
 
+from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
+
 SECOND_SCHEDULER: Final = "bayplan-scheduler"
 ENROLL: Final = "bayplan.dev/enroll"  # "true" on a namespace enrols it, "false" on a pod template opts out
 ENROLLED: Final = "bayplan.dev/enrolled"  # set by admission on the pods that it gives to the second scheduler
-ENROLLED_KINDS: Final = frozenset({"ReplicaSet", "StatefulSet"})
+ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as in the admission policy
 
 NOT_LABELLED: Final = f"no namespace eligible for enrolment has the label {ENROLL}=true"
 

@@ -10,6 +10,7 @@ from policies.values.health import PodHealth
 from policies.values.resources import NO_PARTS, NOTHING, LabelSelector, NodeSelectorTerm, RequestParts, Resources
 from policies.values.surges import SURGE, Detachment
 from policies.values.volumes import Attachment
+from policies.values.workload_kinds import namesake_of
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
@@ -331,7 +332,7 @@ def live_pods(pods: Iterable[Pod]) -> list[Pod]:
 
 def is_stateful(pod: Pod) -> bool:
     """Return whether the pod is controlled by a StatefulSet of any API group."""
-    return pod.owner is not None and pod.owner.kind.partition(".")[0] == "StatefulSet"
+    return pod.owner is not None and namesake_of(pod.owner).ordered
 
 
 def asks_to_go_last(pod: Pod) -> bool:

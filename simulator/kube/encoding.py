@@ -20,6 +20,7 @@ from policies.values.pods import (
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, StorageClass, Volume
+from policies.values.workload_kinds import traits_of
 from simulator.kube.objects import Raw, kind_named, timestamp
 from sources.kube.decode_fields import in_tree_source
 from sources.kube.decode_pods import STATUS_LISTS
@@ -108,7 +109,7 @@ def encode_template(template: PodTemplate) -> Raw:
 
 def encode_owner(owner: Owner) -> Raw:
     """Return a controller reference."""
-    version = {"Job": "batch/v1", "ReplicationController": "v1", "Node": "v1"}.get(owner.kind, "apps/v1")
+    version = traits_of(owner).api_version or "apps/v1"
     return {"apiVersion": version, "kind": owner.kind, "name": owner.name, "uid": owner.uid, "controller": True}
 
 

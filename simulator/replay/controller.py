@@ -13,6 +13,7 @@ from policies.scope import with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.pods import Phase, Pod
 from policies.values.surges import TEMPLATE_HASH
+from policies.values.workload_kinds import traits_of
 from simulator.kube.encoding import encode_pod
 from simulator.kube.objects import Raw, ServedKind, kind_named, kind_of
 from simulator.kube.server import ApiServer
@@ -92,7 +93,7 @@ class ReplayController:
         pod = self.state.pods[uid]
         if pod.owner is None or pod.terminating or pod.ended:
             return
-        if change.type == "DELETED" or ("deletionTimestamp" in meta and pod.owner.kind != "StatefulSet"):
+        if change.type == "DELETED" or ("deletionTimestamp" in meta and not traits_of(pod.owner).ordered):
             del self._origins[meta["uid"]]
             surged = writer.store.get(PODS, self._surged.pop(uid, ("", "")))
             if surged is None or "deletionTimestamp" in surged["metadata"]:
@@ -106,7 +107,7 @@ class ReplayController:
     def _replacement(self, pod: Pod, writer: Writer) -> Pod:
         self._replacements[pod.uid] += 1
         suffix, now = f"-r{self._replacements[pod.uid]}", writer.clock.now()
-        name = pod.name if pod.owner is not None and pod.owner.kind == "StatefulSet" else pod.name + suffix
+        name = pod.name if traits_of(pod.owner).ordered else pod.name + suffix
         made = Replacements(self._enrolled(writer)).of(pod)
         return replace(_pending(made, now), name=name, uid=pod.uid + suffix, created_at=now)
 

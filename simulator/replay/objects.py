@@ -8,8 +8,9 @@ from typing import Final
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.pods import Owner, Phase, Pod
-from policies.values.surges import Strategy
+from policies.values.surges import TEMPLATE_HASH, Strategy
 from policies.values.templates import PodTemplate
+from policies.values.workload_kinds import traits_of
 from simulator.kube.encoding import (
     encode_node,
     encode_owner,
@@ -25,8 +26,6 @@ from sources.recordings.reading import Recording
 
 # The simulated API server has no CRDs, so this kind stands in for every owner that is read through its scale.
 SCALABLE_KIND: Final = kind_named("clonesets")
-_LISTED_KINDS: Final = frozenset({"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job"})
-_HASH_LABEL: Final = "pod-template-hash"
 
 
 def recorded_states(recording: Recording) -> Iterator[Cluster]:
@@ -52,8 +51,14 @@ def _with_replica_set_names(cluster: Cluster) -> Cluster:
     """
     pods = dict(cluster.pods)
     for uid, pod in cluster.pods.items():
-        ref, suffix = cluster.workload_of.get(uid), pod.labels.get(_HASH_LABEL)
-        if ref and ref.kind == "Deployment" and suffix and pod.owner and not pod.owner.name.endswith(suffix):
+        ref, suffix = cluster.workload_of.get(uid), pod.labels.get(TEMPLATE_HASH)
+        if (
+            ref
+            and traits_of(ref).hash_label == TEMPLATE_HASH
+            and suffix
+            and pod.owner
+            and not pod.owner.name.endswith(suffix)
+        ):
             pods[uid] = replace(pod, owner=replace(pod.owner, name=f"{ref.name}-{suffix}"))
     return replace(cluster, pods=pods)
 
@@ -103,7 +108,7 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
     for index, resource in enumerate(sorted(cluster.dra_resources)):
         yield manifest("deviceclasses", name=f"class-{index}") | {"spec": {"extendedResourceName": resource}}
     for workload in cluster.workloads.values():
-        if workload.uid or workload.ref.kind in _LISTED_KINDS:
+        if workload.uid or traits_of(workload.ref).watched:
             yield _with_template(_workload(workload), cluster.templates.get(workload.uid))
     controlled: dict[tuple[Owner, WorkloadRef], list[Pod]] = defaultdict(list)
     for uid, pod in cluster.pods.items():
@@ -130,7 +135,7 @@ def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
 def _workload(workload: Workload) -> Raw:
     """Encode a workload. If a rollout is in progress, its status lags behind its spec."""
     ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
-    plural = f"{ref.kind.lower()}s" if ref.kind in _LISTED_KINDS else SCALABLE_KIND.plural
+    plural = traits_of(ref).resource if traits_of(ref).watched else SCALABLE_KIND.plural
     generation = max(1, workload.strategy.generation) if workload.strategy else 1
     meta = {"uid": workload.uid, "generation": generation + rolling, "annotations": dict(workload.annotations)}
     status = {
@@ -156,8 +161,8 @@ def _controller(owner: Owner, workload: Workload, pods: Sequence[Pod]) -> Raw:
     wanted = sum(not pod.terminating for pod in pods)
     raw = _workload(Workload(ref=ref, uid=owner.uid, wanted=wanted, rollout=workload.rollout))
     raw["metadata"]["ownerReferences"] = [encode_owner(Owner(workload.ref.kind, workload.ref.name, workload.uid))]
-    if _HASH_LABEL in pods[0].labels:  # for kube-scheduler's default spreading
-        raw["spec"]["selector"] = {"matchLabels": {_HASH_LABEL: pods[0].labels[_HASH_LABEL]}}
+    if TEMPLATE_HASH in pods[0].labels:  # for kube-scheduler's default spreading
+        raw["spec"]["selector"] = {"matchLabels": {TEMPLATE_HASH: pods[0].labels[TEMPLATE_HASH]}}
     return raw
 
 

@@ -13,6 +13,15 @@ from policies.values.pods import DEFAULT_SCHEDULER, Owner, relevant_annotations
 from policies.values.resources import ContainerRequests, LabelSelector, RequestParts
 from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
+from policies.values.workload_kinds import (
+    DAEMON_SET,
+    DEPLOYMENT,
+    JOB,
+    REPLICA_SET,
+    STATEFUL_SET,
+    WorkloadKind,
+    traits_of,
+)
 from sources.kube.decode_fields import (
     DecodeCache,
     has_soft_spread,
@@ -162,7 +171,7 @@ def decode_deployment(raw: _Raw) -> PodController:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
-    return _controller("Deployment", raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
+    return _controller(DEPLOYMENT, raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
 
 
 def _strategy(raw: _Raw) -> Strategy:
@@ -188,8 +197,8 @@ def decode_replica_set(raw: _Raw) -> PodController:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     if "spec" not in raw:
-        return _controller("ReplicaSet", raw)
-    controller = _controller("ReplicaSet", raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
+        return _controller(REPLICA_SET, raw)
+    controller = _controller(REPLICA_SET, raw, wanted=_wanted(raw), rollout=_stale(raw) or _scaling(raw))
     for condition in (raw.get("status") or {}).get("conditions") or ():
         if condition.get("type") == "ReplicaFailure" and condition.get("status") == "True":
             return replace(controller, failure=condition.get("message") or "ReplicaFailure")
@@ -204,7 +213,7 @@ def decode_stateful_set(raw: _Raw) -> PodController:
     """
     rollout = _stale(raw) or _rolling_stateful_set(raw) or _scaling(raw)
     revision = (raw.get("status") or {}).get("updateRevision")
-    return _controller("StatefulSet", raw, wanted=_wanted(raw), rollout=rollout, update_revision=revision or None)
+    return _controller(STATEFUL_SET, raw, wanted=_wanted(raw), rollout=rollout, update_revision=revision or None)
 
 
 def decode_daemon_set(raw: _Raw) -> PodController:
@@ -213,7 +222,7 @@ def decode_daemon_set(raw: _Raw) -> PodController:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    return _controller("DaemonSet", raw, rollout=_stale(raw))
+    return _controller(DAEMON_SET, raw, rollout=_stale(raw))
 
 
 def decode_job(raw: _Raw) -> PodController:
@@ -222,12 +231,12 @@ def decode_job(raw: _Raw) -> PodController:
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
-    return _controller("Job", raw)
+    return _controller(JOB, raw)
 
 
-def _controller(kind: str, raw: _Raw, **known: Any) -> PodController:  # noqa: ANN401  # fields of Workload
+def _controller(kind: WorkloadKind, raw: _Raw, **known: Any) -> PodController:  # noqa: ANN401  # fields of Workload
     metadata = raw["metadata"]
-    ref = WorkloadRef(kind, intern_text(metadata["namespace"]), metadata["name"])
+    ref = WorkloadRef(kind.name, intern_text(metadata["namespace"]), metadata["name"])
     annotations = relevant_annotations(metadata.get("annotations"))
     workload = Workload(ref=ref, uid=metadata["uid"], annotations=annotations, **known)
     selector = label_selector((raw.get("spec") or {}).get("selector"))
@@ -239,14 +248,14 @@ def _controller(kind: str, raw: _Raw, **known: Any) -> PodController:  # noqa: A
 
 def _template(raw: _Raw, workload: Workload, selector: LabelSelector | None, owner: Owner | None) -> PodTemplate | None:
     match workload.ref.kind:
-        case "ReplicaSet" if workload.wanted:  # most are old revisions without replicas
+        case REPLICA_SET.name if workload.wanted:  # most are old revisions without replicas
             # A Deployment makes a new ReplicaSet for each template.
-            edited = raw["metadata"].get("generation") != 1 and (owner is None or owner.kind != "Deployment")
+            edited = raw["metadata"].get("generation") != 1 and traits_of(owner) is not DEPLOYMENT
             return decode_template(raw, selector=selector, edited=edited)
-        case "StatefulSet" if workload.wanted:
+        case STATEFUL_SET.name if workload.wanted:
             revision = {REVISION_LABEL: workload.update_revision} if workload.update_revision else {}
             return decode_template(raw, selector=selector, added_labels=revision)
-        case "Job" if not (raw.get("status") or {}).get("completionTime"):
+        case JOB.name if not (raw.get("status") or {}).get("completionTime"):
             return decode_template(raw, selector=selector)
     return None
 

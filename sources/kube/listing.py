@@ -10,6 +10,7 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 from policies.values import cluster
 from policies.values.cluster import Cluster
+from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.api import (
     ApiError,
     Forbidden,
@@ -148,18 +149,25 @@ NAMESPACES: Final = WatchedKind(
     name=cluster.NAMESPACES, path="/api/v1/namespaces", decode=_decode_namespace, key=by_name
 )
 DEPLOYMENTS: Final = WatchedKind(
-    name=cluster.DEPLOYMENTS, path="/apis/apps/v1/deployments", decode=decode_deployment, key=by_path
+    name=DEPLOYMENT.resource, path=DEPLOYMENT.path(), decode=decode_deployment, key=by_path
 )
 REPLICA_SETS: Final = WatchedKind(
-    name=cluster.REPLICA_SETS, path="/apis/apps/v1/replicasets", decode=decode_replica_set, key=by_path
+    name=REPLICA_SET.resource, path=REPLICA_SET.path(), decode=decode_replica_set, key=by_path
 )
 STATEFUL_SETS: Final = WatchedKind(
-    name=cluster.STATEFUL_SETS, path="/apis/apps/v1/statefulsets", decode=decode_stateful_set, key=by_path
+    name=STATEFUL_SET.resource, path=STATEFUL_SET.path(), decode=decode_stateful_set, key=by_path
 )
 DAEMON_SETS: Final = WatchedKind(
-    name=cluster.DAEMON_SETS, path="/apis/apps/v1/daemonsets", decode=decode_daemon_set, key=by_path
+    name=DAEMON_SET.resource, path=DAEMON_SET.path(), decode=decode_daemon_set, key=by_path
 )
-JOBS: Final = WatchedKind(name=cluster.JOBS, path="/apis/batch/v1/jobs", decode=decode_job, key=by_path)
+JOBS: Final = WatchedKind(name=JOB.resource, path=JOB.path(), decode=decode_job, key=by_path)
+CONTROLLERS: Final = {
+    DEPLOYMENT.name: DEPLOYMENTS,
+    STATEFUL_SET.name: STATEFUL_SETS,
+    DAEMON_SET.name: DAEMON_SETS,
+    REPLICA_SET.name: REPLICA_SETS,
+    JOB.name: JOBS,
+}
 # Served only with the feature GenericWorkload: v1beta1 and v1alpha3 in 1.37, v1alpha2 in 1.36.
 POD_GROUPS: Final = WatchedKind(
     name=cluster.POD_GROUPS,

@@ -14,33 +14,27 @@ from policies.values import cluster
 from policies.values.cluster import Node, Pdb, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
+from policies.values.surges import TEMPLATE_HASH
 from policies.values.volumes import ATTACHMENTS, Claim, CsiDriver, CsiNode, VolumeAttachment
+from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import PodController
 from sources.kube.listing import (
     CLAIMS,
+    CONTROLLERS,
     CSI_DRIVERS,
     CSI_NODES,
-    DEPLOYMENTS,
     NODES,
     PDBS,
     PODS,
     REPLICA_SETS,
-    STATEFUL_SETS,
     VOLUME_ATTACHMENTS,
     WatchedKind,
     list_kind,
 )
 from sources.kube.workloads import Stores
 
-_BY_KIND: Final[Mapping[str, WatchedKind[PodController]]] = {
-    "Deployment": DEPLOYMENTS,
-    "ReplicaSet": REPLICA_SETS,
-    "StatefulSet": STATEFUL_SETS,
-}
-
-# Matched as a suffix, because controllers other than Deployments prefix this label.
-_TEMPLATE_HASH: Final = "pod-template-hash"
+_BY_KIND: Final = {kind: CONTROLLERS[kind] for kind in cluster.LISTS_OF}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -143,7 +137,7 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
         if ref.kind in _BY_KIND:
             select = {"fieldSelector": f"metadata.name={ref.name}"}
             yield _PartialList(kind=_BY_KIND[ref.kind], select=select, covers=_is(ref), namespace=namespace)
-        elif owner is not None and owner.kind == "ReplicaSet":
+        elif traits_of(owner) is REPLICA_SET:
             yield _PartialList(kind=REPLICA_SETS, select={}, covers=_made_in(namespace), namespace=namespace)
 
 
@@ -165,7 +159,8 @@ def sibling_selector(stores: Stores, pod: Pod) -> LabelSelector:
     controller: PodController | None = None if pod.owner is None else known.get(f"{pod.namespace}/{pod.owner.name}")
     if controller is None or controller.selector is None:
         return LabelSelector()
-    return LabelSelector(tuple(one for one in controller.selector.requirements if not one.key.endswith(_TEMPLATE_HASH)))
+    # Controllers other than Deployments prefix the label.
+    return LabelSelector(tuple(one for one in controller.selector.requirements if not one.key.endswith(TEMPLATE_HASH)))
 
 
 def selector_query(selector: LabelSelector) -> str:

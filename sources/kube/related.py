@@ -2,23 +2,16 @@
 
 from collections.abc import Collection, Iterable, Iterator
 from concurrent.futures import Executor
-from typing import Any, Final, NamedTuple
+from typing import Any, NamedTuple
 
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod
+from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.api import KubeApi, ServerTime, StatusError, TimedApi, Unauthorized
-from sources.kube.listing import DecodedList, WatchedKind, list_kind
+from sources.kube.listing import CONTROLLERS, DecodedList, WatchedKind, list_kind
 from sources.kube.refreshing import selector_query, sibling_selector
 from sources.kube.workloads import assemble_cluster
-
-CONTROLLERS: Final = {
-    "Deployment": listing.DEPLOYMENTS,
-    "StatefulSet": listing.STATEFUL_SETS,
-    "DaemonSet": listing.DAEMON_SETS,
-    "ReplicaSet": listing.REPLICA_SETS,
-    "Job": listing.JOBS,
-}
 
 
 class ObjectQuery(NamedTuple):
@@ -118,7 +111,7 @@ class RelatedObjects:
         known = self.cluster().workload_of
         owned = {known[pod.uid]: pod.owner.kind for pod in pods if pod.owner and pod.uid in known}
         # The state of a workload of another kind (an Argo Rollout) is derived from all of its ReplicaSets.
-        others = [ref for ref, kind in owned.items() if kind == "ReplicaSet" and ref.kind not in CONTROLLERS]
+        others = [ref for ref, kind in owned.items() if kind == REPLICA_SET.name and not traits_of(ref).watched]
         self.read([*_controllers(owned), *(ObjectQuery(listing.REPLICA_SETS, ref.namespace) for ref in others)])
 
     def _list(self, query: ObjectQuery) -> DecodedList[Any] | str:

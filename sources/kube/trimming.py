@@ -11,6 +11,7 @@ from typing import Any, Final, TypeAlias, TypedDict
 
 import msgspec
 
+from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.decode_pods import STORAGE_SOURCES
 
 # The fields to keep of an object, or of each object in an array. None keeps a value whole.
@@ -99,8 +100,8 @@ _POD_CONTROLLER: Final = {**_CONTROLLER, "spec": _keep("replicas selector update
 KEPT: Final[Mapping[str, Fields]] = {
     "Pod": _POD,
     "Node": _NODE,
-    **dict.fromkeys(("Deployment", "DaemonSet"), _CONTROLLER),
-    **dict.fromkeys(("ReplicaSet", "StatefulSet", "Job"), _POD_CONTROLLER),
+    **dict.fromkeys((DEPLOYMENT.name, DAEMON_SET.name), _CONTROLLER),
+    **dict.fromkeys((REPLICA_SET.name, STATEFUL_SET.name, JOB.name), _POD_CONTROLLER),
 }
 
 

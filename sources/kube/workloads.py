@@ -15,6 +15,7 @@ from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
 from policies.values.pods import Owner, Pod
+from policies.values.workload_kinds import DEPLOYMENT, WATCHED, namesake_of, traits_of
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import REVISION_LABEL, PodController
@@ -23,15 +24,6 @@ from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
 
-_TEMPLATE_HASH: Final = "pod-template-hash"
-_OWNED_CONTROLLERS: Final = {"ReplicaSet": cluster.REPLICA_SETS, "Job": cluster.JOBS}  # may have owners
-_CONTROLLERS: Final = (
-    cluster.DEPLOYMENTS,
-    cluster.REPLICA_SETS,
-    cluster.STATEFUL_SETS,
-    cluster.DAEMON_SETS,
-    cluster.JOBS,
-)
 _GROUPS: Final = (cluster.POD_GROUPS, cluster.COSCHEDULED)
 Stores = Mapping[str, Mapping[str, Any]]
 """Decoded objects by kind and key."""
@@ -44,8 +36,6 @@ _RETRY_AFTER: Final = 1.0  # for an owner that was unreadable or being scaled
 _FORGET_AFTER: Final = 600.0
 _SCALE_TIMEOUT: Final = 5.0
 _OUTAGES: Final = (api.Unreachable, api.Unanswered, api.TooManyRequests, api.Unauthorized)
-
-_CREATE_NO_PODS: Final = frozenset({"Deployment", "CronJob"})
 
 
 def assemble_cluster(
@@ -93,30 +83,25 @@ def workload_of(pod: Pod, find: Find) -> WorkloadRef | None:
     owner = pod.owner
     if owner is None:
         return None
-    climbing = _OWNED_CONTROLLERS.get(owner.kind)
-    if climbing is None:
+    kind = traits_of(owner)
+    if not kind.delegate:
         return WorkloadRef(owner.kind, pod.namespace, owner.name)
-    controller: PodController | None = find(climbing, f"{pod.namespace}/{owner.name}")
+    controller: PodController | None = find(kind.resource, f"{pod.namespace}/{owner.name}")
     if controller is not None:
         return _top(controller)
     return _by_template_hash(pod, owner.name)
 
 
 def _top(controller: PodController) -> WorkloadRef:
-    if controller.owner is None or controller.workload.ref.kind not in _OWNED_CONTROLLERS:
+    if controller.owner is None or not traits_of(controller.workload.ref).delegate:
         return controller.workload.ref
     return WorkloadRef(controller.owner.kind, controller.workload.ref.namespace, controller.owner.name)
 
 
 def _by_template_hash(pod: Pod, controller: str) -> WorkloadRef | None:
-    """Infer a pod's Deployment from its template hash, for when the pod is seen before its ReplicaSet.
-
-    A Deployment names its ReplicaSets `<name>-<hash>` and labels the pods with the hash.
-    """
-    suffix = f"-{pod.labels.get(_TEMPLATE_HASH) or ''}"
-    if suffix == "-" or not controller.endswith(suffix):
-        return None
-    return WorkloadRef("Deployment", pod.namespace, controller.removesuffix(suffix))
+    """Infer a pod's Deployment from its template hash, for when the pod is seen before its ReplicaSet."""
+    name = DEPLOYMENT.name_from(controller, pod.labels)
+    return None if name is None else WorkloadRef(DEPLOYMENT.name, pod.namespace, name)
 
 
 def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRef, Workload]) -> dict[str, WorkloadRef]:
@@ -155,15 +140,15 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
     """
     found: dict[WorkloadRef, Workload] = {}
     below: dict[WorkloadRef, list[Workload]] = {}
-    for name in _CONTROLLERS:
-        for controller in stores.get(name, {}).values():
+    for kind in WATCHED:
+        for controller in stores.get(kind.resource, {}).values():
             ref = _top(controller)
             if ref is controller.workload.ref or ref == controller.workload.ref:
                 found[ref] = controller.workload
             else:
                 below.setdefault(ref, []).append(controller.workload)
     for ref, controllers in below.items():
-        if ref not in found and ref.kind.partition(".")[0] != "Deployment":
+        if ref not in found and namesake_of(ref) is not DEPLOYMENT:
             found[ref] = _made_of(ref, controllers)
     return found
 
@@ -331,14 +316,14 @@ def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]
 
     `find` looks up a controller by kind and key.
     """
-    if owner.kind in _CREATE_NO_PODS:
+    if traits_of(owner).through is not None:
         return _never
     if owner.kind not in cluster.LISTS_OF:
         return _always
     controller: PodController | None = find(cluster.LISTS_OF[owner.kind], f"{ref.namespace}/{owner.name}")
     above: PodController | None = None
-    if ref.kind == "Deployment":
-        above = find(cluster.DEPLOYMENTS, f"{ref.namespace}/{ref.name}")
+    if (kind := traits_of(ref)).watched and kind.through is not None:
+        above = find(kind.resource, f"{ref.namespace}/{ref.name}")
     if controller is None:
         # The watch may not show a new ReplicaSet yet; by the time its pods are Ready, it has been deleted instead.
         return _always if above is None else lambda pod: not pod.ready
@@ -352,7 +337,7 @@ def speaks_for_siblings(replica: Pod) -> bool:
 
     It does not if the test could have depended on the pod's name, or on its not being Ready.
     """
-    return replica.ready and replica.owner is not None and replica.owner.kind != "StatefulSet"
+    return replica.ready and replica.owner is not None and not traits_of(replica.owner).ordered
 
 
 def _is_live(controller: PodController, reference: Owner | None) -> bool:
@@ -363,7 +348,7 @@ def _is_live(controller: PodController, reference: Owner | None) -> bool:
 
 def _selected_by(controller: PodController) -> Callable[[Pod], bool]:
     selector, ref = controller.selector, controller.workload.ref
-    numbered = ref.kind == "StatefulSet"
+    numbered = traits_of(ref).ordered
     matched: object = None  # pods of one template share their labels as one object
 
     def test(pod: Pod) -> bool:

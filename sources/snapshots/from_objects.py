@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import Any, Final
 
 from policies.values import cluster
+from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, WATCHED, traits_named
 from sources.kube import listing
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.workloads import assemble_cluster
@@ -17,15 +18,12 @@ from sources.snapshots.kubectl import ObjectsByKind, Raw
 from sources.snapshots.snapshot import Snapshot
 
 KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
+_CONTROLLERS: Final = {kind.name: f"{kind.name}.{kind.api_version.partition('/')[0]}" for kind in WATCHED}
 _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "Node": listing.NODES,
     "Namespace": listing.NAMESPACES,
     "Pod": listing.PODS,
-    "Deployment.apps": listing.DEPLOYMENTS,
-    "ReplicaSet.apps": listing.REPLICA_SETS,
-    "StatefulSet.apps": listing.STATEFUL_SETS,
-    "DaemonSet.apps": listing.DAEMON_SETS,
-    "Job.batch": listing.JOBS,
+    **{qualified: listing.CONTROLLERS[kind] for kind, qualified in _CONTROLLERS.items()},
     "PodDisruptionBudget.policy": listing.PDBS,
     "PersistentVolumeClaim": listing.CLAIMS,
     "PersistentVolume": listing.VOLUMES,
@@ -38,8 +36,6 @@ _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "PodGroup.scheduling.x-k8s.io": listing.COSCHEDULED,
     "EvictionRecord.bayplan.dev": listing.records_of(""),
 }
-_CONTROLLERS: Final = {kind.partition(".")[0]: kind for kind in _KINDS if kind.endswith((".apps", ".batch"))}
-_TEMPLATE_HASH: Final = "pod-template-hash"
 _HEARTBEAT: Final = 300.0  # a kubelet writes its node's status at least this often
 _LONG_AGO: Final = "2000-01-01T00:00:00Z"
 _MOST_PROBLEMS: Final = 50
@@ -145,11 +141,11 @@ def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     }
     for (kind, namespace, name, uid), owned in _by_controller(pods).items():
         made.setdefault(_CONTROLLERS[kind], []).append(_controller(kind, namespace, name, uid, owned))
-    sets = objects.get("ReplicaSet.apps", made.get("ReplicaSet.apps", []))
+    sets = objects.get(_CONTROLLERS[REPLICA_SET.name], made.get(_CONTROLLERS[REPLICA_SET.name], []))
     for (kind, namespace, name, uid), owned in _by_controller(sets).items():
-        if kind == "Deployment":
+        if traits_named(kind).through is REPLICA_SET:
             sizes = [int((one.get("status") or {}).get("replicas") or 0) for one in owned]
-            made.setdefault("Deployment.apps", []).append(_scaled(namespace, name, uid, sum(sizes), max(sizes)))
+            made.setdefault(_CONTROLLERS[kind], []).append(_scaled(namespace, name, uid, sum(sizes), max(sizes)))
     return made
 
 
@@ -188,15 +184,14 @@ def _controller(kind: str, namespace: str, name: str, uid: str, pods: list[Raw])
         for pod in pods
     )
     made = _scaled(namespace, name, uid, live, live)
-    if kind == "ReplicaSet":
+    if kind == REPLICA_SET.name:
         labels = dict(set.intersection(*(set((pod["metadata"].get("labels") or {}).items()) for pod in pods)))
         spec = {key: value for key, value in pods[0]["spec"].items() if key != "nodeName"}
         made["spec"] |= {
             "selector": {"matchLabels": labels},
             "template": {"metadata": {"labels": labels}, "spec": spec},
         }
-        # A Deployment names its ReplicaSets `<name>-<hash>`, and labels their pods with the hash.
-        if (above := name.removesuffix(f"-{labels.get(_TEMPLATE_HASH)}")) != name:
-            owner = {"apiVersion": "apps/v1", "kind": "Deployment", "name": above, "uid": "", "controller": True}
-            made["metadata"]["ownerReferences"] = [owner]
+        if above := DEPLOYMENT.name_from(name, labels):
+            owner = {"apiVersion": DEPLOYMENT.api_version, "kind": DEPLOYMENT.name, "name": above, "uid": ""}
+            made["metadata"]["ownerReferences"] = [{**owner, "controller": True}]
     return made

@@ -39,6 +39,7 @@ from policies.values.resources import RequestParts
 from policies.values.surges import SURGE
 from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
 from policies.values.volumes import ATTACHMENTS
+from policies.values.workload_kinds import KINDS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
@@ -46,10 +47,7 @@ _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
     | {"node_features", "declared_features", "cause", "status", "role", "verdict"}
 )
-_KINDS: Final = frozenset(
-    {"Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob", "ReplicationController", "Node"}
-    | POD_GROUP_KINDS
-)
+_KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_RULE: Final = "forRule."
 _PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message"})
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
@@ -84,7 +82,7 @@ _WORDS: Final = frozenset(
         "node.kubernetes.io/not-ready",
         "node.kubernetes.io/unreachable",
         "node.kubernetes.io/unschedulable",
-        "pod-template-hash",
+        *(kind.hash_label for kind in KINDS.values() if kind.hash_label),
         "controller-revision-hash",
         "statefulset.kubernetes.io/pod-name",
         "apps.kubernetes.io/pod-index",

@@ -10,6 +10,7 @@ from policies.values import cluster
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_share
+from policies.values.workload_kinds import KINDS, WATCHED
 
 PAUSED: Final = "paused"
 
@@ -47,9 +48,10 @@ def check_policy_rejected(_candidate: Candidate, context: EvictionContext) -> Re
 
 READABLE: Final = "unreadable"
 _ALWAYS_NEEDED: Final = (cluster.NODES, cluster.PODS, cluster.PDBS, cluster.RECORDS)
+# By the kind of a pod's owner: the lists that say how many replicas its workload wants.
 _CONTROLLERS: Final = {
-    "ReplicaSet": (cluster.REPLICA_SETS, cluster.DEPLOYMENTS),
-    "StatefulSet": (cluster.STATEFUL_SETS,),
+    name: (resource, *(above.resource for above in WATCHED if above.through is KINDS[name]))
+    for name, resource in cluster.LISTS_OF.items()
 }
 _ATTACHING: Final = (cluster.CSI_NODES, cluster.CSI_DRIVERS, cluster.VOLUME_ATTACHMENTS)
 _VOLUMES: Final = (cluster.CLAIMS, cluster.VOLUMES, cluster.STORAGE_CLASSES)

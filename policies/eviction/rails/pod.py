@@ -21,6 +21,7 @@ from policies.values.pods import (
     duration,
     volume_names,
 )
+from policies.values.workload_kinds import KINDS, traits_of
 
 STATIC: Final = "static"
 
@@ -37,9 +38,7 @@ DAEMON_SET: Final = "daemonset"
 
 def check_daemon_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """DaemonSet pods are never evicted: they would return to the same node."""
-    ref = context.ref(candidate)
-    kinds = {candidate.pod.owner.kind if candidate.pod.owner else "", ref.kind if ref else ""}
-    if "DaemonSet" not in kinds:
+    if not (traits_of(candidate.pod.owner).per_node or traits_of(context.ref(candidate)).per_node):
         return None
     return Refusal(DAEMON_SET, f"{candidate.pod} belongs to a DaemonSet and would come back to {candidate.node}")
 
@@ -139,7 +138,7 @@ def check_pod_group(candidate: Candidate, context: EvictionContext) -> Refusal |
 
 
 JOB: Final = "job"
-_JOB_KINDS: Final = frozenset({"Job", "CronJob"})
+_JOB_KINDS: Final = frozenset(name for name, kind in KINDS.items() if kind.finishes)
 
 
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:

@@ -11,6 +11,7 @@ from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_count, format_duration
 from policies.values.pods import Pod
 from policies.values.templates import PodTemplate
+from policies.values.workload_kinds import traits_of
 
 SOURCE_NODE: Final = "source-node"
 
@@ -63,7 +64,7 @@ def check_revision(candidate: Candidate, context: EvictionContext) -> Refusal | 
     This happens with `OnDelete`, a partition or an ongoing rollback.
     """
     workload = context.workload(candidate)
-    if workload is None or workload.ref.kind != "StatefulSet":
+    if workload is None or not traits_of(workload.ref).ordered:
         return None
     runs, next_one = candidate.pod.labels.get(_REVISION_LABEL), workload.update_revision
     if runs is not None and runs == next_one:
@@ -82,7 +83,7 @@ def check_stateful_set_order(candidate: Candidate, context: EvictionContext) -> 
     All other pods of the set must exist, be Ready and not be terminating. A protected candidate blocks lower ordinals.
     """
     workload = context.workload(candidate)
-    if workload is None or workload.ref.kind != "StatefulSet":
+    if workload is None or not traits_of(workload.ref).ordered:
         return None
     others = context.siblings(candidate)
     unready = sorted(pod.name for pod in others if not pod.ready or pod.terminating)

@@ -44,6 +44,7 @@ from policies.values.evictions import Candidate, EvictionRecord, as_evidence
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
+from policies.values.workload_kinds import traits_of
 
 _FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
 _FEWEST_FOR_GROWTH: Final = 4  # evaluations that tell growth from a jump
@@ -354,7 +355,7 @@ def is_evictable_kind(pod: Pod) -> bool:
     """Return whether a pod is of a kind that may be evicted and would be recreated on another node."""
     return (
         pod.owner is not None
-        and pod.owner.kind != "DaemonSet"
+        and not traits_of(pod.owner).per_node
         and not pod.static
         and pod.priority_class not in SYSTEM_CRITICAL
         and pod.priority < SYSTEM_PRIORITY

@@ -7,6 +7,7 @@ from typing import Protocol
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Occupancy
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -87,5 +88,5 @@ def domain_of(pod: Pod, key: str, occupancy: Occupancy) -> str | None:
 
 def by_disruption(pod: Pod) -> tuple[bool, bool, float, str]:
     """Return a sort key that puts first the pods whose move costs least: unready, then stateless, then youngest."""
-    stateful = bool(pod.claims or pod.disks) or (pod.owner is not None and pod.owner.kind == "StatefulSet")
+    stateful = bool(pod.claims or pod.disks) or traits_of(pod.owner).ordered
     return pod.ready, stateful, -pod.created_at, pod.name

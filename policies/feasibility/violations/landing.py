@@ -13,6 +13,7 @@ from policies.feasibility.violations.base import Check
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.values.cluster import Taint
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 _CORDON: Final = Taint("node.kubernetes.io/unschedulable", "", "NoSchedule")
 # These reject nodes that kube-scheduler would accept, which is safe for destinations but not here.
@@ -68,7 +69,7 @@ def _near_partners(replacement: Pod, occupancy: Occupancy) -> Mask:
     """Return the nodes that pass required affinity, for which kube-scheduler counts terminating pods too."""
     terms, near = replacement.constraints.affinity, ~occupancy.rows.named(())
     # A StatefulSet reuses the name, so it makes the replacement only once the pod is gone.
-    waits = replacement.owner is not None and replacement.owner.kind == "StatefulSet"
+    waits = traits_of(replacement.owner).ordered
     partners = partners_of(terms, occupancy) if terms else ()
     rows = [occupancy.row_of(one) for one in partners if not (waits and one.uid == replacement.uid)]
     for term in terms if rows else ():

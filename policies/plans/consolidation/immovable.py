@@ -12,6 +12,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.plans import RULE
 from policies.values.pods import Pod
+from policies.values.workload_kinds import REPLICA_SET, traits_of
 
 _CHECKS: Final = tuple(rail.check for rail in PLAN_RAILS if rail.reads is Reads.POD)
 _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
@@ -19,7 +20,7 @@ _FAR_FUTURE: Final = 1e18  # seconds; by then a veto with a duration has expired
 
 def goes_with_node(pod: Pod) -> bool:
     """Return whether a pod needs no other node when its own is removed: it is a DaemonSet's, static, or has ended."""
-    return pod.static or pod.ended or (pod.owner is not None and pod.owner.kind == "DaemonSet")
+    return pod.static or pod.ended or traits_of(pod.owner).per_node
 
 
 class ImmovablePods:
@@ -44,7 +45,7 @@ class ImmovablePods:
             return pod_rails.BARE
         if pod.annotations and pod.started_at is None:
             pod = replace(pod, started_at=0.0)
-        if self._reads_owner_kind and found[-1].kind == "ReplicaSet":
+        if self._reads_owner_kind and traits_of(found[-1]) is REPLICA_SET:
             pod = replace(pod, local_storage=())  # whether it is kept depends on the kind that owns the ReplicaSet
         candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
         for check in _CHECKS:

@@ -1,0 +1,143 @@
+"""The table of workload kinds: who recreates their pods, how their replicas are counted, and how they surge.
+
+Other modules ask for a trait, and do not compare a kind's name.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Final, Protocol
+
+from policies.values.surges import TEMPLATE_HASH
+
+
+class Replicas(Enum):
+    """Where Bayplan learns how many pods a workload wants."""
+
+    SPEC = auto()  # its `spec.replicas`
+    INDIRECT = auto()  # the sum of its ReplicaSets, or its `scale` subresource if it controls pods itself
+    UNCOUNTED = auto()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class WorkloadKind:
+    """What Bayplan knows about a kind that owns pods. The defaults describe a kind without a row."""
+
+    name: str
+    api_version: str = ""
+    resource: str = ""
+    watched: bool = False
+    replicas: Replicas = Replicas.INDIRECT
+
+    through: "WorkloadKind | None" = None
+    """The kind of the controllers that create its pods, if it creates none itself."""
+    delegate: bool = False
+    """If it has an owner, that owner is its pods' workload."""
+    replaces_at_once: bool = False
+    """It is known to create an interchangeable pod as soon as the old one begins to terminate."""
+    ordered: bool = False
+    """Its pods are numbered and move one by one. A replacement reuses the name, so it waits for the old pod to go."""
+    per_node: bool = False
+    """It would recreate a pod on the same node."""
+    finishes: bool = False
+    """Its pods run to completion."""
+
+    hash_label: str = ""
+    """The label by which its ReplicaSets, named `<workload>-<hash>`, select their pods."""
+    surges: bool = False
+    """Whether a pod can be moved by taking `hash_label` off it."""
+
+    def path(self, namespace: str = "") -> str:
+        """Return the API path that lists this kind, in one namespace or in all."""
+        root = "apis" if "/" in self.api_version else "api"
+        within = f"/namespaces/{namespace}" if namespace else ""
+        return f"/{root}/{self.api_version}{within}/{self.resource}"
+
+    def name_from(self, controller: str, labels: Mapping[str, str]) -> str | None:
+        """Return the workload of this kind that a pod's labels and its controller's name point to, or None."""
+        digest = labels.get(self.hash_label)
+        return controller[: -len(digest) - 1] if digest and controller.endswith(f"-{digest}") else None
+
+
+REPLICA_SET: Final = WorkloadKind(
+    name="ReplicaSet",
+    api_version="apps/v1",
+    resource="replicasets",
+    watched=True,
+    replicas=Replicas.SPEC,
+    delegate=True,
+    replaces_at_once=True,
+)
+DEPLOYMENT: Final = WorkloadKind(
+    name="Deployment",
+    api_version="apps/v1",
+    resource="deployments",
+    watched=True,
+    replicas=Replicas.SPEC,
+    through=REPLICA_SET,
+    hash_label=TEMPLATE_HASH,
+    surges=True,
+)
+STATEFUL_SET: Final = WorkloadKind(
+    name="StatefulSet",
+    api_version="apps/v1",
+    resource="statefulsets",
+    watched=True,
+    replicas=Replicas.SPEC,
+    ordered=True,
+)
+DAEMON_SET: Final = WorkloadKind(
+    name="DaemonSet",
+    api_version="apps/v1",
+    resource="daemonsets",
+    watched=True,
+    replicas=Replicas.UNCOUNTED,
+    per_node=True,
+)
+JOB: Final = WorkloadKind(
+    name="Job",
+    api_version="batch/v1",
+    resource="jobs",
+    watched=True,
+    replicas=Replicas.UNCOUNTED,
+    delegate=True,
+    finishes=True,
+)
+CRON_JOB: Final = WorkloadKind(
+    name="CronJob", api_version="batch/v1", resource="cronjobs", replicas=Replicas.UNCOUNTED, through=JOB, finishes=True
+)
+_REPLICATION_CONTROLLER: Final = WorkloadKind(
+    name="ReplicationController", api_version="v1", resource="replicationcontrollers"
+)
+# It owns the mirrors of static pods.
+_NODE: Final = WorkloadKind(name="Node", api_version="v1", resource="nodes", replicas=Replicas.UNCOUNTED)
+_OTHER: Final = WorkloadKind(name="")
+
+KINDS: Final[Mapping[str, WorkloadKind]] = {
+    kind.name: kind
+    for kind in (DEPLOYMENT, REPLICA_SET, STATEFUL_SET, DAEMON_SET, JOB, CRON_JOB, _REPLICATION_CONTROLLER, _NODE)
+}
+WATCHED: Final = tuple(kind for kind in KINDS.values() if kind.watched)
+
+
+class Reference(Protocol):
+    """A pod's owner, or a reference to a workload."""
+
+    @property
+    def kind(self) -> str:
+        """The name of the kind."""
+
+
+def traits_of(reference: Reference | None) -> WorkloadKind:
+    """Return the row for an owner or a workload. An unknown kind, and no owner at all, have the default traits."""
+    return _OTHER if reference is None else KINDS.get(reference.kind, _OTHER)
+
+
+def traits_named(kind: str) -> WorkloadKind:
+    """Return the row for the name of a kind."""
+    return KINDS.get(kind, _OTHER)
+
+
+def namesake_of(reference: Reference) -> WorkloadKind:
+    """Return a kind's row whatever its API group, so that OpenKruise's StatefulSet counts as a StatefulSet."""
+    return traits_named(reference.kind.partition(".")[0])
