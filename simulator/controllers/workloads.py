@@ -71,12 +71,16 @@ class GarbageCollectorController:
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Delete the dependents of a removed object, unless they have another owner.
 
-        This includes dependents that the object owned but did not control.
+        This includes dependents that the object owned but did not control. The others lose their reference to it.
         """
         if change.type != "DELETED":
             return
-        for kind, key in writer.store.dependents(change.now["metadata"]["uid"]):
-            if not _has_owner(writer.require(kind, key), writer.store):
+        uid = change.now["metadata"]["uid"]
+        for kind, key in writer.store.dependents(uid):
+            if _has_owner(raw := writer.require(kind, key), writer.store):
+                left = [one for one in raw["metadata"]["ownerReferences"] if one["uid"] != uid]
+                writer.patch(kind, key, {"metadata": {"ownerReferences": left}})
+            else:
                 writer.delete(kind, key, DeleteOptions())
 
 

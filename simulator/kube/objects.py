@@ -209,6 +209,10 @@ csinodes CSINode cluster
 csidrivers CSIDriver cluster
 volumeattachments VolumeAttachment cluster status
 """
+_ADMISSION = """
+validatingadmissionpolicies ValidatingAdmissionPolicy cluster status
+validatingadmissionpolicybindings ValidatingAdmissionPolicyBinding cluster
+"""
 _BAYPLAN = """
 evictionrecords EvictionRecord
 deschedulerreports DeschedulerReport
@@ -222,6 +226,8 @@ KINDS: tuple[ServedKind, ...] = (
     *_kinds("apps", "v1", _APPS),
     *_kinds("batch", "v1", _BATCH),
     *_kinds("policy", "v1", "poddisruptionbudgets PodDisruptionBudget status conditional"),
+    *_kinds("autoscaling", "v2", "horizontalpodautoscalers HorizontalPodAutoscaler status"),
+    *_kinds("admissionregistration.k8s.io", "v1", _ADMISSION),
     *_kinds("networking.k8s.io", "v1", "networkpolicies NetworkPolicy"),
     *_kinds("coordination.k8s.io", "v1", "leases Lease conditional"),
     *_kinds("storage.k8s.io", "v1", _STORAGE),

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any, Self
 
+from controlplane.bystanders import BystanderReplay
 from controlplane.cluster import ControlPlane
 from controlplane.objects import Object
 from controlplane.observer import (
@@ -109,7 +110,8 @@ class AuditRules:
     Ready. Workloads in `pending` may end with pods that are not Ready. Each eviction from a workload in `budgeted` must
     be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may evict pods but not delete
     them. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A surge counts against
-    the limits from its start, and may keep a pod detached for `longest_surge` seconds.
+    the limits from its start, and may keep a pod detached for `longest_surge` seconds. Evicting its replacement to undo
+    it is no further move.
     """
 
     workload: int = 1
@@ -230,21 +232,25 @@ def audit_evictions(
     replay = _Replay()
     excused = frozenset(call.uid for call in _granted(calls) if call.user in rules.outsiders)
     calls = [call for call in calls if call.user not in rules.outsiders]
-    surges = SurgeReplay(replay.state, excused)
+    surges, bystanders = SurgeReplay(replay.state, excused), BystanderReplay(replay.state)
     for change in changes:
         metadata = change.body["metadata"]
-        if change.kind == "Pod" and (before := replay.state.find("Pod", metadata["namespace"], metadata["name"])):
+        if before := replay.state.find(change.kind, metadata.get("namespace", ""), metadata["name"]):
+            bystanders.changed(before, change)
+        if before and change.kind == "Pod":
             surges.pod_changed(before, change)
         replay.step(change)
     replay.evictions = [eviction for eviction in replay.evictions if eviction.uid not in excused]
     known = {uid for uids in replay.uids.values() for uid in uids}
+    withdrawn = {uid for surge in surges.surges for uid in surge.withdrawn}
     findings = [
         *replay.findings,
         *_twice(calls, replay.uids),
         *_deleted(calls, rules),
-        *_over_limits(calls, replay, surges.surges, rules),
+        *_over_limits([call for call in calls if call.uid not in withdrawn], replay, surges.surges, rules),
         *surges.findings(longest=rules.longest_surge),
-        *_under_floor(replay.evictions, rules),
+        *bystanders.findings,
+        *_under_floor([one for one in replay.evictions if one.was_ready or one.uid not in withdrawn], rules),
         *_unseen(calls, replay, known),
         *_unbudgeted(replay, rules),
         *_missing_replicas(replay.state, rules),

@@ -319,6 +319,12 @@ def controller(body: Object) -> Object | None:
     return next((owner for owner in owners if owner.get("controller")), None)
 
 
+def replica_set_of(pod: Object) -> Key | None:
+    """Return the ReplicaSet that controls a pod. A detached pod has no controller, or its Deployment."""
+    owner = controller(pod) or {}
+    return ("ReplicaSet", pod["metadata"]["namespace"], owner["name"]) if owner.get("kind") == "ReplicaSet" else None
+
+
 def is_active_pod(pod: Object) -> bool:
     """Return whether a pod is active: neither terminating nor in a terminal phase."""
     return "deletionTimestamp" not in pod["metadata"] and pod["status"].get("phase") not in {"Succeeded", "Failed"}

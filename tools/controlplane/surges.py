@@ -8,17 +8,26 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from controlplane.objects import Object
-from controlplane.observer import Key, ObjectRevision, ReplayedState, condition, controller, is_active_pod, is_healthy
+from controlplane.observer import (
+    Key,
+    ObjectRevision,
+    ReplayedState,
+    condition,
+    is_active_pod,
+    is_healthy,
+    replica_set_of,
+)
 
 _HASH = "pod-template-hash"
-_MARKS = ("bayplan.dev/detached", "bayplan.dev/move", "bayplan.dev/move-deadline")
+_MARKS = ("bayplan.dev/detached", f"{_HASH}.bayplan.dev/detached", "bayplan.dev/move", "bayplan.dev/move-deadline")
 
 
 @dataclass(slots=True, kw_only=True)
 class AuditedSurge:
     """One time that a pod was out of its ReplicaSet. `wanted` is its Deployment's size at the start.
 
-    `end` is `evicted`, `given back` or `deleted`, and empty while the pod is detached.
+    `end` is `evicted`, `given back` or `deleted`, and empty while the pod is detached. `earlier` has the UIDs of the
+    workload's pods at the start, and `withdrawn` those of the later pods that Bayplan evicted to undo the surge.
     """
 
     pod: str
@@ -29,6 +38,8 @@ class AuditedSurge:
     began: float
     ended: float = math.inf
     end: str = ""
+    earlier: frozenset[str] = frozenset()
+    withdrawn: frozenset[str] = frozenset()
 
 
 @dataclass
@@ -54,15 +65,25 @@ class SurgeReplay:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
             if evicted and surge is not None:
                 self._check_gap(before, "evicted", least=min(surge.wanted, self._least(workload)))
-            elif not reason and controller(before) and is_healthy(before) and after["status"].get("phase") != "Failed":
+            elif evicted:
+                self._note_withdrawal(uid, workload)
+            elif (
+                not reason
+                and replica_set_of(before)
+                and is_healthy(before)
+                and after["status"].get("phase") != "Failed"
+            ):
                 self._check_surplus(before, workload)
         elif surge is None and _HASH in _labels(before) and _HASH not in _labels(after):
             wanted = self._deployment(workload).get("spec", {}).get("replicas", 0)
             name, node = before["metadata"]["name"], before["spec"].get("nodeName", "")
+            earlier = frozenset(pod["metadata"]["uid"] for pod in self.state.members(workload))
             self.surges.append(
-                AuditedSurge(pod=name, uid=uid, node=node, workload=workload, wanted=wanted, began=change.at)
+                AuditedSurge(
+                    pod=name, uid=uid, node=node, workload=workload, wanted=wanted, began=change.at, earlier=earlier
+                )
             )
-        elif surge is not None and controller(after):
+        elif surge is not None and replica_set_of(after):
             surge.end, surge.ended = "given back", change.at
 
     def findings(self, *, longest: float) -> Iterator[str]:
@@ -77,6 +98,11 @@ class SurgeReplay:
             keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
             if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
                 yield f"{name} still has {', '.join(marks)}"
+
+    def _note_withdrawal(self, uid: str, workload: Key) -> None:
+        for surge in self.surges:
+            if surge.workload == workload and not surge.end and uid not in surge.earlier:
+                surge.withdrawn |= {uid}
 
     def _check_surplus(self, pod: Object, workload: Key) -> None:
         """Judge a ReplicaSet's deletion of a Ready pod, which a pod that was given back may have caused."""

@@ -57,9 +57,11 @@ def audit_soak(
         longest_surge=rules.longest_surge,
     )
     granted = (call for call in calls if call.subresource == "eviction" and call.granted)
-    moves = trace_moves(changes, evicted={call.uid for call in granted if call.user in rules.users})
+    audit = audit_evictions(changes, calls, basic)
+    withdrawn = {uid for surge in audit.surges for uid in surge.withdrawn}
+    moves = trace_moves(changes, evicted={call.uid for call in granted if call.user in rules.users} - withdrawn)
     findings = (
-        *audit_evictions(changes, calls, basic).findings,
+        *audit.findings,
         *over_limits(moves, rules.limits),
         *over_rule_limits(moves, rules.rule_limits),
         *sent_back(moves, within=rules.no_return_within),

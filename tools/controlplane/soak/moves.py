@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from typing import Final, Literal
 
 from controlplane.objects import Object
-from controlplane.observer import Key, ObjectRevision, ReplayedState, controller, is_active_pod
+from controlplane.observer import Key, ObjectRevision, ReplayedState, controller, is_active_pod, replica_set_of
 from controlplane.soak.leftovers import is_open
 
 SINGLE: Final = "single"
@@ -103,9 +103,9 @@ class _Tracer:
                 move = self._begin(before, change.at)
             if move is not None:
                 move.ended, move.done = change.at, uid in self.evicted
-        elif controller(before) and not controller(after):
+        elif replica_set_of(before) and not replica_set_of(after):
             self.surging[uid] = self._begin(before, change.at)
-        elif controller(after) and uid in self.surging:
+        elif replica_set_of(after) and uid in self.surging:
             self.surging.pop(uid).ended = change.at
 
     def _begin(self, pod: Object, at: float) -> AuditedMove:

@@ -1,0 +1,78 @@
+"""The auditor's rule for undoing: a pod that is given back must cost no pod that ran before its surge.
+
+A ReplicaSet does not say why it deletes a pod. So the auditor counts: from the start of a surge until the ReplicaSet is
+at rest after it, it may delete only as many of the earlier pods as its owner has scaled it down by.
+"""
+
+from dataclasses import dataclass, field
+
+from controlplane.objects import Object
+from controlplane.observer import (
+    Key,
+    ObjectRevision,
+    ReplayedState,
+    condition,
+    is_active_pod,
+    is_healthy,
+    replica_set_of,
+)
+
+
+@dataclass(slots=True, kw_only=True)
+class _Account:
+    """The pod that left a ReplicaSet, the UIDs of all its pods at that time, and how many of those may be deleted."""
+
+    moved: str
+    earlier: frozenset[str]
+    allowed: int
+
+
+@dataclass
+class BystanderReplay:
+    """Finds the pods that a ReplicaSet deleted because of a surge, although they were not its replacement."""
+
+    state: ReplayedState
+    findings: list[str] = field(default_factory=list)
+    _accounts: dict[Key, _Account] = field(default_factory=dict)
+
+    def changed(self, before: Object, change: ObjectRevision) -> None:
+        """Judge a change of an object; `state` does not have it yet."""
+        self._accounts = {key: one for key, one in self._accounts.items() if not self._is_at_rest(key, one)}
+        metadata, after = before["metadata"], change.body
+        if account := self._accounts.get((change.kind, metadata.get("namespace", ""), metadata["name"])):
+            account.allowed += max(0, _size(before) - _size(after))
+        if change.kind != "Pod" or not is_active_pod(before) or (key := replica_set_of(before)) is None:
+            return
+        if change.gone or "deletionTimestamp" in after["metadata"]:
+            if key in self._accounts and self._surplus(key) and not condition(after, "DisruptionTarget"):
+                self._charge(before, self._accounts[key])
+        elif replica_set_of(after) is None:
+            earlier = frozenset(pod["metadata"]["uid"] for pod in self._pods(key))
+            self._accounts[key] = _Account(moved=metadata["name"], earlier=earlier, allowed=self._surplus(key))
+
+    def _charge(self, pod: Object, account: _Account) -> None:
+        name = pod["metadata"]["name"]
+        if pod["metadata"]["uid"] not in account.earlier or (name == account.moved and not is_healthy(pod)):
+            return
+        if account.allowed:
+            account.allowed -= 1
+        else:
+            self.findings.append(f"{name} was deleted when {account.moved} was given back, expected the replacement")
+
+    def _is_at_rest(self, key: Key, account: _Account) -> bool:
+        moved = self.state.find("Pod", key[1], account.moved)
+        detached = moved is not None and is_active_pod(moved) and replica_set_of(moved) is None
+        return not detached and not self._surplus(key)
+
+    def _pods(self, key: Key) -> list[Object]:
+        return [pod for pod in self.state.of("Pod", key[1]) if replica_set_of(pod) == key and is_active_pod(pod)]
+
+    def _surplus(self, key: Key) -> int:
+        replica_set = self.state.objects.get(key)
+        if replica_set is None or "deletionTimestamp" in replica_set["metadata"]:
+            return 0
+        return max(0, len(self._pods(key)) - _size(replica_set))
+
+
+def _size(replica_set: Object) -> int:
+    return int(replica_set["spec"].get("replicas", 1))
