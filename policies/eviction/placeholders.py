@@ -30,7 +30,7 @@ def looks_like_placeholder(pod: Pod) -> bool:
         pod.priority < 0
         and (pod.pauses or pod.grace_seconds == 0)
         and traits_of(pod.owner).replaces_at_once
-        and not (pod.local_storage or pod.claims or pod.disks or pod.groups)
+        and not (pod.local_storage or pod.claims or pod.disks or pod.groups or pod.data_store)
         and veto_since_decision({}, pod.annotations) is None
     )
 

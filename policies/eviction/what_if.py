@@ -23,6 +23,7 @@ from policies.model.fields import duration_text
 from policies.model.scratch import MountMatch
 from policies.values.pods import MOVE_FOR_LOAD, NO_EVICT, Pod
 from policies.values.signals import Grid
+from policies.values.surges import SURGE
 
 _LONGEST_WAIT: Final = 7 * 86_400
 _USABLE: Final = {"ready": True, "cordoned": False, "taints": ()}
@@ -141,10 +142,11 @@ def _resume(case: EvictionCase, _value: None) -> EvictionCase:
 def _of_objects(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     ref, scheduler = case.context.cluster.workload_of.get(pod.uid), case.context.policy.scope.scheduler_names[0]
     yield _without_vetoes(case, pod)
-    veto, opted_in = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD))
+    veto, opted_in, surging = ({**pod.annotations, key: "true"} for key in (NO_EVICT, MOVE_FOR_LOAD, SURGE))
     edits: tuple[tuple[str, str, object, dict[str, Any]], ...] = (
         (f'the pod is annotated {NO_EVICT}: "true"', "pods", pod.uid, {"annotations": veto}),
         (f'the pod is annotated {MOVE_FOR_LOAD}: "true"', "pods", pod.uid, {"annotations": opted_in}),
+        (f'the pod is annotated {SURGE}: "true"', "pods", pod.uid, {"annotations": surging}),
         (f"the pod has schedulerName {scheduler}", "pods", pod.uid, {"scheduler_name": scheduler}),
         (f"the rollout of {ref} ends", "workloads", ref, {"rollout": None}),
         (f"{pod.node} is Ready, uncordoned and untainted", "nodes", pod.node, _USABLE),
@@ -260,7 +262,8 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     for sign in (1, -1):
         yield _setting("buoyancy.descheduleBelow", [round(buoyancy.deschedule_below + sign * by, 3) for by in shares])
     yield _more_scratch_space(case, pod)
-    switches = {"paused": not eviction.paused, "evictPodsWithClaims": True, "discardEmptyDirs.all": True}
+    switches = {"paused": not eviction.paused, "evictPodsWithClaims": True}
+    switches |= {f"discardEmptyDirs.{which}": True for which in ("injected", "memory", "all")}
     switches |= {"surge.enabled": True, "surge.withoutProbe": True}
     for name, value in (switches | {"fallBack": "next", "netGain": "off"}).items():
         yield _setting(f"eviction.{name}", (value,), lambda value: str(value).lower())

@@ -129,6 +129,11 @@ class EmptyDirs(Section):
         description="Volumes with `medium: Memory`, which sidecars use for sockets and certificates. Default false: "
         "they may hold a slow-to-fill cache.",
     )
+    injected: Flag = Field(
+        default=False,
+        description="Volumes that the pod's template lacks, because admission added them for a mesh or an agent. "
+        "Default false: an agent may buffer logs or uploads there.",
+    )
     max_size_limit: SizeOrOff = Field(
         default="off",
         description="Volumes with a `sizeLimit` of at most this, such as `500Mi`. Default off: small data may matter "
@@ -141,7 +146,7 @@ class EmptyDirs(Section):
     )
 
     def cover(self, volume: NodeVolume, *, owner_kind: str = "") -> bool:
-        """Return whether the content of a volume may be lost."""
+        """Return whether the content of a volume may be lost, `injected` aside: only the template shows that."""
         if volume.host_path:
             return False
         if self.all or (self.memory and volume.memory) or not self.unmatched(volume, owner_kind=owner_kind):
@@ -360,8 +365,8 @@ class Eviction(Section):
     )
     stateful_sets_for_load: Literal["always", "opt-in"] = Field(
         default="always",
-        description="Whether StatefulSets' pods may always be moved for load or an SLO, or only if annotated "
-        '`bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and '
+        description="Whether StatefulSets' pods may always be moved for load, an SLO or consolidation, or only if "
+        'annotated `bayplan.dev/move-for-load: "true"`. Default `always`, as the other rails guard their order and '
         "volumes.",
     )
     descheduler_annotations: DeschedulerAnnotations = Field(

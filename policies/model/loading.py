@@ -415,5 +415,7 @@ def content_hash(policy: Policy) -> str:
         del settings["scope"]["excludeNodes"]
     if not policy.eviction.discard_empty_dirs.matching:
         del settings["eviction"]["discardEmptyDirs"]["matching"]
+    if not policy.eviction.discard_empty_dirs.injected:
+        del settings["eviction"]["discardEmptyDirs"]["injected"]
     canonical = json.dumps(settings, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(canonical.encode()).hexdigest()[:HASH_DIGITS]

@@ -253,6 +253,8 @@ class Pod:
     `local_storage` names the volumes whose data a replacement would not get (emptyDir, hostPath and ephemeral).
     `node_volumes` describes the emptyDir and hostPath volumes among them. `claims` names the PersistentVolumeClaims,
     including those of ephemeral volumes. `disks` are in-tree volumes without a claim that a CSI driver attaches.
+    `read_only_claims` are the claims that no container can write to, and `writable_shares` the network volumes without
+    a claim, such as `nfs`, that one can. `data_store` names the well-known store that the pod runs, if any.
     `devices` names the pod's ResourceClaims and the extended resources that DRA serves.
 
     `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
@@ -291,6 +293,9 @@ class Pod:
     local_storage: tuple[str, ...] = ()
     node_volumes: tuple[NodeVolume, ...] = ()
     claims: tuple[str, ...] = ()
+    read_only_claims: tuple[str, ...] = ()
+    writable_shares: tuple[str, ...] = ()
+    data_store: str = ""
     disks: tuple[Attachment, ...] = ()
     devices: tuple[str, ...] = ()
     groups: tuple[Group, ...] = ()

@@ -13,7 +13,8 @@ class PodTemplate:
 
     `controller_uid` and `selector` belong to the controller. `edited` means that running pods may come from an earlier
     template, as can happen with a standalone ReplicaSet. `node` is `spec.nodeName`. `probed` means that the template
-    has a readiness probe or gate. The other fields have the same meaning as in `Pod`.
+    has a readiness probe or gate. `empty_dirs` names its emptyDir volumes, and is None if they are not known.
+    The other fields have the same meaning as in `Pod`.
     """
 
     controller_uid: str
@@ -27,3 +28,4 @@ class PodTemplate:
     soft_spread: bool = False
     claims: tuple[str, ...] = ()
     probed: bool = False
+    empty_dirs: tuple[str, ...] | None = None

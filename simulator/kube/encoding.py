@@ -102,6 +102,7 @@ def encode_template(template: PodTemplate) -> Raw:
         claims=template.claims,
     )
     spec = _pod_spec(pod)
+    spec["volumes"] += ({"name": name, "emptyDir": {}} for name in template.empty_dirs or ())
     if template.probed:
         spec["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 8080}}
     return {"metadata": {"labels": dict(template.labels)}, "spec": spec}
@@ -127,7 +128,7 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
 
 
 def _pod_spec(pod: Pod) -> Raw:
-    container: Raw = {"name": "main", "image": f"example.invalid/{'pause' if pod.pauses else 'main'}"}
+    container: Raw = {"name": "main", "image": f"example.invalid/{'pause' if pod.pauses else pod.data_store or 'main'}"}
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
     for feature in pod.constraints.node_features:
         container |= _CONTAINER_FEATURES.get(feature, {})
@@ -193,7 +194,10 @@ def _pod_volumes(pod: Pod) -> Iterator[Raw]:
         else:
             medium = "Memory" if volume.memory else ""
             yield {"name": name, "emptyDir": {"medium": medium, "sizeLimit": str(volume.size_limit or 0)}}
-    yield from ({"name": f"claim-{name}", "persistentVolumeClaim": {"claimName": name}} for name in pod.claims)
+    for name in pod.claims:
+        access = {"readOnly": True} if name in pod.read_only_claims else {}
+        yield {"name": f"claim-{name}", "persistentVolumeClaim": {"claimName": name, **access}}
+    yield from ({"name": name, "nfs": {"server": "nfs.invalid", "path": "/"}} for name in pod.writable_shares)
     yield from ({"name": f"disk-{index}", **in_tree_source(disk)} for index, disk in enumerate(pod.disks))
 
 

@@ -107,9 +107,10 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
     yield from map(encode_pod_group, cluster.groups.values())
     for index, resource in enumerate(sorted(cluster.dra_resources)):
         yield manifest("deviceclasses", name=f"class-{index}") | {"spec": {"extendedResourceName": resource}}
+    templates = _complete_templates(cluster)
     for workload in cluster.workloads.values():
         if workload.uid or traits_of(workload.ref).watched:
-            yield _with_template(_workload(workload), cluster.templates.get(workload.uid))
+            yield _with_template(_workload(workload), templates.get(workload.uid))
     controlled: dict[tuple[Owner, WorkloadRef], list[Pod]] = defaultdict(list)
     for uid, pod in cluster.pods.items():
         ref = cluster.workload_of.get(uid)
@@ -117,7 +118,19 @@ def supporting_objects(cluster: Cluster) -> Iterator[Raw]:
             controlled[pod.owner, ref].append(pod)
     for (owner, ref), pods in controlled.items():
         controller = _controller(owner, cluster.workloads.get(ref, Workload(ref=ref)), pods)
-        yield _with_template(controller, cluster.templates.get(owner.uid))
+        yield _with_template(controller, templates.get(owner.uid))
+
+
+def _complete_templates(cluster: Cluster) -> dict[str, PodTemplate]:
+    """Give the templates of an older recording their pods' emptyDirs, which would otherwise pass for injected."""
+    names: dict[str, set[str]] = defaultdict(set)
+    for pod in cluster.pods.values():
+        if pod.node_volumes and pod.owner is not None:
+            names[pod.owner.uid].update(one.name for one in pod.node_volumes if not one.host_path)
+    return {
+        uid: replace(one, empty_dirs=tuple(sorted(names[uid]))) if one.empty_dirs is None else one
+        for uid, one in cluster.templates.items()
+    }
 
 
 def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:

@@ -77,6 +77,7 @@ def decode_template(
         soft_spread=has_soft_spread(spec),
         claims=tuple(claim["claimName"] for claim in claims if claim),
         probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
+        empty_dirs=tuple(intern_text(one["name"]) for one in spec.get("volumes") or () if "emptyDir" in one),
     )
 
 

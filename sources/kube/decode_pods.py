@@ -14,6 +14,7 @@ from functools import cache
 from typing import Any, Final
 
 from policies.values.cluster import LISTS_OF
+from policies.values.data_stores import data_store_of
 from policies.values.health import ContainerHealth, PodCondition, PodHealth, Role
 from policies.values.pods import (
     GATED,
@@ -56,10 +57,11 @@ _Raw = Mapping[str, Any]
 _MIRROR: Final = "kubernetes.io/config.mirror"
 _CONFIG_SOURCE: Final = "kubernetes.io/config.source"  # where a kubelet got a pod from: api, or file and http (static)
 _LEFT_BEHIND: Final = frozenset({"emptyDir", "hostPath", "ephemeral"})
+_SHARES: Final = frozenset({"nfs", "azureFile", "cephfs", "glusterfs", "rbd", "iscsi", "fc", "flexVolume"})
 _DEFAULT_GRACE: Final = 30
 _PAUSE_IMAGE: Final = re.compile(r"(^|/)pause(-amd64|-arm64)?([:@][^/]*)?$")
 # The volume sources that decisions read; most volumes are none of these.
-STORAGE_SOURCES: Final = _LEFT_BEHIND | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
+STORAGE_SOURCES: Final = _LEFT_BEHIND | _SHARES | {"csi", "persistentVolumeClaim", *IN_TREE_SOURCES}
 _EMPTY: Final[_Raw] = {}
 
 _phase: Final = cache(Phase)  # an Enum's own lookup takes ten times as long
@@ -199,6 +201,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.gated = bool(spec.get("schedulingGates"))
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
+    pod.data_store = _data_store(spec)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
     pod.health = decode_health(status, ready=pod.ready) if pod.node else None
     return _frozen(pod)
@@ -217,6 +220,37 @@ def _read_protections(pod: Any, metadata: _Raw, spec: _Raw, status: _Raw) -> Non
         pod.node_volumes = _node_volumes(volumes, spec)
         pod.claims = tuple(claim for one in volumes if (claim := _claim(one, pod.name)) is not None)
         pod.disks = tuple(disk for one in volumes if (disk := disk_of(one)) is not None)
+        if len(volumes) > len(pod.local_storage):
+            _read_write_access(pod, volumes, spec)
+
+
+def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add which claims and shares the pod can write to. One without a mount counts, as it may be a block device."""
+    only_read: dict[str, bool] = {}
+    for container in (*spec["containers"], *(spec.get("initContainers") or ())):
+        for mount in container.get("volumeMounts") or ():
+            name = mount.get("name")
+            only_read[name] = only_read.get(name, True) and mount.get("readOnly")
+    written = []
+    for volume in volumes:
+        source = next(iter(STORAGE_SOURCES.intersection(volume)))
+        if not (only_read.get(volume.get("name", "")) or (volume[source] or _EMPTY).get("readOnly")):
+            written.append(_claim(volume, pod.name))
+            if source in _SHARES:
+                pod.writable_shares += (intern_text(volume["name"]),)
+    if len(written) < len(volumes):
+        pod.read_only_claims = tuple(claim for claim in pod.claims if claim not in written)
+
+
+def _data_store(spec: _Raw) -> str:
+    """Name the store that a container or sidecar runs. Other init containers only wait for one, or prepare it."""
+    for one in spec["containers"]:
+        if store := data_store_of(one.get("image") or ""):
+            return store
+    for one in spec.get("initContainers") or ():
+        if one.get("restartPolicy") == "Always" and (store := data_store_of(one.get("image") or "")):
+            return store
+    return ""
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:

@@ -34,7 +34,7 @@ _CONTAINER: Final = _keep(
     "name image restartPolicy restartPolicyRules",
     resources=_REQUESTS,
     ports=[_keep("hostPort hostIP protocol")],
-    volumeMounts=[_keep("name mountPath bindMountOptions")],
+    volumeMounts=[_keep("name mountPath readOnly bindMountOptions")],
 )
 _STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exitCode"))
 _CONTAINER_STATUS: Final = _keep("name allocatedResources restartCount", resources=_REQUESTS, state=_STATE)
@@ -93,7 +93,7 @@ _TEMPLATE: Final = {
         initContainers=[_TEMPLATE_CONTAINER],
         resources=_SIZE,
         tolerations=[_keep("key operator value effect")],
-        volumes=[_keep("persistentVolumeClaim")],
+        volumes=[_keep("name emptyDir persistentVolumeClaim")],
     ),
 }
 _POD_CONTROLLER: Final = {**_CONTROLLER, "spec": _keep("replicas selector updateStrategy", template=_TEMPLATE)}

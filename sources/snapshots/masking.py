@@ -23,6 +23,7 @@ from policies.model.scratch import MountMatch
 from policies.plans.purposes.registry import PURPOSES
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
+from policies.values.data_stores import DATA_STORES
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.evictions import REQUEST_PREFIX
 from policies.values.health import STANDARD_CONDITIONS
@@ -51,7 +52,7 @@ _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_RULE: Final = "forRule."
 _PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message"})
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
-_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES}
+_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
 _WORDS: Final = frozenset(
     {

@@ -127,6 +127,8 @@ PODS = {
         ),
     },
     "claiming": {"claims": ("shared",), "disks": (Attachment(DRIVER, "vol-1"),)},
+    "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
+    "storing": {"data_store": "redis"},
     "device": {"devices": ("gpu",)},
     "gang": {"groups": (Group(kind=marks.POD_GROUP, namespace=SHOP, name="gang"),)},
     "jobs": {"groups": (Group(kind=marks.JOB_SET, namespace=SHOP, name="jobs", singly=False, whole=True),)},
@@ -176,6 +178,7 @@ def _workload(name, rng, *, kind="Deployment", **given):
     one = RequestParts(containers=(ContainerRequests("main", pods[0].requests.without({"pods"})),))
     copied = {field: getattr(pods[0], field) for field in ("labels", "scheduler_name", "constraints", "soft_spread")}
     copied |= {"claims": pods[0].claims, "request_parts": given.get("request_parts", one), "probed": True}
+    copied["empty_dirs"] = tuple(one.name for one in pods[0].node_volumes if not one.host_path)
     selector = LabelSelector((of("app", name),))
     template = PodTemplate(controller_uid=owner.uid, selector=selector, **copied | TEMPLATES.get(name, {}))
     return workload, pods, template

@@ -18,7 +18,7 @@ from types import MappingProxyType
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import cluster, failed_starts, history, limits, pod, storage, surge, workload
+from policies.eviction.rails import cluster, failed_starts, history, limits, pod, state, storage, surge, workload
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
@@ -197,6 +197,14 @@ RAILS: Final[tuple[Rail, ...]] = (
         storage.check_stateful_set,
         protects="StatefulSets",
         remedy='annotate the StatefulSets with `bayplan.dev/move-for-load: "true"`',
+    ),
+    Rail(
+        state.DATA_STORE,
+        state.check_data_store,
+        reads=Reads.WORKLOAD,
+        traits=_NO_CLEAN_UP,
+        protects="being a data store's only replica",
+        remedy='annotate those that may restart, such as caches, with `bayplan.dev/move-for-load: "true"`',
     ),
     # The state of its node and workload.
     Rail(

@@ -4,8 +4,10 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.injected import injected_empty_dirs
+from policies.eviction.rails.state import opts_in
 from policies.values.evictions import Action, Candidate, Refusal
-from policies.values.plans import RELIEF
+from policies.values.plans import CONSOLIDATION, RELIEF
 from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, is_stateful, volume_names
 from policies.values.volumes import Volume
 
@@ -19,8 +21,8 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
     all such volumes are marked as disposable in one of these ways:
 
-    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those up to `maxSizeLimit`, or those
-      `matching` by mount path, volume name and owner kind.
+    * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those `injected` by admission, those
+      up to `maxSizeLimit`, or those `matching` by mount path, volume name and owner kind.
     * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
       emptyDir and hostPath volumes; `cluster-autoscaler.kubernetes.io/safe-to-evict: "true"` for all of them.
     * `eviction.evictPodsWithHostPaths`.
@@ -29,13 +31,13 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     released = context.policy.eviction.descheduler_annotations.release(pod.annotations)
     # The kubelet has already given up the volumes of a pod that has ended.
     released = released or candidate.action is Action.CLEAN_UP
-    if pod.local_storage and not released and (kept := _kept_volumes(candidate, context)):
+    if pod.local_storage and not released and (kept := kept_volumes(candidate, context)):
         return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
 
 
-def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
+def kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, list[str]]:
     """Return the local volumes that neither the pod's annotations nor the policy mark as disposable.
 
     The result maps each volume's name to the mount paths that `eviction.discardEmptyDirs` does not match.
@@ -44,6 +46,8 @@ def _kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, l
     safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
     named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
     discarded, kind = context.policy.eviction.discard_empty_dirs, ref.kind if ref else ""
+    if discarded.injected:
+        named += injected_empty_dirs(pod, context.cluster)
     kept: dict[str, list[str]] = {name: [] for name in pod.local_storage}
     for volume in pod.node_volumes:
         allowed = safe or (volume.host_path and context.policy.eviction.evict_pods_with_host_paths)
@@ -95,19 +99,17 @@ STATEFUL_SET: Final = "stateful-set"
 
 
 def check_stateful_set(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load or an SLO.
+    """With `eviction.statefulSetsForLoad: opt-in`, a StatefulSet's pod is not moved for load, an SLO or consolidation.
 
     The annotation `bayplan.dev/move-for-load: "true"` on the StatefulSet or its pod opts in; the pod's takes
-    precedence. Plans for pending pods, `plan.keepRoom` or consolidation need no annotation; they take
+    precedence. Plans for pending or misplaced pods, or for `plan.keepRoom`, need no annotation; they take
     `eviction.moveCost` into account instead.
     """
     pod = candidate.pod
     if context.policy.eviction.stateful_sets_for_load == "always" or not is_stateful(pod):
         return None
-    for_load = candidate.needs_extender if context.section == "eviction" else candidate.rule == RELIEF
-    workload = context.workload(candidate)
-    annotations = {**(workload.annotations if workload else {}), **pod.annotations}
-    if not for_load or annotations.get(MOVE_FOR_LOAD) == "true":
+    applies = candidate.needs_extender if context.section == "eviction" else candidate.rule in {RELIEF, CONSOLIDATION}
+    if not applies or opts_in(MOVE_FOR_LOAD, pod, context.workload(candidate)):
         return None
     message = f'eviction.statefulSetsForLoad is opt-in, and {pod} is not annotated {MOVE_FOR_LOAD}: "true"'
     return Refusal(STATEFUL_SET, message)

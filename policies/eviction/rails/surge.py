@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.state import find_second_writer
 from policies.values import surges
 from policies.values.cluster import Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
@@ -48,7 +49,8 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     if why := next(_pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None):
         return SurgeObstacle(ObstacleKind.UNSUITED, why)
     why = next(_state_objections(workload, context.view), None)
-    return None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
+    busy = None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
+    return find_second_writer(pod, workload, context.cluster) or busy
 
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:

@@ -47,6 +47,11 @@ class ImmovablePods:
             pod = replace(pod, started_at=0.0)
         if self._reads_owner_kind and traits_of(found[-1]) is REPLICA_SET:
             pod = replace(pod, local_storage=())  # whether it is kept depends on the kind that owns the ReplicaSet
+        if pod.node_volumes and self._context.policy.eviction.discard_empty_dirs.injected:
+            # Without the template, any emptyDir may be an injected one.
+            on_host = tuple(one for one in pod.node_volumes if one.host_path)
+            unsure = {one.name for one in pod.node_volumes if not one.host_path}
+            pod = replace(pod, node_volumes=on_host, local_storage=tuple({*pod.local_storage} - unsure))
         candidate = Candidate(pod=pod, node=pod.node or "", rule=RULE, reason="", workload=found[-1])
         for check in _CHECKS:
             if (refusal := check(candidate, self._context)) is not None:

@@ -50,3 +50,25 @@
   name: a budget on the hash
   pdbs: [{name: web, allowed: 1, selector: {pod-template-hash: abc}}]
   refused: PDB default/web selects on pod-template-hash
+- &writer
+  <<: *surge
+  name: a single replica that can write to its claim
+  pod: {<<: *pod, claims: [data]}
+  others: []
+  workload: {strategy: {}, wanted: 1}
+  claims: [{name: data, access_modes: !!set {ReadWriteMany}}]
+  refused: the only replica of Deployment default/web can write to PVC data
+- {<<: *writer, name: or to a share, pod: {<<: *pod, writableShares: [nas]}, refused: to the network volume nas}
+- {<<: *writer, name: or to a claim of two modes, claims: [{name: data, access_modes: !!set {ReadOnlyMany, ReadWriteOnce}}]}
+- {<<: *writer, name: a read-only claim, claims: [{name: data, access_modes: !!set {ReadOnlyMany}}], refused: null}
+- {<<: *writer, name: a read-only mount, pod: {<<: *pod, claims: [data], readOnlyClaims: [data]}, refused: null}
+- {<<: *writer, name: the pod's own claim, claims: [{name: data, owners: !!set {uid-web-0}}], refused: null}
+- &willing
+  <<: *writer
+  name: the writer opts in
+  workload: {strategy: {}, wanted: 1, annotations: {bayplan.dev/surge: "true"}}
+  refused: null
+- <<: *willing
+  name: opting in does not share a claim for one node
+  claims: [{name: data, access_modes: !!set {ReadWriteOnce}}]
+  refused: cannot be used on two nodes
