@@ -43,6 +43,7 @@ from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
+from policies.values.sightings import Sightings
 from policies.values.signals import Traces
 from policies.values.status import State
 from policies.values.workload_kinds import REPLICA_SET, traits_of
@@ -54,6 +55,7 @@ from sources.kube.decode_fields import MalformedObject
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
+from sources.kube.sightings import decode_since
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowedQueryRunner
@@ -111,7 +113,15 @@ class LiveInputs:
     @cached_property
     def report(self) -> Json:
         """The status of the DeschedulerReport."""
-        return self._get("descheduler's report", reports_path(self.namespace, reporter.NAME)).get("status") or {}
+        return self._whole_report.get("status") or {}
+
+    @cached_property
+    def _whole_report(self) -> Json:
+        return self._get("descheduler's report", reports_path(self.namespace, reporter.NAME))
+
+    def _sightings(self, now: float) -> Sightings | None:
+        """Return since when the descheduler has seen pods misplaced. For any other pod, the wait would begin now."""
+        return Sightings(at=now, since=decode_since(self._whole_report)) if self.report else None
 
     @cached_property
     def controls(self) -> Controls:
@@ -224,7 +234,8 @@ class LiveInputs:
             context = _context(cluster, case.context.policy, records, self.namespace, measured=with_series)
             case = replace(case, context=context)
         obstacle = self._surge_obstacle(pods) if policy.eviction.surge.enabled else None
-        return replace(case, context=replace(case.context, controls=self.controls, surge_obstacle=lambda _: obstacle))
+        context = replace(case.context, controls=self.controls, sightings=self._sightings(cluster.now))
+        return replace(case, context=replace(context, surge_obstacle=lambda _: obstacle))
 
     def _surge_obstacle(self, pods: Sequence[Pod]) -> str | None:
         """Return the reason why these pods cannot be moved by a surge, or None if none is found.

@@ -16,6 +16,7 @@ from descheduler import evictor
 from descheduler.cycle import swapping
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
+from descheduler.cycle.sightings import SightingKeeper
 from descheduler.cycle.signals import CycleSignals, judge
 from descheduler.cycle.state import (
     CycleState,
@@ -46,12 +47,13 @@ from policies.eviction import choosing
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import LandingTimes
+from policies.eviction.rails.workload import wait_of
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import rules_for
 from policies.eviction.swaps import Swap
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
-from policies.model.policy import swapping_rules
+from policies.model.policy import Policy, swapping_rules
 from policies.plans.claimed import PlanClaims
 from policies.plans.purposes.registry import enabled_purposes
 from policies.scope import uses_enrolment
@@ -114,8 +116,12 @@ def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
     return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)
 
 
+def _has_waits(policy: Policy) -> bool:
+    return any(wait_of(rule, policy) for rule in policy.rules)
+
+
 class Cycle:
-    """Runs descheduling cycles. Between cycles it keeps only caches and a record of what it has logged."""
+    """Runs descheduling cycles. Between cycles it keeps only caches, sightings and a record of what it has logged."""
 
     def __init__(self, deps: CycleDependencies) -> None:
         self.moves = CycleMoves(deps)
@@ -131,6 +137,7 @@ class Cycle:
         )
         self._right = EvictionRight(deps.api, deps.clock)
         self._violations = ViolationRequests(deps.ask)
+        self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
@@ -155,6 +162,7 @@ class Cycle:
             urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
             self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
         with self._timed("act"):
+            self.moves.end_needless(state.cluster, state.ledger)
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
         self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
         if surge_wait:
@@ -177,7 +185,7 @@ class Cycle:
             status=self._status(state, outcomes, acted=bool(attempts)),
         )
         with self._timed("tell"):
-            self._report(result, state)
+            self._report(result, state, outcomes)
         return result
 
     # ------------------------------------------------------------------ observe
@@ -207,7 +215,8 @@ class Cycle:
             state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
             view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
-            context = replace(context, view=view, surge_obstacle=self.moves.mover.obstacle)
+            sightings = self._sightings.note(proposals, context) if _has_waits(state.policy) else None
+            context = replace(context, view=view, sightings=sightings, surge_obstacle=self.moves.mover.obstacle)
             return state, *self._choose(proposals, state, context, loaded)
 
     def _choose(
@@ -397,14 +406,15 @@ class Cycle:
             deps.reporter.write_status(status)
             self.moves.rescue(cause)
 
-    def _report(self, result: CycleResult, state: CycleState) -> None:
+    def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome]) -> None:
         deps = self._deps
         self._decision_log.log(result)
         deps.events.tell(decisions.notices(result, state.cluster))
         context = state.context(own_namespace=deps.own_namespace)
         record_cycle(deps.metrics, state, result, context=context)
         if deps.leads():
-            deps.reporter.write(result, consolidating=state.policy.plan.consolidation.enabled)
+            sightings = self._sightings.encode(outcomes) if _has_waits(state.policy) else ""
+            deps.reporter.write(result, consolidating=state.policy.plan.consolidation.enabled, sightings=sightings)
 
     @contextmanager
     def _timed(self, step: str) -> Iterator[None]:

@@ -1,18 +1,20 @@
 """Advances unfinished surges in each cycle, and reattaches detached pods that no longer belong to a surge."""
 
 import logging
+import math
 from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.ledger.keeper import Ledger, LedgerUnreadable
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
 from descheduler.moves import detaching
 from descheduler.moves.rereading import KnownLoad
 from descheduler.moves.surging import LastCheck, Mover
 from policies.eviction import moves
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import surge_of
+from policies.eviction.needless_surges import may_become_needless, needless_surges
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rules.registry import rules_for
 from policies.values.cluster import PODS, Cluster
@@ -22,6 +24,7 @@ from sources.kube.api import ApiError
 
 _LOG: Final = logging.getLogger("descheduler.cycle_moves")
 POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
+_LOOK_EVERY: Final = 20.0  # seconds between the snapshots of a `--once` run that waits; each lists the whole cluster
 
 
 class CycleMoves:
@@ -65,21 +68,38 @@ class CycleMoves:
         """Start tracking the surges that a cycle has just begun."""
         self._open |= {record.name: record for record in records if record.surging}
 
-    def poll(self, seconds: float) -> None:
-        """Advance the unfinished surges until none is left, the time is up, or the process is stopping."""
+    def poll(self, seconds: float, *, look_every: float = math.inf) -> None:
+        """Advance the unfinished surges until none is left, the time is up, or the process is stopping.
+
+        Every `look_every` seconds, the cluster is read to see whether they are still needed.
+        """
         deps = self._deps
-        ends = deps.clock.monotonic() + seconds
+        ends, looks = deps.clock.monotonic() + seconds, deps.clock.monotonic() + look_every
         while self._open and deps.leads() and deps.clock.monotonic() + POLL_SECONDS < ends:
             if deps.pause(POLL_SECONDS):
                 return
             self._step_all(None)
+            if deps.clock.monotonic() >= looks:
+                self._look_again()
+                looks = deps.clock.monotonic() + look_every
+
+    def end_needless(self, cluster: Cluster, ledger: Ledger) -> None:
+        """Undo the surges whose pods are no longer misplaced, where that disturbs less than finishing them."""
+        if not self._may_be_needless():
+            return
+        policy, namespace = self._deps.policy().policy, self._deps.own_namespace
+        context = self.load.context(cluster, ledger, policy, own_namespace=namespace, observing=False)
+        for record in needless_surges(context):
+            if record.name in self._open and record.node not in self.load.troubled:
+                why = f"{record.rule} no longer applies, and the replacement is not Ready yet"
+                self._note(self.mover.give_back(self._open[record.name], Cause.HALTED, why))
 
     def finish(self, seconds: float) -> None:
         """Wait up to `seconds` for the surges of a `--once` run to finish.
 
         Unfinished surges are left to the next run. They are undone if this run is terminated.
         """
-        self.poll(seconds)
+        self.poll(seconds, look_every=_LOOK_EVERY)
         if self._deps.stopping():
             self.give_back_all("the run was terminated")
 
@@ -119,6 +139,17 @@ class CycleMoves:
             ledger = error
         self.advance(ledger, recheck=lambda *_: Refusal(READABLE, cause))
         self.sweep(None)
+
+    def _may_be_needless(self) -> bool:
+        deps = self._deps
+        return any(may_become_needless(one, deps.policy().policy) for one in self._open.values()) and deps.leads()
+
+    def _look_again(self) -> None:
+        try:
+            if self._may_be_needless():
+                self.end_needless(*on_one_clock(self._deps.clusters.snapshot(), self._deps.keeper.read()))
+        except (ApiError, LedgerUnreadable) as error:
+            _LOG.debug("failed to check whether the surges are still needed: %s", error)
 
     def _is_halted(self) -> bool:
         policy = self._deps.policy().policy

@@ -22,12 +22,14 @@ from policies.values.handover import ClosedNode, ConsolidationReport
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
+from policies.values.sightings import Sightings
 from policies.values.status import State, Status
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.consolidation_report import encode_closed, encode_consolidation
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
+from sources.kube.sightings import MISPLACED_SINCE, decode_sightings
 from sources.runtime import Clock, SystemClock
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
@@ -54,10 +56,23 @@ class Reporter:
         self._namespace = namespace
         self._written: dict[str, Any] | None = None  # saves a read: if it is outdated, the server refuses the write
 
-    def write(self, result: CycleResult, *, consolidating: bool = True) -> bool:
+    def read_sightings(self) -> Sightings:
+        """Return since when the last run, of any process, had seen pods misplaced.
+
+        Raises:
+            ApiError: the report cannot be read.
+        """
+        path = custom_resources.reports_path(self._namespace, NAME)
+        try:
+            return decode_sightings(self._api.request("GET", path, timeout=5.0).body)
+        except api.NotFound:
+            return Sightings()
+
+    def write(self, result: CycleResult, *, consolidating: bool = True, sightings: str = "") -> bool:
         """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
 
-        Unless `consolidating` is set, what an earlier policy found about consolidation is removed.
+        Unless `consolidating` is set, what an earlier policy found about consolidation is removed. `sightings` comes
+        from `encode_sightings`.
         """
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -66,7 +81,7 @@ class Reporter:
             kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
             return kept | run | state
 
-        return self._change(change)
+        return self._change(change, sightings)
 
     def write_status(self, new: Status) -> bool:
         """Update only the state, when there is no run to report. Return False if the write failed."""
@@ -105,12 +120,17 @@ class Reporter:
 
         return self._change(change)
 
-    def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> bool:
+    def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]], sightings: str | None = None) -> bool:
         """Read, modify and write the report, retrying on conflicts: cycles and plans write it from separate threads."""
+
+        def edit(report: dict[str, Any]) -> dict[str, Any]:
+            report = report if sightings is None else _with_sightings(report, sightings)
+            return report | {"status": change(report.get("status") or {})}
+
         try:
             for _ in range(_TRIES):
                 try:
-                    self._try(change)
+                    self._try(edit)
                 except (api.Conflict, api.AlreadyExists):
                     continue
                 return True
@@ -130,14 +150,13 @@ class Reporter:
         try:
             seen = self._api.request("GET", path, timeout=5.0).body
         except api.NotFound:
-            body = self._object(change({}))
+            body = change(self._object({}))
             self._api.request("POST", custom_resources.reports_path(self._namespace), body=body, timeout=5.0)
             return
         self._replace(path, seen, change)
 
     def _replace(self, path: str, seen: dict[str, Any], change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
-        body = seen | {"status": change(seen.get("status") or {})}
-        self._written = self._api.request("PUT", path, body=body, timeout=5.0).body or None
+        self._written = self._api.request("PUT", path, body=change(seen), timeout=5.0).body or None
 
     def _object(self, status: dict[str, Any]) -> dict[str, Any]:
         return {
@@ -147,6 +166,13 @@ class Reporter:
             "spec": {},
             "status": status,
         }
+
+
+def _with_sightings(report: dict[str, Any], text: str) -> dict[str, Any]:
+    metadata = dict(report.get("metadata") or {})
+    others = {key: one for key, one in (metadata.pop("annotations", None) or {}).items() if key != MISPLACED_SINCE}
+    annotations = others | ({MISPLACED_SINCE: text} if text else {})
+    return report | {"metadata": metadata | ({"annotations": annotations} if annotations else {})}
 
 
 def _without_no_plan(status: Mapping[str, Any]) -> dict[str, Any]:

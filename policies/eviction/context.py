@@ -18,6 +18,7 @@ from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Refusal, Urgency, Victim
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
+from policies.values.sightings import Sightings
 from policies.values.signals import NodeStanding
 
 
@@ -91,6 +92,7 @@ class EvictionContext:
     controls: Controls = field(default_factory=Controls)
     measured: Container[str] = field(default=(), repr=False, compare=False)
     standings: Mapping[str, NodeStanding] = field(default_factory=dict, repr=False, compare=False)
+    sightings: Sightings | None = None  # None if nothing is known of earlier cycles, so that nothing waits
     idle: frozenset[str] = frozenset()
     heating: frozenset[str] = frozenset()  # overloaded nodes whose debounce has yet to pass
     expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)

@@ -248,6 +248,7 @@ def _of_policy(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
     floor, shares = eviction.min_ready_replicas, [number / 100 for number in range(101)]
     yield _setting("eviction.minReadyReplicas", range(floor - 1, -1, -1))
     yield _setting("eviction.minReadyReplicas", range(floor + 1, floor + _MOST))
+    yield _setting("eviction.misplacedFor", range(int(eviction.misplaced_wait), -1, -1), duration_text)
     yield _setting("eviction.minPodAge", range(int(eviction.min_pod_age), -1, -1), duration_text)
     yield _setting("eviction.maxRecords", (max(eviction.max_records, len(case.context.records) + 1),))
     yield _setting("eviction.maxUnusableNodes", shares, "{:.0%}".format)

@@ -108,6 +108,7 @@ class CoolDown(Section):
             )
 
 
+_MISPLACED_FOR: Final = 180.0
 DEFAULT_LIMITS: Final = (
     Limit(scope="workload", max=1, window=600.0),
     Limit(scope="namespace", max=5, window=600.0),
@@ -274,6 +275,11 @@ class Eviction(Section):
         description="How long a pod must be Ready before it is evicted, and how long a node must be Ready to be a "
         "destination. Default 5m: early samples are not representative.",
     )
+    misplaced_for: Seconds | None = Field(
+        default=None,
+        description="How long a pod must be misplaced, by a hard or a soft constraint, before it moves. Default: 3m, "
+        "which outlasts the restart of a node's agent, or `minPodAge` if that is less.",
+    )
     ready_for: Seconds = Field(
         default=30.0,
         description="How long a replacement must be Ready before its workload loses another pod. Default 30s, which "
@@ -406,6 +412,11 @@ class Eviction(Section):
         "cool-down needs it. Plans that exhaust their limits all day can reach it. Default 5000: about 10 MB in "
         "etcd, or three days at the default limits.",
     )
+
+    @property
+    def misplaced_wait(self) -> float:
+        """The seconds of `misplacedFor`, or of its default."""
+        return min(_MISPLACED_FOR, self.min_pod_age) if self.misplaced_for is None else self.misplaced_for
 
     @property
     def placeholders_keep_room(self) -> bool:

@@ -14,16 +14,19 @@ from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.sightings import Sightings, sighting_key
 from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import Cause, Surge, SurgePhase
 from simulator.kube.objects import merged, timestamp
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_plan, encode_record
 from sources.kube.leases import encode_pause
+from sources.kube.sightings import MISPLACED_SINCE, encode_sightings
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.descheduler.site import Site
 from tests.policies.eviction.rules.worlds import make_record
+from tests.policies.situations import make_candidate
 from tests.raw import raw_pdb, raw_workload
 from tests.sources.http_fake import HttpFake, serve
 
@@ -229,6 +232,21 @@ def test_spread_is_judged_with_the_pods_of_other_workloads_that_it_counts(api, c
 
     assert ("topologySpread wants it moved" in text) is wanted
     assert all(query for path, query in api.asked if path.endswith("/pods"))
+
+
+@pytest.mark.parametrize(("ago", "waits"), [(30, True), (200, False)])
+def test_a_misplaced_pod_says_what_is_waited_for(api, ago, waits):
+    api.server.put(*raw_workload("api", nodes=("rest", "n2", "n3")))
+    api.answers["configmaps"] = {"data": {"policy.yaml": POLICY + "rules: {nodeTaints: {}}"}}
+    pod = make_pod(uid=api.server.find("pods", "api-0")["metadata"]["uid"])
+    seen = Sightings(since={sighting_key(make_candidate(pod, rule="nodeTaints")): api.server.clock.now() - ago})
+    metadata = {"annotations": {MISPLACED_SINCE: encode_sightings(seen)}}
+    api.answers["deschedulerreports"] = {"metadata": metadata, "status": {"state": "observing"}}
+
+    text = explain("pod", "default/api-0")
+
+    assert "nodeTaints wants it moved" in text
+    assert ("eviction.misplacedFor is 3 min" in text) is waits
 
 
 def test_a_live_node_could_go_if_nothing_pins_it_and_the_descheduler_says_so(api):

@@ -103,6 +103,7 @@ def observed(installation):
     """Return the pods that would be evicted, once the cycle that found them is reported."""
     if installation.report().get("state") != "observing":
         return set()
+    installation.age_sightings()
     return {pod_of(one) for one in installation.records() if one["spec"]["mode"] == "observe"}
 
 
@@ -193,6 +194,7 @@ def carry_out_moves(installation, leaving):
     cluster, aged = installation.cluster, set()
 
     def are_evicted():
+        installation.age_sightings()
         records = [one for one in enforced(installation) if "status" in one]
         landed = [one["status"] for one in records if one["status"].get("readyAt") and "surge" in one["status"]]
         for name in {status["replacement"]["name"] for status in landed} - aged:

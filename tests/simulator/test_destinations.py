@@ -21,7 +21,7 @@ def test_repair_goes_where_the_pods_load_fits():
         site.start(policy=FOR_LOAD, mode="off").run(90)
         site.change_node({"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}}, "n1")
 
-        site.until(lambda: "n1" not in site.places("api"), 120)
+        site.until(lambda: "n1" not in site.places("api"), 300)
 
         assert site.places("api") == {"n3": 1}
 

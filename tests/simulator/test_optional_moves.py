@@ -69,7 +69,7 @@ def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_cong
         shop.deploy("other", "n2", uses=6.0)
         shop.install(rules={"duplicates": {}})
 
-        shop.run(45)
+        shop.run(225)
 
         assert not shop.evicted()
         assert "1 less than 10% headroom left" in shop.refusals["no-useful-move"]

@@ -22,7 +22,7 @@ POLICY = {
     "preset": "recommended",
     "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
     "signals": {"prometheus": {"url": "http://127.0.0.1:9"}, "resources": {"io": None}},  # disks are not simulated
-    "eviction": {"mode": "enforce"},
+    "eviction": {"mode": "enforce", "misplacedFor": "0s"},
     "plan": {"consolidation": {"mode": "enforce", "quietFor": "0s"}},
 }
 PROBED = {"tcpSocket": {"port": 80}}

@@ -120,6 +120,7 @@ def stage():
 
 def retire(stage):
     stage.taint("n1", "old")
+    stage.run(180)  # eviction.misplacedFor
 
 
 def add_large_pod(stage):

@@ -18,7 +18,17 @@ from types import MappingProxyType
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import cluster, failed_starts, history, limits, pod, state, storage, surge, workload
+from policies.eviction.rails import (
+    cluster,
+    failed_starts,
+    history,
+    limits,
+    pod,
+    state,
+    storage,
+    surge,
+    workload,
+)
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
@@ -251,6 +261,7 @@ RAILS: Final[tuple[Rail, ...]] = (
         traits=_NO_CLEAN_UP | _AT_START,
         remedy="lower `{section}.minPodAge`",
     ),
+    Rail(workload.JUST_MISPLACED, workload.check_just_misplaced, hold=_BRIEF, traits=_ONLY_MOVES | _AT_START),
     # Recent evictions.
     Rail(history.RECORDED, history.check_recorded, hold=_BRIEF, traits=Trait.AFTER_EVICTION),
     Rail(

@@ -4,6 +4,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.feasibility.replacement import replacement_scheduler
+from policies.model.policy import Policy
 from policies.scope import scheduler_by_enrolment
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
@@ -130,6 +131,7 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     return Refusal(READY_FLOOR, f"{replicas} of {ref} would be left, but {setting} is {floor}")
 
 
+JUST_MISPLACED: Final = "just-misplaced"
 MIN_AGE: Final = "min-age"
 
 
@@ -189,3 +191,23 @@ def _leaves_pod_selector(pod: Pod, template: PodTemplate, context: EvictionConte
     siblings = context.view.pods_in(context.cluster.workload_of.get(pod.uid)) if added else ()
     admitted = {key: pod.labels[key] for key in added if all(key in sibling.labels for sibling in siblings)}
     return selector.matches(pod.labels) and not selector.matches({**admitted, **template.labels})
+
+
+def wait_of(rule: str, policy: Policy) -> float:
+    """Return for how many seconds a rule must propose a pod before the pod may move."""
+    settings = policy.rules.get(rule)
+    return policy.eviction.misplaced_wait if settings is not None and settings.must_last else 0.0
+
+
+def check_just_misplaced(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """A pod moves for its placement only after every cycle has found it misplaced for `eviction.misplacedFor`.
+
+    Labels and taints come and go while a node's agents restart.
+    """
+    if context.sightings is None or not (wait := wait_of(candidate.rule, context.policy)):
+        return None
+    lasted = max(0.0, context.now - context.sightings.first_of(candidate))
+    if lasted >= wait:
+        return None
+    times = f"misplaced for {format_duration(lasted)}, eviction.misplacedFor is {format_duration(wait)}"
+    return Refusal(JUST_MISPLACED, f"waiting to see whether it lasts: {times}")

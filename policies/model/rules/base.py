@@ -66,6 +66,8 @@ class RuleSettings(Section):
     built_in: ClassVar[bool] = False
     # True if a pod may as well stay where it is, so that only a better node justifies its eviction.
     needs_destination: ClassVar[bool] = False
+    # True if its trouble may pass by itself, so that it waits for `eviction.misplacedFor`.
+    must_last: ClassVar[bool] = False
     urgency: ClassVar[Urgency] = Urgency.REPAIR
 
     type: str = Field(default="", description="Which rule it is. Default: the rule's name.")

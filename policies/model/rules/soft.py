@@ -62,6 +62,7 @@ class PreferNoScheduleRule(RuleSettings):
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
 
     type: Literal["preferNoSchedule"] = "preferNoSchedule"
     included_taints: tuple[TaintName, ...] = Field(default=(), description="Only these. Default: all.")
@@ -73,6 +74,7 @@ class PreferredNodeAffinityRule(RuleSettings):
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
 
     type: Literal["preferredNodeAffinity"] = "preferredNodeAffinity"
 
@@ -82,6 +84,7 @@ class PreferredPodAffinityRule(RuleSettings):
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
 
     type: Literal["preferredPodAffinity"] = "preferredPodAffinity"
 
@@ -91,6 +94,7 @@ class SoftTopologySpreadRule(RuleSettings):
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
 
     type: Literal["softTopologySpread"] = "softTopologySpread"
 
@@ -100,5 +104,6 @@ class DuplicatesRule(RuleSettings):
 
     needs_destination: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
 
     type: Literal["duplicates"] = "duplicates"

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from typing import Annotated, Final, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import AfterValidator, BeforeValidator, Field
 
@@ -29,6 +29,8 @@ class NodeTaintsRule(RuleSettings):
     `*/agent-not-ready`) count only if included.
     """
 
+    must_last: ClassVar[bool] = True
+
     type: Literal["nodeTaints"] = "nodeTaints"
     included_taints: tuple[TaintName, ...] = Field(
         default=(), description="Only these, as `key` or `key=value`. Default: all."
@@ -46,6 +48,8 @@ class NodeTaintsRule(RuleSettings):
 
 class NodeAffinityRule(RuleSettings):
     """Moves a pod whose node no longer matches its `nodeSelector` or required node affinity."""
+
+    must_last: ClassVar[bool] = True
 
     type: Literal["nodeAffinity"] = "nodeAffinity"
 
@@ -80,16 +84,22 @@ class NodeConditionsRule(RuleSettings):
 class PodAntiAffinityRule(RuleSettings):
     """Moves a pod out of a topology domain that required anti-affinity forbids: its own, or a neighbour's."""
 
+    must_last: ClassVar[bool] = True
+
     type: Literal["podAntiAffinity"] = "podAntiAffinity"
 
 
 class PodAffinityRule(RuleSettings):
     """Moves a pod to the pods that its required affinity names, unless they are pending or rolling out."""
 
+    must_last: ClassVar[bool] = True
+
     type: Literal["podAffinity"] = "podAffinity"
 
 
 class TopologySpreadRule(RuleSettings):
     """Moves the fewest pods that restore all their `DoNotSchedule` spread constraints."""
+
+    must_last: ClassVar[bool] = True
 
     type: Literal["topologySpread"] = "topologySpread"

@@ -236,6 +236,7 @@ def test_a_misplaced_pod_is_evicted_for_a_new_node_only_once_while_none_comes():
     process = site.process()
 
     process.run()
+    process.run(after=180)
 
     assert "its replacement will wait for a new one" in site.events("Evicted")[0][1]
     assert ([*refusals(process, after=700).values()], len(site.evictions())) == (["failed-replacement"], 1)

@@ -12,6 +12,7 @@ from bayplan.cli import main
 from controlplane.waiting import http_ok, wait_until
 from launching.cluster_objects import PODS, RECORDS, REPORT
 from policies.model.loading import load
+from sources.kube.sightings import MISPLACED_SINCE
 from tests.manifests import NAMESPACE
 
 _ADMIN_PORT = 8889
@@ -54,6 +55,12 @@ class Installation:
     def report(self):
         """Return the status of the DeschedulerReport."""
         return (self.api.find(REPORT) or {}).get("status", {})
+
+    def age_sightings(self):
+        """Make the pods that were seen misplaced look so for longer than `eviction.misplacedFor`."""
+        text = (self.api.find(REPORT) or {}).get("metadata", {}).get("annotations", {}).get(MISPLACED_SINCE, "")
+        if (aged := re.sub(r"\d+:", "1:", text)) != text:
+            self.api.patch(REPORT, {"metadata": {"annotations": {MISPLACED_SINCE: aged}}})
 
     def wait_ready(self):
         """Wait until every pod that the manifests ask for is Ready."""

@@ -120,7 +120,7 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
 
 
 def test_recommended_moves_a_pod_off_a_tainted_node_without_a_gap():
-    outcome = run(shipped("misplaced-pods", _enforcing(load_preset("recommended").policy), duration=105))
+    outcome = run(shipped("misplaced-pods", _enforcing(load_preset("recommended").policy), duration=285))
 
     assert [one.rule for one in outcome.evictions] == ["nodeTaints"]
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0

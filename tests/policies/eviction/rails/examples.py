@@ -21,6 +21,7 @@ from policies.values.controls import Controls, Pause
 from policies.values.evictions import Action, Benefit, Candidate, EvictionRecord, Landing, RecordState, Verdict, Victim
 from policies.values.pods import Group, Owner, Phase, Pod
 from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.sightings import Sightings
 from policies.values.surges import Cause, Detachment, Strategy, Surge, SurgePhase
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, Volume
@@ -54,6 +55,7 @@ KEYS = frozenset(
         "groups",
         "unreadable",
         "controls",
+        "misplaced",
         "surge",
         "refused",
         "scope",
@@ -87,6 +89,7 @@ class Example:
         situation = make_situation(
             cluster,
             controls=_controls(given.get("controls", {})),
+            sightings=Sightings(at=NOW - given["misplaced"]) if "misplaced" in given else None,
             policy=_policy(given),
             observing=given.get("observing", False),
             records=tuple(_record(each) for each in given.get("records", [])),
