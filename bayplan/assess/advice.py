@@ -10,10 +10,12 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.releases import Release
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.kubelet import MAX_NODES
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
+from policies.values.formatting import format_count
 from sources.loopback import is_loopback_host
 
 _MOST_NAMESPACES: Final = 5
@@ -49,7 +51,16 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
             yield "rules: {podAffinity: {enabled: true}}  # some pods run apart from those that they need"
         if assessment.waiting:
             yield "plan: {trigger: scheduling-failure, mode: observe}  # some pods wait although there is room"
-    yield "eviction: {mode: observe}  # review the records, then set enforce"
+    yield from _eviction_lines(assessment.mobility.releases)
+
+
+def _eviction_lines(releases: Sequence[Release]) -> Iterator[str]:
+    """Releases are only comments, since only the owner knows what the volumes hold."""
+    mode = "eviction:\n  mode: observe" if releases else "eviction: {mode: observe}"
+    yield f"{mode}  # review the records, then set enforce"
+    if releases:
+        yield "  # Uncomment one line if the volumes that `bayplan assess` names may be lost."
+        yield from (f"  # {one}  # frees {format_count(one.pods, 'pod')}" for one in releases)
 
 
 def _moves_for_load(assessment: Assessment) -> bool:

@@ -5,11 +5,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
+from bayplan.assess.releases import Release, find_releases
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.order import RAIL_NAMED, Trait, rails_with
 from policies.eviction.rails.pod import SCOPE
+from policies.eviction.rails.state import find_second_writer, is_single
+from policies.eviction.rails.storage import LOCAL_STORAGE
+from policies.eviction.rails.surge import why_opted_out
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.stuck import why_stuck
@@ -21,10 +25,11 @@ from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate, ObstacleKind, Refusal
+from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
+from policies.values.surges import SURGE
 
 _WAITED: Final = 60.0  # seconds; until then, a pod may simply be starting
 # Lower thresholds than a policy's, because these pods are only named.
@@ -42,6 +47,8 @@ rules:
              CreateContainerError]
 """
 _FEW_REPLICAS: Final = "few replicas that cannot surge", "run three or more replicas"
+_ALONE: Final = "running alone by design", None
+_WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
 _NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
 
 
@@ -73,6 +80,7 @@ class Mobility:
     pods: int
     movable: int
     holds: tuple[Hold, ...]
+    releases: tuple[Release, ...] = ()
 
 
 def find_misplaced(cluster: Cluster) -> Iterator[PodTrouble]:
@@ -140,27 +148,30 @@ def find_mobility(
         cluster=cluster, policy=policy, observing=True, hypothetical=enrolled, own_namespace=namespace
     )
     held: dict[tuple[str, str, str | None], list[str]] = defaultdict(list)
-    movable = set()
+    movable, with_volumes = set(), []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is not None and pod.ready and not pod.terminating:
             if (refusal := next(lasting_refusals(pod, context), None)) is None:
                 movable.add(pod.uid)
             elif refusal.rail not in rails_with(Trait.PART_OF_NODE):
                 held[refusal.rail, *_describe_hold(refusal, pod, context)].append(str(pod))
+                if refusal.rail == LOCAL_STORAGE:
+                    with_volumes.append(pod)
     holds = [
         Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
         for (rail, reason, remedy), pods in held.items()
     ]
     holds.sort(key=lambda one: (one.remedy is None, -one.pods, one.reason))  # first what the user can change
     count = len(movable) + sum(one.pods for one in holds)
-    return Mobility(pods=count, movable=len(movable), holds=tuple(holds)), frozenset(movable)
+    releases = tuple(find_releases(with_volumes, context))
+    return Mobility(pods=count, movable=len(movable), holds=tuple(holds), releases=releases), frozenset(movable)
 
 
 def _describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
     """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
-    rail, obstacle = refusal.rail, refusal.no_surge
+    rail = refusal.rail
     if rail == READY_FLOOR:
-        return _NO_PROBE if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE else _FEW_REPLICAS
+        return _describe_few_replicas(refusal.no_surge, pod, context.cluster)
     if rail == SCOPE and not context.hypothetical:
         scope = context.policy.scope
         if PodScope.of(scope, context.own_namespace, context.cluster).only_scheduler_differs(pod):
@@ -168,3 +179,15 @@ def _describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tupl
             return "another scheduler", how
     known = RAIL_NAMED[rail]
     return known.protects or f"the rail {rail}", known.remedy.format(section=context.section).replace("`", "") or None
+
+
+def _describe_few_replicas(obstacle: SurgeObstacle | None, pod: Pod, cluster: Cluster) -> tuple[str, str | None]:
+    """Advise more replicas only where nothing shows that a second copy would do harm."""
+    workload = cluster.workloads.get(cluster.workload_of[pod.uid])
+    if workload is not None and workload.strategy is not None and is_single(workload):
+        writer = find_second_writer(pod, workload, cluster)
+        if writer is not None and obstacle == writer:
+            return _WRITER
+        if writer or pod.disks or workload.strategy.recreate or why_opted_out(pod, workload):
+            return _ALONE
+    return _NO_PROBE if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE else _FEW_REPLICAS

@@ -11,6 +11,7 @@ from bayplan.assess.assessment import Assessment
 from bayplan.assess.gain import Gain
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import Hold, PodTrouble
+from bayplan.assess.releases import Release
 from bayplan.consolidation import headline, pins_by_rail
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count, format_duration, format_number, format_quantity, format_share
@@ -18,6 +19,7 @@ from policies.values.resources import CPU
 
 _WORTHWHILE: Final = 0.9  # of the overload may remain for the estimate to count as a gain
 _NODES_NAMED: Final = 3
+_VOLUMES_NAMED: Final = 4
 
 NEXT_STEPS: Final = "To observe with Bayplan, from its repository and with its images in REGISTRY"
 
@@ -61,6 +63,7 @@ def sections(assessment: Assessment) -> list[Section]:
         *_pods(assessment),
         Section(_gain(assessment), is_gain=True),
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
+        *([_releases(mobility.releases)] if mobility.releases else []),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
@@ -186,3 +189,16 @@ def _hold(hold: Hold) -> Detail:
     return Detail(
         f"{hold.pods} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
     )
+
+
+def _releases(releases: Sequence[Release]) -> Section:
+    ranked = sorted(releases, key=lambda one: -one.pods)
+    details = [Detail(f"eviction.{one}", f" {_effect(one)}") for one in ranked]
+    return Section(f"{format_count(ranked[0].pods, 'more pod')} could move if you release more emptyDirs", details)
+
+
+def _effect(release: Release) -> str:
+    """Say how many pods a setting would free, and which volumes their moves would discard."""
+    others = len(release.volumes) - _VOLUMES_NAMED
+    volumes = ", ".join(release.volumes[:_VOLUMES_NAMED]) + (f" and {others} more" if others > 0 else "")
+    return f"frees {format_count(release.pods, 'pod')}, and discards {volumes}"

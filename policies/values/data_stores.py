@@ -8,11 +8,11 @@ from typing import Final
 _NAMES: Final[Mapping[str, str]] = {
     "SQL": "postgres postgresql postgresql-repmgr postgis pgvector pgvecto-rs pgautoupgrade timescaledb timescaledb-ha "
     "spilo crunchy-postgres citus mysql mariadb mariadb-galera percona percona-xtradb-cluster mssql azure-sql-edge "
-    "oracle-xe oracle-free db2 firebird cockroach yugabyte tikv clickhouse",
+    "oracle-xe oracle-free db2 firebird cockroach yugabyte tikv clickhouse clickhouse-keeper",
     "keys and caches": "redis redis-stack redis-cluster valkey valkey-cluster keydb dragonfly kvrocks memcached "
     "hazelcast infinispan aerospike etcd zookeeper",
-    "documents and graphs": "mongo mongodb percona-server-mongodb couchdb couchbase cassandra scylla scylladb "
-    "rethinkdb arangodb surrealdb neo4j openldap",
+    "documents and graphs": "mongo mongodb mongodb-sharded percona-server-mongodb couchdb couchbase cassandra "
+    "scylla scylladb rethinkdb arangodb surrealdb neo4j openldap",
     "search and vectors": "elasticsearch opensearch solr meilisearch typesense qdrant weaviate milvus chroma",
     "time series": "influxdb questdb prometheus victoria-metrics",
     "queues": "rabbitmq kafka redpanda pulsar nats nats-streaming activemq activemq-classic activemq-artemis "

@@ -34,6 +34,12 @@ def test_scratch_space_moves_and_data_stays(run):
     assert "store: local-storage" in printed
 
 
+def test_a_volume_in_memory_counts_in_the_last_column(run):
+    printed = run(rendered("web", "/keys", volumes=[{"name": "work", "emptyDir": {"medium": "Memory"}}]))
+
+    assert "| all | 1 | 0 (0%) | 0 (0%) | 1 (100%) |" in printed
+
+
 def test_a_pod_that_cannot_run_is_not_left_out_silently(run):
     assert "expected every pod to become Ready" in run(rendered("web", "/run", nodeSelector={"gpu": "yes"}))
 

@@ -14,6 +14,7 @@ from typing import Final
 import click
 import yaml
 
+from bayplan.assess.releases import with_released
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.rails.surge import why_no_surge
@@ -43,6 +44,7 @@ class Verdict:
     name: str
     before: Refusal | None
     after: Refusal | None
+    released: Refusal | None  # with emptyDirs in memory released too; nothing is injected into a rendered chart
     no_surge: str | None
 
 
@@ -58,12 +60,14 @@ def judge(charts: Mapping[str, str]) -> list[Verdict]:
     if unready := [str(pod) for pod in cluster.pods.values() if not pod.ready]:
         raise click.ClickException(f"expected every pod to become Ready, but these did not: {', '.join(unready)}")
     before, after = _context(cluster, BEFORE), _context(cluster, AFTER)
+    released = replace(after, policy=with_released(after.policy, ["memory"]))
     pods = {str(cluster.workload_of[uid]): pod for uid, pod in cluster.pods.items() if uid in cluster.workload_of}
     return [
         Verdict(
             name=name,
             before=_refusal(pod, before),
             after=_refusal(pod, after),
+            released=_refusal(pod, released),
             no_surge=why_no_surge(_candidate(pod), after),
         )
         for name, pod in sorted(pods.items())
@@ -76,7 +80,8 @@ def _objects(text: str, namespace: str) -> Iterator[Raw]:
         # Other kinds are not even parsed: some CRDs are large, and not valid YAML 1.1.
         if not any(f"\nkind: {kind}" in f"\n{document}" for kind in _KINDS):
             continue
-        raw = merged(yaml.load(document, yaml.CSafeLoader), {"metadata": {"namespace": namespace}})
+        given = merged({}, yaml.load(document, yaml.CSafeLoader))  # drops nulls, as the API server does
+        raw = merged(given, {"metadata": {"namespace": namespace}})
         if raw["kind"] == "PersistentVolumeClaim":
             name = f"{namespace}-{raw['metadata']['name']}"
             spec = {"accessModes": raw["spec"]["accessModes"], "nfs": {"server": "nfs.invalid", "path": "/"}}
@@ -103,10 +108,14 @@ def _refusal(pod: Pod, context: EvictionContext) -> Refusal | None:
 
 def summary(verdicts: Sequence[Verdict]) -> Iterator[str]:
     """Yield the shares as a Markdown table, and the rails that still refuse."""
-    yield f"| Deployments | number | may move with `{BEFORE}` | with `{AFTER}` |"
-    yield "|---|---|---|---|"
+    yield f"| Deployments | number | may move with `{BEFORE}` | with `{AFTER}` | and `memory` |"
+    yield "|---|---|---|---|---|"
     for title, some in (("all", verdicts), ("that can surge", [one for one in verdicts if one.no_surge is None])):
-        counts = sum(one.before is None for one in some), sum(one.after is None for one in some)
+        counts = (
+            sum(one.before is None for one in some),
+            sum(one.after is None for one in some),
+            sum(one.released is None for one in some),
+        )
         shares = (f"{count} ({count / max(1, len(some)):.0%})" for count in counts)
         yield f"| {title} | {len(some)} | {' | '.join(shares)} |"
     rails = Counter(one.after.rail for one in verdicts if one.after is not None and one.no_surge is None)

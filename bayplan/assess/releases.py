@@ -1,0 +1,47 @@
+"""Which pods could move if the policy released more emptyDir volumes."""
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.obstacles import lasting_refusals
+from policies.eviction.rails.storage import kept_volumes
+from policies.eviction.rules.registry import typical_candidate
+from policies.model.policy import Policy
+from policies.values.pods import Pod
+
+CHOICES: Final = (("injected",), ("memory",), ("injected", "memory"))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Release:
+    """The pods that switches of `eviction.discardEmptyDirs` would free, and the volumes lost, the commonest first."""
+
+    settings: tuple[str, ...]
+    pods: int
+    names: tuple[str, ...]
+    volumes: tuple[str, ...]
+
+    def __str__(self) -> str:
+        return f"discardEmptyDirs: {{{', '.join(f'{name}: true' for name in self.settings)}}}"
+
+
+def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Release]:
+    """Yield each switch that frees some of these pods from every rail, and both if they free more than either."""
+    most = 0
+    for settings in CHOICES:
+        changed = replace(context, policy=with_released(context.policy, settings))
+        freed = [pod for pod in held if next(lasting_refusals(pod, changed), None) is None]
+        if len(freed) > (most if len(settings) > 1 else 0):
+            lost = Counter(name for pod in freed for name in kept_volumes(typical_candidate(pod, context), context))
+            volumes = tuple(sorted(lost, key=lambda name: (-lost[name], name)))
+            yield Release(settings=settings, pods=len(freed), names=tuple(sorted(map(str, freed))), volumes=volumes)
+        most = max(most, len(freed))
+
+
+def with_released(policy: Policy, settings: Sequence[str]) -> Policy:
+    """Return a policy with these switches of `eviction.discardEmptyDirs` on."""
+    discarded = policy.eviction.discard_empty_dirs.model_copy(update=dict.fromkeys(settings, True))
+    return policy.model_copy(update={"eviction": policy.eviction.model_copy(update={"discard_empty_dirs": discarded})})
