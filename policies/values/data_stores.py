@@ -11,7 +11,7 @@ _NAMES: Final[Mapping[str, str]] = {
     "oracle-xe oracle-free db2 firebird cockroach yugabyte tikv clickhouse clickhouse-keeper",
     "keys and caches": "redis redis-stack redis-cluster valkey valkey-cluster keydb dragonfly kvrocks memcached "
     "hazelcast infinispan aerospike etcd zookeeper",
-    "documents and graphs": "mongo mongodb mongodb-sharded percona-server-mongodb couchdb couchbase cassandra "
+    "documents and graphs": "mongo mongodb percona-server-mongodb couchdb couchbase cassandra "
     "scylla scylladb rethinkdb arangodb surrealdb neo4j openldap",
     "search and vectors": "elasticsearch opensearch solr meilisearch typesense qdrant weaviate milvus chroma",
     "time series": "influxdb questdb prometheus victoria-metrics",

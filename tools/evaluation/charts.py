@@ -31,7 +31,7 @@ AFTER: Final = "recommended"
 _KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim"})
 _NODES: Final = 6
 _LINUX: Final = {
-    "metadata": {"labels": {"kubernetes.io/os": "linux"}},
+    "metadata": {"labels": {"kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}},
     "status": {"allocatable": {"ephemeral-storage": "1Ti"}},
 }
 _SETTLE_SECONDS: Final = 900.0  # the longest initial delay of a probe, and then `minPodAge`
