@@ -35,11 +35,13 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
     """Return detached pods to their ReplicaSets, and open closed nodes.
 
     In a surge move, Bayplan detaches a pod from its ReplicaSet so that a replacement starts before the pod is evicted.
-    This command undoes all such moves, and each ReplicaSet then deletes its surplus pods. It also removes the taint and
+    This command undoes all such moves, and each ReplicaSet then deletes the replacement. A pod stays detached if its
+    ReplicaSet cannot be kept from deleting another pod instead. The command also removes the taint and
     annotations that consolidation puts on nodes, which ends their rests. It covers every installation in the cluster.
 
     Run `bayplan pause` first to keep the descheduler from starting new moves. You need permission to list, get and
-    patch pods, and to list and patch nodes. Exits with status 1 if a pod is still detached or a node still closed.
+    patch pods, and to list and patch nodes. Beside an unready replica, the replacement must be evicted, which takes
+    that permission too. Exits with status 1 if a pod is still detached or a node still closed.
     """
     done, owners = True, set[str]()
     with cluster_connection(kubeconfig) as api:
@@ -75,13 +77,17 @@ def _give_pods_back(api: KubeApi, pods: list[Pod], *, ledgers: list[str], dry_ru
     if dry_run:
         echo(*[f"{pod} would be given back" for pod in pods] or ["No pod is detached"])
         return True
-    given_back, left = list[Pod](), pods
+    given_back, left, reasons = list[Pod](), pods, dict[str, str]()
     for namespace in ledgers:
         keeper = LedgerKeeper(api, namespace=namespace, writer="", clock=SystemClock())
         undoer = Undoer(api, keeper=keeper, clock=SystemClock(), namespace=namespace, leads=lambda: True)
         more, left = undoer.give_back_all("`bayplan give-back` was run")
         given_back += more
-    lines = [*(f"{pod} was given back" for pod in given_back), *(f"{pod} is still detached" for pod in left)]
+        reasons |= {uid: f": {why}" for uid, why in undoer.stalled.items()}
+    lines = [f"{pod} was given back" for pod in given_back]
+    lines += [f"{pod} is still detached{reasons.get(pod.uid, '')}" for pod in left]
+    if any(pod.uid in reasons for pod in left):
+        lines.append("Run `bayplan give-back` again as an administrator, or delete such a pod to finish its move")
     echo(*lines or ["No pod is detached"])
     return not left
 

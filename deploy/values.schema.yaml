@@ -59,8 +59,11 @@ properties:
     propertyNames: {not: {enum: [app.kubernetes.io/name, app.kubernetes.io/component]}}  # selectors rely on these
   commonLabels: *labels
   serviceAccount: {type: object, additionalProperties: false, properties: {annotations: *strings}}
-  surge: &component {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
-  enrolment: *component
+  surge:
+    type: object
+    additionalProperties: false
+    properties: {enabled: {type: [boolean, "null"]}, fence: {enum: [basic, extended]}}
+  enrolment: {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
   page: &switch {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
   consolidation: *switch
   diagnosticsAccess: {enum: [loopback, any]}

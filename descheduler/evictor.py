@@ -14,7 +14,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import veto_since_decision
 from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
-from policies.values.surges import DETACHED
+from policies.values.surges import find_mark
 from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
 from sources.kube.decode_fields import MalformedObject, decode_checked
@@ -198,12 +198,14 @@ class ApiEvictor:
         """Read the pod, then evict it if it is still the pod that was chosen."""
         return recheck_pod(self._api, pod) or self._check_controls(pod) or self._too_late() or self._call(pod)
 
-    def evict_detached(self, pod: Pod, *, replacement: Pod) -> EvictionAnswer:
-        """Evict a detached pod if its replacement is still Ready.
+    def evict_detached(self, pod: Pod, *, replacement: Pod | None) -> EvictionAnswer:
+        """Evict a detached pod if its replacement is still Ready. A workload that was scaled down needs none.
 
         The call is conditional on the pod's resourceVersion, so it fails once the pod has been given back.
         """
-        answer = self._check_controls(pod) or _check_replacement(self._api, replacement)
+        answer = self._check_controls(pod) or (
+            None if replacement is None else _check_replacement(self._api, replacement)
+        )
         if answer is not None:
             return answer
         seen = _read(self._api, pod)
@@ -321,7 +323,7 @@ def check_unchanged(seen: Mapping[str, Any], pod: Pod) -> EvictionAnswer | None:
         return EvictionAnswer(AnswerKind.TERMINATING, f"{pod} is already being deleted")
     if phase in {Phase.SUCCEEDED, Phase.FAILED} and not pod.ended:
         return EvictionAnswer(AnswerKind.GONE, f"{pod} has ended ({phase})")
-    if (DETACHED in (metadata.get("labels") or {})) != (pod.detached is not None):
+    if (find_mark(metadata.get("labels") or {}) is None) != (pod.detached is None):
         return EvictionAnswer(AnswerKind.VETOED, f"{pod} was {'given back' if pod.detached else 'detached'}")
     veto = veto_since_decision(pod.annotations, metadata.get("annotations") or {})
     return None if veto is None else EvictionAnswer(AnswerKind.VETOED, f"{pod} {veto}")

@@ -62,6 +62,8 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "eviction": (
         state.check_pause,
         surge.check_component,
+        surge.check_fence,
+        surge.check_admission,
         surge.check_detached,
         consolidation.check_component,
         consolidation.check_nodes,

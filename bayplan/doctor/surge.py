@@ -3,15 +3,19 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
+from descheduler.moves.obstacles import PATCH_FAILED
+from descheduler.reporting import reporter
+from sources.kube.custom_resources import reports_path
+from sources.kube.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, is_extended
 from sources.signals.reader import first_and_count
 
 _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
-_NAME: Final = "bayplan-surge"
 _FENCED_ACCOUNT: Final = "bayplan-descheduler"
 _INSTALL: Final = "set `surge.enabled=true` with Helm, or add deploy/components/surge with Kustomize"
+_EXTEND: Final = "set `surge.fence=extended` with Helm, or add deploy/components/surge-extended with Kustomize"
 _LISTED: Final = ("services", "resourcequotas", "networkpolicies.networking.k8s.io")
 _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
 
@@ -37,10 +41,47 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 _INSTALL,
             )
         if any(right.verb == "patch" for right in granted) and (
-            why := why_unfenced(installation, account, fence=_NAME)
+            why := why_unfenced(installation, account, fence=FENCE)
         ):
             finding = error if policy.eviction.surge.enabled else warning
             yield finding(f"{account} may patch any field of a pod, even its image: {why}", f"{_INSTALL}, unchanged")
+
+
+def check_fence(installation: InstallationReader) -> Iterator[Finding]:
+    """Suggest the extended fence, and say what fails without it on this cluster."""
+    policy = installation.policy
+    fence = installation.find(FENCE_PATH) if policy.eviction.surge.enabled else None
+    if fence is None or is_extended(fence):
+        return
+    deleting = (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
+    if installation.find(OPENSHIFT_PATH) and not all(
+        is_allowed(installation, _FENCED_ACCOUNT, one) for one in deleting
+    ):
+        finding = error if policy.eviction.mode == "enforce" else warning
+        yield finding("no pod can surge: OpenShift lets only accounts that may delete a pod change its owners", _EXTEND)
+    elif installation.find(CILIUM_PATH):
+        yield warning(
+            "under the basic fence, a surge changes its pod's Cilium identity: no pod surges in a namespace with "
+            "NetworkPolicies, and Cilium's own policies may drop packets for a moment",
+            _EXTEND,
+        )
+    else:
+        yield note(
+            "under the basic fence, `kubectl drain` refuses a node during a surge, autoscalers are not read, "
+            "and uninstalling may leave a pod detached",
+            _EXTEND,
+        )
+
+
+def check_admission(installation: InstallationReader) -> Iterator[Finding]:
+    """Report that admission refused to detach a pod in the descheduler's last run."""
+    report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
+    for decision in report.get("status", {}).get("lastRun", {}).get("decisions", ()):
+        for text in (decision.get("message", ""), decision.get("reason", "")):
+            if why := text.partition(PATCH_FAILED)[2]:
+                fix = _EXTEND if "ownerRef" in why else "exempt the descheduler from the admission rule that is named"
+                yield warning(f"{decision.get('pod')} cannot surge: {PATCH_FAILED}{why}", fix)
+                return
 
 
 def why_unfenced(installation: InstallationReader, account: str, *, fence: str) -> str | None:
@@ -65,6 +106,6 @@ def check_detached(installation: InstallationReader) -> Iterator[Finding]:
     ]
     if overdue:
         yield error(
-            f"pods still detached after their move's deadline are blocking drains: {first_and_count(sorted(overdue))}",
+            f"pods are still detached after their move's deadline: {first_and_count(sorted(overdue))}",
             f"bayplan give-back --namespace {installation.namespace}",
         )

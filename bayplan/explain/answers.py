@@ -238,7 +238,12 @@ def _surge(case: EvictionCase, pod: Pod, verdict: EvictionVerdict) -> Json | Non
     if pod.detached is None and not case.context.policy.eviction.surge.enabled:
         return None
     until = None if pod.detached is None else rfc3339(pod.detached.deadline)
-    return {"possible": verdict.no_surge is None, "whyNot": verdict.no_surge, "detachedUntil": until}
+    return {
+        "possible": verdict.no_surge is None,
+        "whyNot": verdict.no_surge,
+        "drawback": verdict.surge_drawback,
+        "detachedUntil": until,
+    }
 
 
 def _outcome(verdict: EvictionVerdict) -> str:

@@ -233,12 +233,13 @@ class LiveInputs:
             with_series -= set(measured) - nodes_with_series(case.history)
             context = _context(cluster, case.context.policy, records, self.namespace, measured=with_series)
             case = replace(case, context=context)
-        obstacle = self._surge_obstacle(pods) if policy.eviction.surge.enabled else None
         context = replace(case.context, controls=self.controls, sightings=self._sightings(cluster.now))
-        return replace(case, context=replace(context, surge_obstacle=lambda _: obstacle))
+        return replace(
+            case, context=self._with_surroundings(context, pods) if policy.eviction.surge.enabled else context
+        )
 
-    def _surge_obstacle(self, pods: Sequence[Pod]) -> str | None:
-        """Return the reason why these pods cannot be moved by a surge, or None if none is found.
+    def _with_surroundings(self, context: EvictionContext, pods: Sequence[Pod]) -> EvictionContext:
+        """Return the context with what the objects around these pods mean for a surge.
 
         Only pods of a single ReplicaSet are checked, because each ReplicaSet takes several requests.
         """
@@ -249,12 +250,13 @@ class LiveInputs:
             unchecked += ", Services, NetworkPolicies and quotas"
         elif attached:
             finder = ObstacleFinder(self._api, clock=SystemClock(), namespace=self.namespace)
+            context = replace(context, autoscaler_of=finder.find_autoscaler)
             try:
                 found = finder.look(attached[0], patching=False)
             except (ApiError, MalformedObject) as error:
                 unchecked += f", Services, NetworkPolicies and quotas ({error})"
         self.missing["surges"] = f"not checked: {unchecked}"
-        return found
+        return replace(context, surge_obstacle=lambda _: found)
 
     def _read_for_cluster_stop(self) -> None:
         """List all pods and controllers if the rail `pods-not-starting` may need them."""

@@ -194,6 +194,8 @@ def _surge(surge: _Json | None) -> list[str]:
         return []
     if surge["detachedUntil"]:
         return [f"in progress; the pod is given back by {surge['detachedUntil']}, or by `bayplan give-back`"]
+    if surge.get("drawback"):
+        return [f"possible, but a plain eviction is preferred: {surge['drawback']}"]
     return ["possible: its replacement would start first" if surge["possible"] else f"not possible: {surge['whyNot']}"]
 
 

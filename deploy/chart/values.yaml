@@ -66,6 +66,7 @@ criticalPodsQuota: false  # a ResourceQuota that admits the system priority clas
 # In the layout descheduler, surge follows the policy.
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
   enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
+  fence: basic  # extended grants more, so that surges get along with drains, autoscalers, Cilium and OpenShift (docs/surge.md)
 
 enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
   enabled: null  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler

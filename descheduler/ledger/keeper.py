@@ -17,11 +17,13 @@ from descheduler.ledger.streaks import in_streaks
 from policies.eviction.benefit import unjudged
 from policies.eviction.rails.failed_starts import LandingTimes, can_judge, has_failed
 from policies.eviction.rails.history import RECORDED, REMEMBER_FOR
+from policies.eviction.surge_history import remembered_records
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import (
+    SETTLES_AFTER,
     Action,
     EvictionRecord,
     Landing,
@@ -38,8 +40,6 @@ from sources.runtime import Clock
 _LOG: Final = logging.getLogger("descheduler.ledger")
 
 OBSERVED_PREFIX: Final = "observed-"
-# kube-apiserver times out a request after 60 s; an arbitrary 10 s more allows for clock skew and slow connections.
-SETTLES_AFTER: Final = 70.0
 
 StillRuns: TypeAlias = Callable[[EvictionRecord], bool | None]
 _MERGE: Final = "application/merge-patch+json"
@@ -135,13 +135,21 @@ def expired_records(
 def deletable_records(
     records: tuple[EvictionRecord, ...], cluster: Cluster, policy: Policy
 ) -> tuple[EvictionRecord, ...]:
-    """Return the expired records, except those that block further evictions because a replacement pod failed."""
+    """Return the expired records, except those of failed replacements and of surges that must not be repeated."""
     view, times, horizon = ClusterIndex(cluster, records), LandingTimes.of(policy), cluster.now - retention(policy)
     old = [record for record in view.ledger if record.at < horizon and record.counts]
     failed = {one.workload: one.at for one in old if not can_judge(one, view) or has_failed(one, view, times)}
     # Keep the workload's records up to then too: they show which new pods replaced other victims.
     needed = (one.name for one in old if one.at <= failed.get(one.workload, -math.inf) + times.timeout)
-    return expired_records(records, policy, now=cluster.now, besides=needed)
+    return expired_records(records, policy, now=cluster.now, besides=(*needed, *_remembered(view)))
+
+
+def _remembered(view: ClusterIndex) -> Iterator[str]:
+    for record in view.ledger:
+        if record.workload and record.surge and (record.surge.stood_by or record.surge.added):
+            workload = view.cluster.workloads.get(record.workload)
+            if not can_judge(record, view) or (workload and record in remembered_records(workload, view)):
+                yield record.name
 
 
 def is_open(record: EvictionRecord) -> bool:

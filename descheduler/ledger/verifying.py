@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from descheduler.ledger import keeper
-from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at
+from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at, why_broken
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
@@ -53,6 +53,8 @@ def _verify_record(record: EvictionRecord, search: "_ReplacementFinder", patienc
         gone = replace(record.verification, landing=Landing.SCALED_DOWN)
         return gone if search.needs_none(record) else pending
     seen = replace(pending, replacement=pod.name, replacement_uid=pod.uid, node=pod.node)
+    if why_broken(pod, cluster.now):
+        seen = replace(seen, landing=Landing.TIMED_OUT, ready_at=None)
     return _judge(seen, pod, record, cluster.now - patience.ready_for)
 
 

@@ -2,7 +2,7 @@
 
 This module makes no decisions.
 
-Each patch is conditional on the pod's UID and resourceVersion, so one that arrives late changes nothing.
+Both are conditional on the pod's UID and resourceVersion, so one that arrives late changes nothing.
 """
 
 from collections.abc import Mapping
@@ -10,12 +10,24 @@ from typing import Any, Final
 
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
 from policies.values.pods import Pod
-from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.surges import (
+    DELETION_COST,
+    DETACHED,
+    DETACHED_HASH,
+    DETACHED_LABELS,
+    LOWEST_COST,
+    MOVE,
+    MOVE_DEADLINE,
+    TEMPLATE_HASH,
+    find_mark,
+)
 from sources.kube import listing
-from sources.kube.api import Conflict, KubeApi, NotFound
+from sources.kube.api import KubeApi, NotFound
 from sources.kube.decode_fields import rfc3339
+from sources.kube.fence import has_extended_fence
 
 RawPod = Mapping[str, Any]
+Reference = Mapping[str, Any]
 ATTEMPTS: Final = 3  # after conflicts: a kubelet writes a pod's status now and then
 _MERGE: Final = "application/merge-patch+json"
 
@@ -36,7 +48,7 @@ def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
 def is_attached(raw: RawPod) -> bool:
     """Return whether a pod has the template hash and the controller reference that detaching removes."""
     labels, owners = raw["metadata"].get("labels") or {}, raw["metadata"].get("ownerReferences") or ()
-    return TEMPLATE_HASH in labels and DETACHED not in labels and any(one.get("controller") for one in owners)
+    return TEMPLATE_HASH in labels and find_mark(labels) is None and any(one.get("controller") for one in owners)
 
 
 def list_detached(api: KubeApi) -> list[Pod]:
@@ -45,14 +57,46 @@ def list_detached(api: KubeApi) -> list[Pod]:
     Raises:
         ApiError: they could not be listed.
     """
-    pods = listing.list_kind(api, listing.PODS, select={"labelSelector": DETACHED}).values.values()
-    return [pod for pod in pods if not pod.terminating]
+    lists = (listing.list_kind(api, listing.PODS, select={"labelSelector": label}) for label in DETACHED_LABELS)
+    return [pod for listed in lists for pod in listed.values.values() if not pod.terminating]
 
 
-def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bool = False) -> None:
+def read_detached(api: KubeApi, pod: Pod, *, move: str) -> RawPod | None:
+    """Read a pod, unless it is gone or was not detached by the surge that `move` names.
+
+    Raises:
+        ApiError: it could not be read.
+    """
+    raw = read_pod(api, pod)
+    if raw is None or raw["metadata"].get("deletionTimestamp"):
+        return None
+    labels, annotations = (raw["metadata"].get(name) or {} for name in ("labels", "annotations"))
+    return raw if find_mark(labels) and annotations.get(MOVE, "") in {move, ""} else None
+
+
+def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
+    """Return a reference to the workload, to control the pod while it is detached, if the fence admits that.
+
+    Raises:
+        ApiError: the fence or the ReplicaSet could not be read.
+    """
+    if pod.owner is None or not has_extended_fence(api):
+        return None
+    path, select = f"/apis/apps/v1/namespaces/{pod.namespace}/replicasets", f"metadata.name={pod.owner.name}"
+    sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
+    owners = (one for raw in sets for one in raw["metadata"].get("ownerReferences") or () if one.get("controller"))
+    # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
+    return next(
+        ({key: one[key] for key in ("apiVersion", "kind", "name", "uid", "controller")} for one in owners), None
+    )
+
+
+def detach(  # the marks
+    api: KubeApi, raw: RawPod, *, move: str, deadline: float, stand_in: Reference | None = None, dry_run: bool = False
+) -> None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
-    The ReplicaSet remains the pod's owner but is no longer its controller.
+    The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -60,45 +104,38 @@ def detach(api: KubeApi, raw: RawPod, *, move: str, deadline: float, dry_run: bo
     metadata = raw["metadata"]
     owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
     changes = {
-        "labels": {TEMPLATE_HASH: None, DETACHED: metadata["labels"][TEMPLATE_HASH]},
+        "labels": {TEMPLATE_HASH: None, DETACHED_HASH if stand_in else DETACHED: metadata["labels"][TEMPLATE_HASH]},
         "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline)},
-        "ownerReferences": owners,
+        "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
     _patch(api, raw, changes, dry_run=dry_run)
 
 
-def give_back(api: KubeApi, pod: Pod, *, move: str) -> bool:
-    """Restore a detached pod's template hash label so that its ReplicaSet adopts it again.
-
-    Return False if the pod is gone or was not detached by the surge that `move` names.
+def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
+    """Restore a detached pod's template hash. Its ReplicaSet then adopts it, and deletes a pod of its own choice.
 
     Raises:
-        ApiError: the pod may still be detached.
+        ApiError: the patch failed or got no response.
     """
-    for _ in range(ATTEMPTS - 1):
-        try:
-            return _give_back(api, pod, move=move)
-        except Conflict:
-            continue
-    return _give_back(api, pod, move=move)
-
-
-def _give_back(api: KubeApi, pod: Pod, *, move: str) -> bool:
-    raw = read_pod(api, pod)
-    if raw is None or raw["metadata"].get("deletionTimestamp"):
-        return False
-    labels, annotations = (raw["metadata"].get(name) or {} for name in ("labels", "annotations"))
-    if DETACHED not in labels or annotations.get(MOVE, "") not in {move, ""}:
-        return False
-    changes = {
-        "labels": {TEMPLATE_HASH: labels[DETACHED], DETACHED: None},
+    labels, owners = raw["metadata"]["labels"], raw["metadata"].get("ownerReferences") or ()
+    mark = find_mark(labels)
+    changes: dict[str, Any] = {
+        "labels": {TEMPLATE_HASH: labels[mark], mark: None},
         "annotations": {MOVE: None, MOVE_DEADLINE: None},
     }
-    try:
-        _patch(api, raw, changes)
-    except NotFound:
-        return False
-    return True
+    if mark == DETACHED_HASH:  # no ReplicaSet adopts a pod that has another controller
+        changes["ownerReferences"] = [one for one in owners if not one.get("controller")]
+    _patch(api, raw, changes, dry_run=dry_run)
+
+
+def cheapen(api: KubeApi, pod: Pod) -> None:
+    """Give a pod the lowest deletion cost. Only the extended fence admits this.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    body = {"metadata": {"uid": pod.uid, "annotations": {DELETION_COST: str(LOWEST_COST)}}}
+    api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 
 def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bool = False) -> None:

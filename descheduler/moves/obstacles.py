@@ -1,25 +1,33 @@
 """Finds obstacles to a surge that a snapshot does not show.
 
-It checks permissions, admission, Services, NetworkPolicies and quotas.
+It checks permissions, admission, Services, NetworkPolicies, quotas and autoscalers.
 """
 
+from collections.abc import Mapping
 from typing import Final
 
 from descheduler.moves import detaching
 from policies.eviction.rails.surge import why_adopted, why_selection_changes
+from policies.values.cluster import WorkloadRef
 from policies.values.pods import Owner, Pod
+from policies.values.surges import Autoscaler
 from sources.kube.api import ApiError, KubeApi, may_patch_pods
+from sources.kube.autoscalers import read_autoscalers
 from sources.kube.decode_fields import MalformedObject
+from sources.kube.fence import has_extended_fence, runs_cilium
 from sources.kube.surroundings import read_surroundings
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
+PATCH_FAILED: Final = "a dry run of the patch failed"
+_NEW_IDENTITY: Final = "the mark would change its Cilium identity under NetworkPolicies; install the extended fence"
+_Autoscalers = Mapping[tuple[str, str], Autoscaler]
 
 
 class ObstacleFinder:
     """Checks whether a pod can surge, and caches the result per ReplicaSet.
 
-    Each check takes about six API requests.
+    Each check takes about ten API requests.
     """
 
     def __init__(self, api: KubeApi, *, clock: Clock, namespace: str) -> None:
@@ -27,17 +35,19 @@ class ObstacleFinder:
         self._clock = clock
         self._namespace = namespace
         self._found: dict[tuple[Owner | None, bool], tuple[float, str | None]] = {}
+        self._autoscalers: dict[str, tuple[float, _Autoscalers | None]] = {}
 
     def find(self, pod: Pod, *, patching: bool, fresh: bool = False) -> str | None:
         """Return why a pod cannot surge, or None if it can.
 
-        With `patching`, also check the permission to patch pods and try the patch as a dry run.
+        The patch is tried as a dry run if the caller may patch pods. With `patching`, it must have that right.
         """
         now, key = self._clock.monotonic(), (pod.owner, patching)
         found = {other: one for other, one in self._found.items() if now - one[0] < _CACHED_FOR}
         if fresh or key not in found:
             try:
-                found[key] = now, self.look(pod, patching=patching)
+                tries = patching or may_patch_pods(self._api, pod.namespace) is True
+                found[key] = now, self.look(pod, patching=tries)
             except (ApiError, MalformedObject) as error:
                 found[key] = now, f"the objects needed to check the surge could not be read: {error}"
         self._found = found
@@ -56,12 +66,33 @@ class ObstacleFinder:
             return f"{pod} has changed or is gone"
         around = read_surroundings(self._api, raw)
         why = why_selection_changes(pod, around.selectors) or why_adopted(pod, around.controllers) or around.full_quota
-        return self._try_patch(pod, raw) if why is None and patching else why
+        if why is not None or not patching:
+            return why
+        if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
+            return _NEW_IDENTITY
+        return self._try_patch(pod, raw)
+
+    def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
+        """Return a workload's autoscaler, or None if it has none or that cannot be read."""
+        return (self._read_autoscalers(ref.namespace) or {}).get((ref.kind, ref.name))
+
+    def may_be_autoscaled(self, ref: WorkloadRef) -> bool:
+        """Return whether a workload is not known to be without an autoscaler."""
+        autoscalers = self._read_autoscalers(ref.namespace)
+        return autoscalers is None or (ref.kind, ref.name) in autoscalers
+
+    def _read_autoscalers(self, namespace: str) -> _Autoscalers | None:
+        now = self._clock.monotonic()
+        found = {other: one for other, one in self._autoscalers.items() if now - one[0] < _CACHED_FOR}
+        if namespace not in found:
+            found[namespace] = now, read_autoscalers(self._api, namespace)
+        self._autoscalers = found
+        return found[namespace][1]
 
     def _try_patch(self, pod: Pod, raw: detaching.RawPod) -> str | None:
+        move, stand_in = f"{self._namespace}/{pod.uid}", detaching.read_stand_in(self._api, pod)
         try:
-            move = f"{self._namespace}/{pod.uid}"
-            detaching.detach(self._api, raw, move=move, deadline=self._clock.now(), dry_run=True)
+            detaching.detach(self._api, raw, move=move, deadline=self._clock.now(), stand_in=stand_in, dry_run=True)
         except ApiError as error:
-            return f"a dry run of the patch failed: {error}"
+            return f"{PATCH_FAILED}: {error}"
         return None

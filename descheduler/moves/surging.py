@@ -65,9 +65,13 @@ class Mover(Undoer):
     def obstacle(self, pod: Pod, *, fresh: bool = False) -> str | None:
         """Return why a pod cannot surge, or None if it can. This asks the API for what a snapshot does not show.
 
-        In enforce mode, it also tries to detach the pod as a dry run.
+        It also tries to detach the pod as a dry run. Only enforce mode insists on the right to do so.
         """
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
+
+    def inform(self, context: EvictionContext) -> EvictionContext:
+        """Return a context that can ask the API for what a snapshot does not show about a surge."""
+        return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self._obstacles.find_autoscaler)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
         """Return the eviction record for a new surge, or a refusal if the surge must not start."""
@@ -81,7 +85,8 @@ class Mover(Undoer):
         # The generation that is stored must be one that the rails have seen at rest.
         if workload is None or workload.rollout is not None:
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
-        return replace(draft, surge=moves.begin(candidate, context, plan=plan))
+        autoscaled = self._obstacles.may_be_autoscaled(workload.ref)
+        return replace(draft, surge=moves.begin(candidate, context, plan=plan, autoscaled=autoscaled))
 
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]
@@ -112,6 +117,7 @@ class Mover(Undoer):
         Raises:
             ApiError: a request failed.
         """
+        stand_in = detaching.read_stand_in(self._api, candidate.pod)
         for _ in range(detaching.ATTEMPTS):
             halt = self._controls.check(candidate, self._policy().policy)
             raw = detaching.read_pod(self._api, candidate.pod)
@@ -120,7 +126,9 @@ class Mover(Undoer):
             if (why := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
                 return str(why)
             try:
-                detaching.detach(self._api, raw, move=self._mark(record), deadline=surge_of(record).deadline)
+                detaching.detach(
+                    self._api, raw, move=self._mark(record), deadline=surge_of(record).deadline, stand_in=stand_in
+                )
             except Conflict:
                 continue
             return None
@@ -170,7 +178,7 @@ class Mover(Undoer):
             return record, moves.after_refusal(step, refusal, state)
         try:
             # Always written: that it succeeds proves that no other leader has touched the move.
-            record = self._keeper.update(moves.in_phase(step, SurgePhase.EVICTING))
+            record = self._keeper.update(moves.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now()))
         except ApiError as error:
             return record, moves.after_refusal(step, Refusal(READABLE, f"the record was not written: {error}"), state)
         evictor = ApiEvictor(
@@ -180,8 +188,11 @@ class Mover(Undoer):
             ),
             halted=lambda _: self._controls.check(replace(candidate, needs_extender=False), state.context.policy),
         )
-        answer = evictor.evict_detached(candidate.pod, replacement=pods[step.verification.replacement_uid or ""])
-        return record, self._after_answer(replace(record, answer=str(answer)), answer, state)
+        answer = evictor.evict_detached(candidate.pod, replacement=pods.get(step.verification.replacement_uid or ""))
+        # An answer settles this call, but not an earlier one.
+        called_at = surge_of(record if answer.kind is AnswerKind.UNKNOWN else step).called_at
+        answered = moves.in_phase(replace(record, answer=str(answer)), SurgePhase.EVICTING, called_at=called_at)
+        return record, self._after_answer(answered, answer, state)
 
     def _after_answer(self, record: EvictionRecord, answer: EvictionAnswer, state: MoveState) -> EvictionRecord:
         if answer.state is RecordState.ACCEPTED:

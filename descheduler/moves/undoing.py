@@ -1,29 +1,98 @@
 """Reattaches detached pods to their ReplicaSets.
 
-This needs no policy, so it works even when the rest of the descheduler cannot run.
+`policies/eviction/undoing.py` says when that is safe. This needs no policy, so it works even when the rest of the
+descheduler cannot run.
 """
 
 import logging
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import Final
 
+from descheduler.evictor import AnswerKind, ApiEvictor
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from policies.eviction import moves
 from policies.eviction.moves import surge_of
+from policies.eviction.undoing import Risk, find_risk
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
-from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
+from sources.kube.api import ApiError, Conflict, KubeApi, NotFound, ServerTime, StatusError, TimedApi, may_evict
+from sources.kube.decode_fields import MalformedObject
+from sources.kube.replicas import read_replica_set
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Reattachment:
+    """What became of an attempt to give a pod back.
+
+    `obstacle` says why the pod is still detached. `evicted` names the replacement if it had to be evicted first.
+    """
+
+    patched: bool = False
+    obstacle: str = ""
+    evicted: str = ""
+
+
+def reattach(  # the pod, its move and the caller's state
+    api: KubeApi,
+    pod: Pod,
+    *,
+    move: str,
+    record: EvictionRecord | None,
+    now: Callable[[], float],
+    leads: Callable[[], bool],
+) -> Reattachment:
+    """Give back a pod that the surge `move` has detached, unless its ReplicaSet might then delete the wrong pod.
+
+    Raises:
+        ApiError, MalformedObject: the pod may still be detached.
+    """
+    evicted = ""
+    for _ in range(detaching.ATTEMPTS):
+        raw = detaching.read_detached(api, pod, move=move)
+        if raw is None:
+            return Reattachment(evicted=evicted)
+        risk = find_risk(read_replica_set(api, raw, now=now()), record)
+        if risk is not None:
+            detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
+        if risk is not None and not _cheapen(api, risk):
+            if risk.evict is None or may_evict(api, pod.namespace) is False:
+                return Reattachment(obstacle=risk.message)
+            answer = ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost").evict(risk.evict)
+            if answer.kind is not AnswerKind.ACCEPTED:
+                return Reattachment(obstacle=f"{risk.message}, which could not be evicted: {answer}")
+            _LOG.info("evicted the replacement %s, to give back %s", risk.evict, pod)
+            evicted = risk.evict.name
+        # At once, before the ReplicaSet's next pod can start.
+        with suppress(Conflict, NotFound):
+            detaching.attach(api, raw)
+            return Reattachment(patched=True, evicted=evicted)
+    return Reattachment(obstacle="it keeps changing")
+
+
+def _cheapen(api: KubeApi, risk: Risk) -> bool:
+    """Return whether a deletion cost has made the replacement the ReplicaSet's choice."""
+    if risk.cheapen is None:
+        return False
+    try:
+        detaching.cheapen(api, risk.cheapen)
+    except StatusError as error:
+        _LOG.debug("failed to set the deletion cost of %s: %s", risk.cheapen, error)
+        return False
+    return True
+
+
 class Undoer:
-    """Undoes surges and updates their eviction records, which are in `namespace`."""
+    """Undoes surges and updates their eviction records, which are in `namespace`.
+
+    `stalled` says, by a pod's UID, why the last attempt left it detached.
+    """
 
     def __init__(
         self, api: KubeApi, *, keeper: LedgerKeeper, clock: Clock, namespace: str, leads: Callable[[], bool]
@@ -33,6 +102,7 @@ class Undoer:
         self._keeper = keeper
         self._namespace = namespace
         self._leads = leads
+        self.stalled: dict[str, str] = {}
 
     def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
         """Undo every surge in the cluster, including surges that other Bayplan installations started.
@@ -43,29 +113,37 @@ class Undoer:
             ApiError: the pods could not be listed.
         """
         before = detaching.list_detached(self._api)
-        with suppress(LedgerUnreadable):
-            for record in self._keeper.read().records:
-                if record.surging:
-                    self.give_back(record, Cause.HALTED, message)
+        records = self._read_records() or {}
+        for record in records.values():
+            if record.surging:
+                self.give_back(record, Cause.HALTED, message)
         for pod in before:
-            self._restore(pod, move=pod.detached.move if pod.detached else "")
+            move = pod.detached.move if pod.detached else ""
+            if move not in records or not records[move].surging:
+                self._restore(pod, move=move, record=records.get(move))
         left = detaching.list_detached(self._api)
         return [pod for pod in before if pod.uid not in {other.uid for other in left}], left
 
     def give_back(self, record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
-        """Undo a surge. If its pod cannot be patched, the surge stays open in the GivingBack phase."""
+        """Undo a surge. If its pod cannot be given back, the surge stays open in the GivingBack phase."""
         if not record.surging:
-            self._restore(_pod_of(record), move=self._mark(record))
+            self._restore(_pod_of(record), move=self._mark(record), record=record)
             return record
         begun = surge_of(record).phase is SurgePhase.GIVING_BACK
         return self._undo(record, record if begun else moves.giving_back(record, cause, message))
 
     def _undo(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
-        # The pod is given back even if the record cannot be written: that is always safe, and fences the eviction.
+        # The pod is given back even if the record cannot be written, as that fences the eviction.
         stored = self._store(record, step)
-        if self._restore(_pod_of(record), move=self._mark(record)) is None or not stored.surging:
+        result = self._restore(_pod_of(record), move=self._mark(record), record=stored)
+        if result is None or not stored.surging:
             return stored
-        step = replace(step, resource_version=stored.resource_version)
+        if surge_of(stored).phase is not SurgePhase.GIVING_BACK:
+            step = moves.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
+        step = replace(step, resource_version=stored.resource_version, at=stored.at)
+        step = moves.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
+        if result.obstacle:
+            return self._store(stored, step)
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
@@ -76,30 +154,41 @@ class Undoer:
         pods = list(pods)
         if not pods or not self._leads():
             return []
-        moving: set[str] | None
-        # Read after the pods: a record is written before its pod is marked.
-        try:
-            moving = {self._mark(record) for record in self._keeper.read().records if record.surging}
-        except LedgerUnreadable:
-            moving = set() if halted else None
+        records = self._read_records()  # after the pods: a record is written before its pod is marked
+        known = records or {}
+        moving = None if records is None and not halted else {mark for mark, one in known.items() if one.surging}
         given_back = []
         for pod in pods:
             marks = pod.detached
             if marks is None:
                 continue
             stray = moves.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
-            if stray and self._restore(pod, move=marks.move):
+            result = self._restore(pod, move=marks.move, record=known.get(marks.move)) if stray else None
+            if result is not None and result.patched:
                 _LOG.warning("reattached %s, which was detached but not part of any surge", pod)
                 given_back.append(pod)
         return given_back
 
-    def _restore(self, pod: Pod, *, move: str) -> bool | None:
-        """Reattach a pod. Return True if it was patched, False if there was no need, and None on failure."""
+    def _read_records(self) -> dict[str, EvictionRecord] | None:
+        """Return the records by the mark that their pods get, or None if they cannot be read."""
         try:
-            return detaching.give_back(self._api, pod, move=move)
-        except ApiError as error:
+            return {self._mark(record): record for record in self._keeper.read().records}
+        except LedgerUnreadable:
+            return None
+
+    def _restore(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
+        """Reattach a pod. Return None if a request failed."""
+        before = self.stalled.pop(pod.uid, "")
+        try:
+            result = reattach(self._api, pod, move=move, record=record, now=self._server_time.now, leads=self._leads)
+        except (ApiError, MalformedObject) as error:
             _LOG.warning("failed to give back %s: %s", pod, error)
             return None
+        if result.obstacle:
+            self.stalled[pod.uid] = result.obstacle
+            if result.obstacle != before:
+                _LOG.warning("%s stays detached: %s", pod, result.obstacle)
+        return result
 
     def _store(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
         """Write `step`, the updated record, unless someone else has changed the record. Return the stored record."""

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Final
 
 from descheduler import evictor
-from descheduler.ledger.keeper import SETTLES_AFTER, Ledger, LedgerUnreadable
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable
 from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
@@ -40,6 +40,7 @@ from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.values.evictions import SETTLES_AFTER
 from policies.values.formatting import format_duration
 from policies.values.plans import Plan, PlanPhase
 from policies.values.pods import Pod

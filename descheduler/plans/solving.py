@@ -274,7 +274,9 @@ class RequestSolver:
             return None  # only the next cycle can tell whether the node still needs relief
         question = replace(
             first,
-            context=replace(context, surge_obstacle=first.context.surge_obstacle),
+            context=replace(
+                context, surge_obstacle=first.context.surge_obstacle, autoscaler_of=first.context.autoscaler_of
+            ),
             time_limit=min(first.time_limit, REPAIR_SECONDS),
             solved=SolvedStates(),
             measured=first.measured if self._fresh else NOTHING_MEASURED,
@@ -325,7 +327,7 @@ class RequestSolver:
         context = deps.load.context(
             cluster, ledger, self.loaded.policy, own_namespace=deps.namespace, observing=observing
         )
-        context = replace(context, surge_obstacle=deps.mover().obstacle)
+        context = deps.mover().inform(context)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
         if not pending and self.request.trigger == PERIODIC:  # the usual case, and building the problem is expensive

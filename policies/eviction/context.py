@@ -20,6 +20,7 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.sightings import Sightings
 from policies.values.signals import NodeStanding
+from policies.values.surges import Autoscaler
 
 
 class VictimIndex:
@@ -73,7 +74,8 @@ class EvictionContext:
     are among these nodes. `controls` says whether evictions are paused, which extenders are live and whether the newest
     policy was rejected. `idle` names the workloads (`namespace/name`) that use almost no CPU. `surge_obstacle` looks
     for obstacles to a surge that are not visible in a snapshot. It is called only for pods that would otherwise be
-    chosen. `beside_plan` narrows a candidate's destinations to those that the running plan leaves it.
+    chosen, as is `autoscaler_of`. `beside_plan` narrows a candidate's destinations to those that the running plan
+    leaves it.
     """
 
     cluster: Cluster
@@ -97,6 +99,7 @@ class EvictionContext:
     heating: frozenset[str] = frozenset()  # overloaded nodes whose debounce has yet to pass
     expected: ExpectedUse = field(default_factory=ExpectedUse, repr=False, compare=False)
     surge_obstacle: Callable[[Pod], str | None] = field(default=lambda _: None, repr=False, compare=False)
+    autoscaler_of: Callable[[WorkloadRef], Autoscaler | None] = field(default=lambda _: None, repr=False, compare=False)
     beside_plan: Callable[[Candidate, Sequence[str]], Sequence[str] | Refusal] | None = field(
         default=None, repr=False, compare=False
     )

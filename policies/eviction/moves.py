@@ -12,25 +12,24 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.rails.surge import why_opted_out, why_unavailable
+from policies.eviction.rails.surge import strategy_objections, why_opted_out, why_unavailable
+from policies.eviction.undoing import choose_replacement
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
 from policies.scope import sick_nodes
 from policies.values.cluster import Workload, why_unusable
-from policies.values.evictions import CLOCKS_APART, Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
-from policies.values.pods import Pod
+from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
+from policies.values.pods import Phase, Pod
 from policies.values.surges import Cause, Detachment, Surge, SurgePhase
 
 # Seconds; arbitrary: long enough for a hold of the extender, too short for an autoscaler to add a node for nothing.
 UNSCHEDULABLE_FOR: Final = 30.0
-# Seconds after binding; arbitrary: by then the kubelet has retried four times.
-_BROKEN_FOR: Final = 120.0
-_BROKEN_STATES: Final = frozenset(
-    {"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError", "CrashLoopBackOff"}
-)
+_FIRST_STATUS_WITHIN: Final = 5.0  # seconds between a pod's start time and its first conditions; arbitrary
+_STILL_DETACHED: Final = "; the pod stays detached: "
 EVICTION_API: Final = "eviction-api"
 PLAN_ACTIVE: Final = "plan-active"
 _TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE}
@@ -42,7 +41,7 @@ _Reason: TypeAlias = tuple[Cause, str]
 class MoveState:
     """The inputs needed to advance a surge by one step.
 
-    The context's cluster only has to contain the workload, its pods and their nodes. `failure` is why the ReplicaSet
+    The context's cluster contains only the workload, its templates, pods and nodes. `failure` is why the ReplicaSet
     cannot create a pod. `troubled` holds the nodes that are unsuitable as destinations. `rules` names the enabled
     rules; it is None for a plan's surge, which ends with its plan.
     """
@@ -59,7 +58,7 @@ def surge_of(record: EvictionRecord) -> Surge:
     return record.surge
 
 
-def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> Surge:
+def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "", autoscaled: bool = True) -> Surge:
     """Return the initial surge state for a candidate's eviction record."""
     workload, eviction = context.workload(candidate), context.policy.eviction
     strategy = None if workload is None else workload.strategy
@@ -72,6 +71,8 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
         generation=strategy.generation if strategy else 0,
         plan=plan,
         confined=bool(replacement.constraints.spread),
+        replicas=(workload.wanted or 0) if workload else 0,
+        autoscaled=autoscaled,
     )
 
 
@@ -85,12 +86,21 @@ def giving_back(record: EvictionRecord, cause: Cause, message: str) -> EvictionR
     return in_phase(record, SurgePhase.GIVING_BACK, cause=cause, message=message)
 
 
+def after_undoing(record: EvictionRecord, *, obstacle: str, evicted: str) -> EvictionRecord:
+    """Return a copy of a record that says why its pod is still detached, or which replacement was evicted for it."""
+    message = surge_of(record).message.partition(_STILL_DETACHED)[0]
+    message += f"; the replacement {evicted} was evicted" if evicted else ""
+    message += _STILL_DETACHED + obstacle if obstacle else ""
+    return in_phase(record, SurgePhase.GIVING_BACK, message=message, stalled=bool(obstacle))
+
+
 def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionRecord:
     """Return a copy of a record in a final phase. Only the Done phase counts as an eviction."""
     record = replace(record, at=now, ended_at=now)
     if phase is not SurgePhase.DONE:
         return replace(in_phase(record, phase), state=RecordState.REFUSED)
-    seen = replace(record.verification, landing=Landing.MOVED)
+    replaced = record.verification.replacement_uid is not None
+    seen = replace(record.verification, landing=Landing.MOVED if replaced else Landing.SCALED_DOWN)
     return replace(in_phase(record, phase, cause=None, message=""), state=RecordState.ACCEPTED, verification=seen)
 
 
@@ -109,7 +119,7 @@ def next_step(record: EvictionRecord, state: MoveState) -> EvictionRecord:
         gone = giving_back(record, Cause.POD_ENDED, "the pod ended or was deleted")
         return ended(gone, SurgePhase.ABANDONED, now=context.now)
     if surge.phase is SurgePhase.GIVING_BACK:
-        return record
+        return _while_giving_back(record, pod, state)
     if pod.detached is None:
         # Not NOT_DETACHED, which uses no limit: the patch of a leader that froze may still arrive.
         why = (
@@ -216,6 +226,15 @@ def _while_blind(record: EvictionRecord, context: EvictionContext) -> EvictionRe
     return in_phase(record, phase) if reason is None else giving_back(record, *reason)
 
 
+def _while_giving_back(record: EvictionRecord, pod: Pod, state: MoveState) -> EvictionRecord:
+    """Finish a move after all, if it could not be undone and the stop has been lifted."""
+    surge = surge_of(record)
+    if pod.detached is None or not surge.stalled or surge.cause is not Cause.HALTED:
+        return record
+    step = _while_detached(in_phase(record, SurgePhase.DETACHED, cause=None, stalled=False), pod, state)
+    return step if surge_of(step).phase is SurgePhase.LANDED or surge_of(step).cause is Cause.POD_ENDED else record
+
+
 def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> EvictionRecord:
     context = state.context
     candidate = candidate_of(record, pod)
@@ -229,10 +248,13 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
         or next(_objections(record, candidate, workload, context), None)
         or _bad_landing(record, new, state)
     )
-    record = _with_replacement(record, new)
+    record = _with_traits(_with_replacement(record, new), pod, new, workload)
     if reason is not None:
         return giving_back(record, *reason)
-    waiting = _why_waiting(new, workload, state)
+    waiting = _why_waiting(surge_of(record), new, workload, context)
+    if waiting is None and new is None:
+        seen = replace(record.verification, replacement=None, replacement_uid=None, node=None, ready_at=None)
+        record = replace(record, verification=seen)
     evicting = surge_of(record).phase is SurgePhase.EVICTING
     if waiting is not None and evicting and pod.ready:
         # A call may still be under way, or a frozen leader about to make it. Only a write to the pod makes it fail.
@@ -243,7 +265,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
         # The ReplicaSet deletes its unready pod first, so the replacement stays.
         return giving_back(record, Cause.POD_ENDED, "the replacement is Ready, but the old pod is no longer Ready")
     # An unready pod that is given back would outrank a replacement that is still starting.
-    reason = (_drain(record, context) or _hopeless(new, state)) if pod.ready else None
+    reason = (_drain(record, context) or _hopeless(new, state) or _runaway(record, new)) if pod.ready else None
     if reason is None and context.now >= surge_of(record).deadline:
         reason = waiting[0], f"timed out: {waiting[1]}"
     return in_phase(record, SurgePhase.DETACHED, message=waiting[1]) if reason is None else giving_back(record, *reason)
@@ -268,8 +290,13 @@ def _rule_is_off(record: EvictionRecord, state: MoveState) -> _Reason | None:
 def _objections(
     record: EvictionRecord, candidate: Candidate, workload: Workload, context: EvictionContext
 ) -> Iterator[_Reason]:
-    if workload.strategy is None or workload.strategy.generation != surge_of(record).generation:
-        yield Cause.WORKLOAD_CHANGED, f"{workload.ref} was scaled, rolled out or edited"
+    strategy, owner = workload.strategy, candidate.pod.owner
+    if strategy is None or strategy.generation != surge_of(record).generation:
+        # Only a ReplicaSet that has replicas has a template.
+        if strategy is None or owner is None or context.cluster.templates.keys() != {owner.uid} or not workload.wanted:
+            yield Cause.WORKLOAD_CHANGED, f"{workload.ref} was {'rolled out' if workload.wanted else 'scaled to zero'}"
+        else:
+            yield from ((Cause.WORKLOAD_CHANGED, why) for why in strategy_objections(workload, strategy))
     if (veto := check_vetoes(candidate, context)) is not None:
         yield Cause.HALTED, veto.message
     if (why := why_opted_out(candidate.pod, workload)) is not None:
@@ -277,19 +304,16 @@ def _objections(
 
 
 def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext) -> Pod | None:
-    """Return the replacement that the ReplicaSet created for this move.
-
-    The pod named in the record is preferred. Otherwise the earliest new pod is chosen.
-    """
+    """Return the replacement that the ReplicaSet created for this move."""
     known, since = record.verification.replacement_uid, surge_of(record).started_at
     taken = {other.verification.replacement_uid for other in context.records if other.name != record.name}
     new = (
         pod
         for pod in context.view.pods_in(record.workload)
         if pod.owner == old.owner and pod.detached is None and not pod.terminating
-        if pod.uid == known or (pod.uid not in taken and pod.created_at >= since - CLOCKS_APART)
+        if pod.uid == known or pod.uid not in taken
     )
-    return min(new, key=lambda pod: (pod.uid != known, pod.created_at < since, pod.created_at, pod.name), default=None)
+    return choose_replacement(new, known=known, since=since)
 
 
 def _with_replacement(record: EvictionRecord, new: Pod | None) -> EvictionRecord:
@@ -298,6 +322,23 @@ def _with_replacement(record: EvictionRecord, new: Pod | None) -> EvictionRecord
     ready_at = new.ready_since if new.ready else None
     seen = replace(record.verification, replacement=new.name, replacement_uid=new.uid, node=new.node, ready_at=ready_at)
     return replace(record, verification=seen)
+
+
+def _with_traits(record: EvictionRecord, old: Pod, new: Pod | None, workload: Workload) -> EvictionRecord:
+    """Note what the surge shows about its workload, for `surge_history.py`."""
+    surge, runs = surge_of(record), new is not None and new.phase is Phase.RUNNING
+    grew = runs and surge.autoscaled and workload.wanted == surge.replicas + surge.added + 1
+    standby = runs and old.ready and workload.wanted == 1 and new is not None and _stands_by(new)
+    return in_phase(record, surge.phase, added=surge.added + grew, standby=standby)
+
+
+def _stands_by(pod: Pod) -> bool:
+    """Return whether a running pod shows no fault, except that its own readiness probe has never succeeded."""
+    if pod.ready or pod.health is None or pod.health.of({"main"}):
+        return False
+    first_status = (pod.started_at or pod.created_at) + _FIRST_STATUS_WITHIN
+    readiness = (one for one in pod.health.conditions if one.type in {"Ready", "ContainersReady"})
+    return all(one.status != "True" and (one.since or 0.0) <= first_status for one in readiness)
 
 
 def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _Reason | None:
@@ -320,19 +361,30 @@ def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _
     return None
 
 
-def _why_waiting(new: Pod | None, workload: Workload, state: MoveState) -> _Reason | None:
+def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: EvictionContext) -> _Reason | None:
     """Return what the move is waiting for, and the cause to record if it times out."""
-    context = state.context
+    wanted, eviction = workload.wanted or 0, context.policy.eviction
+    # Replicas that were added since the start need not be awaited: they would not be Ready without the move either.
+    why = why_unavailable(replace(workload, wanted=min(wanted, surge.replicas or wanted)), context.view)
     if new is None:
-        return Cause.NOT_CREATED, "the ReplicaSet has not created a replacement"
+        scaled_away = wanted < surge.replicas and why is None
+        return None if scaled_away else (Cause.NOT_CREATED, "the ReplicaSet has not created a replacement")
     if new.node is None:
         return Cause.UNSCHEDULABLE, f"{new.name} is not scheduled"
     if not new.ready or new.ready_since is None:
-        return Cause.NOT_READY, f"{new.name} is not Ready"
-    if (ready_for := context.policy.eviction.ready_for) > max(0.0, context.now - new.ready_since):
-        return Cause.NOT_READY, f"{new.name} has been Ready for less than {ready_for:.0f} s"
-    why = why_unavailable(workload, context.view)
+        return Cause.NOT_READY, f"{new.name} is not Ready{', though it runs without a fault' * surge.standby}"
+    # An autoscaler that counts the old pod adds replicas until it is gone, so it goes once a plain eviction would do.
+    hurried = surge.added and len(context.view.ready_in(workload.ref)) >= max(2, eviction.min_ready_replicas)
+    if not hurried and eviction.ready_for > max(0.0, context.now - new.ready_since):
+        return Cause.NOT_READY, f"{new.name} has been Ready for less than {eviction.ready_for:.0f} s"
     return None if why is None else (Cause.REFUSED, why)
+
+
+def _runaway(record: EvictionRecord, new: Pod | None) -> _Reason | None:
+    """Return a reason to undo the surge if each added replica seems to make an autoscaler add the next."""
+    if surge_of(record).added <= 1 or (new is not None and new.ready):
+        return None
+    return Cause.WORKLOAD_CHANGED, f"{record.workload} keeps growing, as if an autoscaler counted the extra pod"
 
 
 def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
@@ -340,9 +392,8 @@ def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
     if new is None:
         failure = state.failure
         return None if failure is None else (Cause.NOT_CREATED, f"the ReplicaSet cannot create a pod: {failure}")
-    states = [one.state for one in new.health.of({"main", "init"}) if one.state in _BROKEN_STATES] if new.health else []
-    if states and not new.ready and new.bound_at is not None and state.context.now - new.bound_at >= _BROKEN_FOR:
-        return Cause.NOT_READY, f"{new.name} is in {states[0]}"
+    if (broken := why_broken(new, state.context.now)) is not None:
+        return Cause.NOT_READY, broken
     stuck_since = None if new.node or new.nominated_node else new.unschedulable_since
     if stuck_since is None or state.context.now - stuck_since < UNSCHEDULABLE_FOR:
         return None
@@ -352,7 +403,8 @@ def _hopeless(new: Pod | None, state: MoveState) -> _Reason | None:
 def _drain(record: EvictionRecord, context: EvictionContext) -> _Reason | None:
     """Return a reason to undo the surge if its source node is being drained.
 
-    A detached pod has no controller, so it would block the drain.
+    A detached pod without a controller would block the drain.
     """
-    why = context.view.unusable.get(record.node)
+    pod = context.cluster.pods.get(record.pod_uid)
+    why = None if pod and pod.detached and pod.detached.controlled else context.view.unusable.get(record.node)
     return None if why is None else (Cause.DRAIN, f"node {record.node} is {why}")

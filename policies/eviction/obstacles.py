@@ -11,7 +11,7 @@ from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Hold, Reads, rails_for
 from policies.eviction.rails.pod import check_vetoes
-from policies.eviction.rails.surge import why_no_surge
+from policies.eviction.rails.surge import why_evict_instead, why_no_surge
 from policies.eviction.rules.analysis import (
     SignalAnalysis,
     analyse_signals,
@@ -91,6 +91,7 @@ class EvictionVerdict:
     refusals: tuple[Refusal, ...]
     destination: str | None
     no_surge: str | None = None  # why its replacement would not start first
+    surge_drawback: str | None = None  # why a plain eviction is preferred, although it could surge
 
     @property
     def obstacles(self) -> frozenset[str]:
@@ -123,13 +124,15 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         refusals = (answer,) if isinstance(answer, Refusal) else ()
     near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
+    no_surge = why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
     return EvictionVerdict(
         proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
         wanted=wanted,
         declined=() if wanted else tuple(one for one in near if one.refusal is not None),
         refusals=refusals,
         destination=destination,
-        no_surge=_why_no_surge(candidate, context),
+        no_surge=no_surge,
+        surge_drawback=None if no_surge else why_evict_instead(candidate, context),
     )
 
 
@@ -139,10 +142,6 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
     rails = (rail for rail in rails_for(candidate) if rail.reads <= known)
     return (one.refusal for one in find_protections(candidate, context, rails, surge_first=True) if one.hold)
-
-
-def _why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
-    return why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
 
 
 def _by_rails(case: EvictionCase, context: EvictionContext, candidate: Candidate) -> Victim | Refusal:

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.surge import NO_SURGE, why_no_surge
+from policies.eviction.rails.surge import NO_SURGE, why_evict_instead, why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -67,7 +67,12 @@ def order_surges(
     `surge_only` holds the UIDs of pods that may move only by a surge. The result is the reordered plan, together with
     the steps of any such pods that cannot surge. A plan with such steps must not be carried out.
     """
-    able = {step.uid for step in plan.disruptions if can_surge(step, context)}
+    able = {
+        step.uid
+        for step in plan.disruptions
+        if can_surge(step, context)
+        if step.uid in surge_only or not why_evict_instead(_candidate_of(step, context), context)
+    }
     if not able:
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
     room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
@@ -95,8 +100,12 @@ def order_surges(
 
 def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
     """Return whether a step could surge if its target had room."""
-    candidate = Candidate(pod=context.cluster.pods[step.uid], node=step.source or "", rule=RULE, reason="")
+    candidate = _candidate_of(step, context)
     return step.target is not None and not (why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod))
+
+
+def _candidate_of(step: PlanEntry, context: EvictionContext) -> Candidate:
+    return Candidate(pod=context.cluster.pods[step.uid], node=step.source or "", rule=RULE, reason="")
 
 
 def why_order_fails(plan: Plan, context: EvictionContext) -> str | None:

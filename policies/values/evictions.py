@@ -11,6 +11,8 @@ from policies.values.surges import FINAL_PHASES, Cause, Surge
 
 # API servers' clocks differ and timestamps are whole seconds, so a replacement may look older than its record.
 CLOCKS_APART: Final = 2.0
+# kube-apiserver times out a request after 60 s; an arbitrary 10 s more allows for clock skew and slow connections.
+SETTLES_AFTER: Final = 70.0
 # Begins the reason of an observed eviction whose pod is out of scope by its scheduler name alone.
 ONLY_IF: Final = "only if placed by "
 DEFAULT_GRACE: Final = 30.0  # Kubernetes' default grace period

@@ -1,26 +1,39 @@
 """Types and labels for surges. A surge is a move that starts the replacement before evicting the old pod."""
 
+from collections.abc import Container
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
 TEMPLATE_HASH: Final = "pod-template-hash"
 DETACHED: Final = "bayplan.dev/detached"  # a label, whose value is the template hash that was taken off
+# The same under the extended fence. Cilium leaves every label that begins like the hash out of a pod's identity.
+DETACHED_HASH: Final = f"{TEMPLATE_HASH}.{DETACHED}"
+DETACHED_LABELS: Final = (DETACHED, DETACHED_HASH)
+DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
+LOWEST_COST: Final = -(2**31)
 MOVE: Final = "bayplan.dev/move"
 MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"
 SURGE: Final = "bayplan.dev/surge"  # an annotation by which a workload opts out
+
+
+def find_mark(labels: Container[str]) -> str | None:
+    """Return the label that marks a pod as detached, or None."""
+    return DETACHED if DETACHED in labels else DETACHED_HASH if DETACHED_HASH in labels else None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Detachment:
     """The metadata that a surge puts on a pod when it detaches the pod from its ReplicaSet.
 
-    `move` is the `namespace/name` of the surge's record. `deadline` is 0 if it is missing from the pod.
+    `move` is the `namespace/name` of the surge's record. `deadline` is 0 if it is missing from the pod. `controlled`
+    means that the workload stands in as the pod's controller, so that a drain accepts it.
     """
 
     template_hash: str
     move: str = ""
     deadline: float = 0.0
+    controlled: bool = False
 
 
 class SurgePhase(StrEnum):
@@ -69,6 +82,11 @@ class Surge:
     `generation` is the Deployment's generation when the surge began. `plan` names the plan that drives the move, if
     any. `confined` means that the replacement must go to one of the record's `alternatives`, so that its topology
     spread still holds once the old pod is gone. `message` says what the move is waiting for, or why it ended.
+
+    `replicas` is the workload's size when the surge began, or 0 if that is unknown. `autoscaled` means that it may have
+    an autoscaler; `added` then counts the replicas that it gained, one at a time, while both pods ran. `standby` means
+    that a single replica's replacement runs without a fault but has never been Ready. `called_at` is the time of a call
+    to evict the old pod that has no answer, or 0. `stalled` means that the pod could not be given back safely.
     """
 
     phase: SurgePhase
@@ -79,6 +97,17 @@ class Surge:
     confined: bool = False
     cause: Cause | None = None
     message: str = ""
+    replicas: int = 0
+    autoscaled: bool = False
+    added: int = 0
+    standby: bool = False
+    called_at: float = 0.0
+    stalled: bool = False
+
+    @property
+    def stood_by(self) -> bool:
+        """Whether the surge failed as that of a program does which is Ready only while it is the leader."""
+        return self.standby and self.cause is Cause.NOT_READY
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -93,3 +122,20 @@ class Strategy:
     paused: bool = False
     min_ready_seconds: float = 0.0
     generation: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Autoscaler:
+    """A HorizontalPodAutoscaler. `memory_ratio` is the pods' memory as a share of its target, or 0 without a target."""
+
+    name: str
+    max_replicas: int
+    memory_ratio: float = 0.0
+
+    def keeps_extra_pod(self, replicas: int) -> bool:
+        """Return whether one more pod would make it add a replica for good.
+
+        It multiplies the ratio by the number of pods, and memory per pod does not fall when there are more. Its
+        tolerance is no protection, because a young pod pulls the average out of it.
+        """
+        return replicas < self.max_replicas and self.memory_ratio * (replicas + 1) > replicas

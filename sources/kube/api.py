@@ -306,17 +306,16 @@ def who_am_i(api: KubeApi) -> str | None:
 
 def may_evict(api: KubeApi, namespace: str) -> bool | None:
     """Return whether the caller may evict pods in a namespace ("" for all), or None if that cannot be determined."""
-    return _may(
-        api, {"namespace": namespace, "verb": "create", "group": "", "resource": "pods", "subresource": "eviction"}
-    )
+    return may(api, namespace=namespace, verb="create", group="", resource="pods", subresource="eviction")
 
 
 def may_patch_pods(api: KubeApi, namespace: str) -> bool | None:
     """Return whether the caller may patch pods in a namespace, or None if that cannot be determined."""
-    return _may(api, {"namespace": namespace, "verb": "patch", "group": "", "resource": "pods"})
+    return may(api, namespace=namespace, verb="patch", group="", resource="pods")
 
 
-def _may(api: KubeApi, attributes: dict[str, str]) -> bool | None:
+def may(api: KubeApi, **attributes: str) -> bool | None:
+    """Return whether the caller has the right that `attributes` describe, or None if that cannot be determined."""
     review = {
         "apiVersion": "authorization.k8s.io/v1",
         "kind": "SelfSubjectAccessReview",

@@ -162,6 +162,12 @@ def _encode_surge(surge: Surge) -> dict[str, Any]:
         "confined": surge.confined,
         "cause": surge.cause or "",
         "message": surge.message,
+        "replicas": surge.replicas,
+        "autoscaled": surge.autoscaled,
+        "added": surge.added,
+        "standby": surge.standby,
+        "calledAt": surge.called_at,
+        "stalled": surge.stalled,
     }
 
 
@@ -179,6 +185,12 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
         confined=bool(raw.get("confined")),
         cause=decode_enum(Cause, raw["cause"], Cause.HALTED) if raw.get("cause") else None,
         message=raw.get("message") or "",
+        replicas=int(raw.get("replicas") or 0),
+        autoscaled=bool(raw.get("autoscaled")),
+        added=int(raw.get("added") or 0),
+        standby=bool(raw.get("standby")),
+        called_at=float(raw.get("calledAt") or 0),
+        stalled=bool(raw.get("stalled")),
     )
 
 

@@ -34,7 +34,7 @@ from policies.values.resources import (
     total,
     whole,
 )
-from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH, Detachment
+from policies.values.surges import DETACHED, DETACHED_HASH, MOVE, MOVE_DEADLINE, TEMPLATE_HASH, Detachment
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
@@ -288,7 +288,7 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
     pod.labels = labels_of(metadata.get("labels"))
     pod.owner = controller_of(metadata)
-    if DETACHED in pod.labels:
+    if DETACHED in pod.labels or DETACHED_HASH in pod.labels:
         _read_marks(pod, metadata)
     pod.node = intern_or_none(spec.get("nodeName"))
     pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
@@ -318,15 +318,19 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
 def _read_marks(pod: Any, metadata: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
     """Restore a detached pod's template hash and owner, so that it still counts as part of its workload."""
     labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
-    template_hash = labels.pop(DETACHED)
+    controlled = DETACHED not in labels
+    template_hash = labels.pop(DETACHED_HASH if controlled else DETACHED)
     try:
         deadline = unix_seconds(annotations[MOVE_DEADLINE])
     except (KeyError, ValueError):
         deadline = 0.0
-    pod.detached = Detachment(template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline)
+    pod.detached = Detachment(
+        template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline, controlled=controlled
+    )
     pod.labels = labels_of({TEMPLATE_HASH: template_hash, **labels})
     former = [{**one, "controller": one["kind"] == "ReplicaSet"} for one in metadata.get("ownerReferences") or ()]
-    pod.owner = pod.owner or controller_of({"ownerReferences": former})
+    if controlled or pod.owner is None:
+        pod.owner = controller_of({"ownerReferences": former})
 
 
 def _frozen(draft: Any) -> Pod:  # noqa: ANN401  # a `_PodDraft`

@@ -31,6 +31,7 @@ class Surroundings:
     selectors: Mapping[str, LabelSelector]
     controllers: Mapping[str, LabelSelector]
     full_quota: str | None
+    has_network_policies: bool = False
 
 
 def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
@@ -47,7 +48,8 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
     selectors: dict[str, LabelSelector] = {}
     for raw in items("/api/v1", "services"):
         selectors |= decode_checked(_service_selector, raw)
-    for raw in items("/apis/networking.k8s.io/v1", "networkpolicies"):
+    network_policies = items("/apis/networking.k8s.io/v1", "networkpolicies")
+    for raw in network_policies:
         selectors |= decode_checked(lambda policy: dict(_network_selectors(policy)), raw)
     sets = listing.list_kind(api, listing.REPLICA_SETS, path=ObjectQuery(listing.REPLICA_SETS, namespace).path)
     quotas = items("/api/v1", "resourcequotas")
@@ -56,6 +58,7 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
         selectors=selectors,
         controllers={str(one.workload.ref): one.selector for one in sets.values.values() if one.selector is not None},
         full_quota=next(filter(None, shortfalls), None),
+        has_network_policies=bool(network_policies),
     )
 
 
@@ -99,6 +102,9 @@ class MoveReader:
             if listed.skipped:
                 unreadable[query.kind.name] = f"malformed: {'; '.join(listed.skipped.values())}"
         replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)
+        if replica_set is not None:  # another workload's ReplicaSets may have the same labels
+            sets = stores[listing.REPLICA_SETS.name].items()
+            stores[listing.REPLICA_SETS.name] = {key: one for key, one in sets if one.owner == replica_set.owner}
         cluster = assemble_cluster(stores, now=self._server_time.now(), unreadable=unreadable, skipped={})
         return cluster, None if replica_set is None else replica_set.failure
 
@@ -110,6 +116,9 @@ class MoveReader:
         for kind, ref in ((listing.DEPLOYMENTS, record.workload), (listing.REPLICA_SETS, record.controller)):
             if ref is not None:
                 yield named(kind, ref.name, ref.namespace)
+        workload = _controller(stores, listing.DEPLOYMENTS.name, record.workload)
+        if workload is not None and workload.selector is not None and _was_edited(workload, record):
+            yield ObjectQuery(listing.REPLICA_SETS, record.namespace, labels=selector_query(workload.selector))
         replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)
         if replica_set is not None and replica_set.selector is not None:
             yield ObjectQuery(listing.PODS, record.namespace, labels=selector_query(replica_set.selector))
@@ -118,6 +127,11 @@ class MoveReader:
         known, pods = record.verification.replacement_uid, stores[PODS].values()
         new = (pod.node or pod.nominated_node for pod in pods if pod.uid == known or pod.created_at >= since)
         yield from (named(listing.NODES, name) for name in sorted({record.node, *filter(None, new)}))
+
+
+def _was_edited(controller: PodController, record: EvictionRecord) -> bool:
+    strategy = controller.workload.strategy
+    return strategy is not None and record.surge is not None and strategy.generation != record.surge.generation
 
 
 def _controller(stores: Mapping[str, Mapping[str, Any]], kind: str, ref: WorkloadRef | None) -> PodController | None:

@@ -3,29 +3,49 @@
 import pytest
 
 from policies.values.surges import DETACHED, MOVE_DEADLINE
+from sources.kube.api import ApiResponse, NotFound
+from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import rfc3339
+from sources.kube.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import rendered
+from tests.manifests import DEPLOY, NAMESPACE, documents, rendered
 from tests.raw import raw_pod
+
+GROUP = {"kind": "APIResourceList"}
+EXTENDED = {FENCE_PATH: documents(DEPLOY / "components/surge-extended/fence.yaml")[0]}
+REFUSED = {"pod": "shop/web", "message": "no surge: a dry run of the patch failed: 403 cannot set an ownerRef"}
+REPORT = {reports_path(NAMESPACE, "descheduler"): {"status": {"lastRun": {"decisions": [REFUSED]}}}}
 
 
 class Surging(FakeInstallation):
     """An installation with the component, but for some kinds of its objects."""
 
-    def __init__(self, *, enabled=True, mode="enforce", without=()):
+    def __init__(self, *, enabled=True, mode="enforce", without=(), served=()):
         super().__init__(eviction={"mode": mode, "surge": {"enabled": enabled}})
+        self.served = dict(served)
         self.objects += [raw for raw in rendered("components/surge") if raw["kind"] not in without]
 
     def request(self, method, path, **options):
         """Answer as the fake does, which forms every plural with an s."""
+        if path in self.served:
+            return ApiResponse(status=200, body=self.served[path])
+        if path in {CILIUM_PATH, OPENSHIFT_PATH}:
+            raise NotFound(404)
         return super().request(method, path.replace("policies", "policys"), **options)
 
 
 @pytest.mark.parametrize(
     ("installation", "expected"),
     [
-        ({}, "No problems found."),
+        ({}, "fix: set `surge.fence=extended` with Helm"),
+        ({"served": EXTENDED | {CILIUM_PATH: GROUP, OPENSHIFT_PATH: GROUP}}, "No problems found."),
+        ({"served": {OPENSHIFT_PATH: GROUP}}, "error [eviction] no pod can surge: OpenShift"),
+        (
+            {"served": {CILIUM_PATH: GROUP}},
+            "warning [eviction] under the basic fence, a surge changes its pod's Cilium",
+        ),
+        ({"served": REPORT}, "warning [eviction] shop/web cannot surge: a dry run of the patch failed: 403"),
         ({"enabled": False, "without": ["ClusterRoleBinding", "ValidatingAdmissionPolicy"]}, "No problems found."),
         ({"without": ["ClusterRoleBinding"]}, "error [eviction] eviction.surge is on, but single replicas cannot move"),
         ({"without": ["ClusterRoleBinding"], "mode": "observe"}, "warning [eviction] eviction.surge is on"),

@@ -11,6 +11,8 @@ from extender.page.timeline import describe_record
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged, timestamp
 from tests.bayplan.test_explain import POLICY
+from tests.descheduler.moves.test_moving import unready
+from tests.descheduler.moves.test_workloads import autoscale
 from tests.descheduler.surging import layout, pods, single, surge
 from tests.released.running import Cluster
 from tests.sources.http_fake import serve
@@ -75,6 +77,24 @@ def test_explain_names_a_service_that_prevents_a_surge(site):
     site.server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
 
     assert "not possible: Service pinned selects on pod-template-hash" in site.explain()
+
+
+def test_explain_names_an_autoscaler_that_would_keep_the_extra_pod(site):
+    autoscale(site)
+
+    assert "a plain eviction is preferred: HorizontalPodAutoscaler web" in " ".join(site.explain().split())
+
+
+def test_give_back_says_why_a_pod_stays_detached(site):
+    process = site.process()
+    for after in (0, 10):
+        process.run(after=after)
+    unready(site, pods(site)[0])
+
+    result = site.bayplan("give-back")
+
+    assert (result.exit_code, layout(site)) == (1, ["n1 detached unready", "n2"])
+    assert "is still detached: it is not Ready, and web-" in result.stdout
 
 
 def test_explain_offers_surging_for_a_single_replica(site, tmp_path):

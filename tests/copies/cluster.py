@@ -114,7 +114,9 @@ PODS = {
     "placeholder": {"priority": -10, "pauses": True, "grace_seconds": 0.0},
     "slow": {"grace_seconds": 600.0},
     "leaving": {"terminating": True},
-    "detached": {"detached": Detachment(template_hash="hash", move="bayplan-system/move", deadline=NOW + 60)},
+    "detached": {
+        "detached": Detachment(template_hash="hash", move="bayplan-system/move", deadline=NOW + 60, controlled=True)
+    },
     "crashing": {"ready": False, "ready_since": None, "health": CRASHING},
     "waiting": WAITING | {"unschedulable_since": OLD + 9, "unscheduled": "Unschedulable: full", "nominated_node": "n6"},
     "gated": WAITING | {"gated": True},

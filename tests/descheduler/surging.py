@@ -2,13 +2,13 @@
 
 from typing import Any
 
-from policies.values.surges import DETACHED
+from policies.values.surges import find_mark
 from simulator.cluster import deployment
 from simulator.kube.objects import Raw, merged
-from simulator.kube.rbac import Grant, Rights
+from simulator.kube.rbac import Grant, Rights, rights_of
 from simulator.kube.writes import is_ready
 from tests.descheduler.site import Site, policy
-from tests.manifests import rights
+from tests.manifests import DEPLOY, NAMESPACE, documents, rights
 
 PROBE = {"readinessProbe": {"tcpSocket": {"port": 80}}}
 
@@ -37,6 +37,20 @@ def single(*, replicas: int = 1, spec: Raw | None = None, **eviction: Any) -> Si
     return site
 
 
+def extend_fence(site: Site) -> Site:
+    """Install the component `surge-extended` for the processes that start from now on."""
+    folder = DEPLOY / "components/surge-extended"
+    site.server.put(documents(folder / "fence.yaml")[0])
+    more = rights_of(documents(folder / "rbac.yaml"), namespace=NAMESPACE, account="bayplan-descheduler")
+    site.rights = Rights((*site.rights.grants, *more.grants))
+    return site
+
+
+def names(site: Site, node: str | None = None) -> set[str]:
+    """Return the names of the pods that are not terminating, on one node or on all."""
+    return {raw["metadata"]["name"] for raw in pods(site) if node in {None, raw["spec"].get("nodeName")}}
+
+
 def pods(site: Site) -> list[Raw]:
     """Return the pods that are not terminating, oldest first."""
     staying = (raw for raw in site.server.all("pods") if "deletionTimestamp" not in raw["metadata"])
@@ -46,7 +60,7 @@ def pods(site: Site) -> list[Raw]:
 def layout(site: Site) -> list[str]:
     """Describe the pods as `n1`, `n1 detached` or `n2 unready`."""
     return [
-        f"{raw['spec'].get('nodeName')}{' detached' * (DETACHED in raw['metadata']['labels'])}"
+        f"{raw['spec'].get('nodeName')}{' detached' * bool(find_mark(raw['metadata']['labels']))}"
         + " unready" * (not is_ready(raw))
         for raw in pods(site)
     ]

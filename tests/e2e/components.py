@@ -1,5 +1,6 @@
 """Shipped components on a shared control plane: in force within a block, and no right is left behind after it."""
 
+import os
 from contextlib import contextmanager
 
 from controlplane.waiting import wait_until
@@ -9,6 +10,7 @@ from tests.manifests import DEPLOY
 
 _RIGHTS = {
     "surge": {"verb": "patch", "resource": "pods"},
+    "surge-extended": {"verb": "list", "group": "autoscaling", "resource": "horizontalpodautoscalers"},
     "consolidation": {"verb": "patch", "resource": "nodes"},
     "plan-nominate": {"verb": "patch", "resource": "pods", "subresource": "status"},
     "scalable-owners": {"verb": "get", "group": "apps.kruise.io", "resource": "clonesets", "subresource": "scale"},
@@ -22,6 +24,14 @@ def is_allowed(plane, account, **attributes):
     return plane.admin.create(_REVIEWS, {"spec": question})["status"]["allowed"]
 
 
+def _on_top_of_surge(plane, name):
+    folder = plane.run.folder / name
+    folder.mkdir(exist_ok=True)
+    components = [os.path.relpath(DEPLOY / "components" / one, folder) for one in ("surge", name)]
+    (folder / "kustomization.yaml").write_text(f"components: {components}")
+    return folder
+
+
 @contextmanager
 def component(plane, name):
     """Within the block, the descheduler's ServiceAccount has the right of a shipped component, fenced as shipped."""
@@ -29,7 +39,7 @@ def component(plane, name):
     def has_right():
         return is_allowed(plane, "bayplan-descheduler", **_RIGHTS[name])
 
-    folder = str(DEPLOY / "components" / name)
+    folder = str(_on_top_of_surge(plane, name) if name == "surge-extended" else DEPLOY / "components" / name)
     granted(plane, "descheduler")
     plane.kubectl("apply", "-k", folder)
     try:

@@ -7,7 +7,7 @@ from controlplane import objects
 from controlplane.objects import PodShape
 from controlplane.observer import Observer, controller
 from controlplane.waiting import never
-from tests.e2e.scenes import is_ready, node_of
+from tests.e2e.scenes import node_of
 from tests.e2e.surging import HASH, LANDING_TIMEOUT, READY_FOR, name_of
 
 ZONE = "topology.kubernetes.io/zone"
@@ -44,7 +44,7 @@ def is_given_back(case, cause, **rules):
     (surge,) = case.audit(**rules).surges
     assert surge.end == "given back"
     assert controller(case.current()) == controller(case.old)
-    assert [call for call in case.writes() if call.subresource == "eviction"] == []
+    assert name_of(case.old) not in [call.name for call in case.writes() if call.subresource == "eviction"]
     return move, surge.ended - surge.began
 
 
@@ -210,21 +210,27 @@ def deployment_is_scaled(case, variant):
 
     case.edit(replicas=variant)
 
-    assert case.ended()["cause"] == "workload-changed"
+    case.wait(lambda: len(case.pods()) != 3, "the ReplicaSet to be scaled")
     case.settle(variant)
+    assert case.ended()["phase"] == ("Done" if variant else "Undone")
     case.audit()
 
 
 @case_of()
-def autoscaler_adds_a_replica_for_the_extra_pod(case):
-    """As an HPA on memory does, once both pods are Ready. This control plane serves no resource metrics."""
-    case.probe(case.deploy(spec={"minReadySeconds": 10}).heat().replacement())
+def operator_rewrites_an_annotation(case):
+    case.deploy().heat().replacement()
 
-    case.api.patch(f"{case.deployment_path}/scale", {"spec": {"replicas": 2}})
+    edited = case.api.patch(case.deployment_path, {"metadata": {"annotations": {"example.org/reconciled": "1"}}})
 
-    case.ended()
-    case.settle(2)
-    case.audit()
+    assert edited["metadata"]["generation"] == 2
+    moves(case)
+
+
+@case_of()
+def second_copy_is_ready_only_as_the_leader(case):
+    is_given_back(case.deploy().heat(), "not-ready")
+
+    case.wait_refused("Ready only as the leader")
 
 
 @case_of()
@@ -309,7 +315,7 @@ def sibling_turns_unready(case, variant):
         case.probe(new)
 
     is_given_back(case, "refused" if variant else "not-ready", pending={case.app})
-    assert sum(map(is_ready, case.pods())) == 1 + variant
+    assert {*map(name_of, case.pods())} == {name_of(case.old), name_of(sibling)}
 
 
 def _by_hash(case):

@@ -32,6 +32,8 @@ _AUDITED = {
     "ReplicaSet": "/apis/apps/v1/replicasets",
     "StatefulSet": "/apis/apps/v1/statefulsets",
 }
+# No kubelet starts a pod in an instant, which an undo relies on once it has evicted the replacement.
+_STARTING = UNREADY | {"controlplane.test/starts-after": "2s"}
 _FINAL = {"Done", "Undone", "Abandoned"}
 _RULES = AuditRules(cluster=1, users=frozenset({USER}), outsiders=frozenset({"admin"}))
 
@@ -115,7 +117,7 @@ class Case:
         """Start the workload on the nodes that exist so far; `spec`, `container` and `pod` are merged into it."""
         if not self.source:
             self.node()
-        body = make(self.app, replicas, self.scene.here(PodShape(scheduler=SCHEDULER, annotations=UNREADY, spec=pod)))
+        body = make(self.app, replicas, self.scene.here(PodShape(scheduler=SCHEDULER, annotations=_STARTING, spec=pod)))
         containers = body["spec"]["template"]["spec"]["containers"]
         containers[0] = merged(containers[0], {"readinessProbe": {"tcpSocket": {"port": 80}}} | (container or {}))
         self.scene.create(merged(body, {"spec": spec or {}}))

@@ -1,22 +1,51 @@
 """The component `surge` on a real control plane: what its fence admits, and what uninstalling leaves."""
 
+import time
+
 import pytest
+import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
 from controlplane import configs, objects
 from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
+from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
-from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.surges import (
+    DELETION_COST,
+    DETACHED,
+    DETACHED_HASH,
+    LOWEST_COST,
+    MOVE,
+    MOVE_DEADLINE,
+    TEMPLATE_HASH,
+)
+from sources.kube.fence import FENCE, is_extended
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
+from tests.e2e.scenes import is_ready
 from tests.manifests import NAMESPACE, pod_spec
 
 pytestmark = pytest.mark.together
 
 PODS = "/api/v1/namespaces/default/pods"
 ON = {"surge": {"enabled": True}}
+EXTENDED = {"surge": {"enabled": True, "fence": "extended"}}
+
+
+def test_extended_fence_comes_only_by_its_value_and_its_rights_follow_the_scope():
+    scope = {"scope": {"namespaces": {"include": ["shop"]}}}
+    basic, extended, off = render(**ON), render(policy=scope, **EXTENDED), render(surge={"fence": "extended"})
+
+    assert [is_extended(one.get(("ValidatingAdmissionPolicy", None, FENCE))) for one in (basic, extended, off)] == [
+        False,
+        True,
+        False,
+    ]
+    assert not [key for key in (*basic, *off) if "extended" in key[2] or "reattach" in key[2]]
+    assert extended["ClusterRole", None, "bayplan-surge-extended"]["rules"] == []
+    assert [key[2] for key in extended if key[0] == "Job"] == ["bayplan-reattach"]
 
 
 def test_rights_follow_the_scope():
@@ -43,13 +72,24 @@ def refusal(api, path, patch):
     return ""
 
 
+def run_hook(cluster, hooks, name):
+    """KWOK only pretends to run a hook's Job, so its command is run here, with the hook's rights alone."""
+    own = [raw for key, raw in by_identity(hooks).items() if key[2] == name]
+    cluster.kubectl("apply", "-f", "-", given=yaml.safe_dump_all(own))
+    job = pod_spec(by_identity(hooks)["Job", NAMESPACE, name])
+    config = cluster.kubeconfig("hook", cluster.service_account_token(NAMESPACE, job["serviceAccountName"]))
+    right = {"verb": "patch", "resource": "pods", "namespace": "default"}
+    wait_until(lambda: is_allowed(cluster, job["serviceAccountName"], **right), "the hook's rights")
+    return CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={config}"])
+
+
 def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
     admin, config = cluster.admin, cluster.admin_kubeconfig
     helm("install", "bayplan", CHART, "--create-namespace", values=ON, kubeconfig=config)
     admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 1))
     wait_until(lambda: [pod for pod in admin.items(PODS) if pod["status"]["phase"] == "Running"], "the pod")
     (pod,) = admin.items(PODS)
-    # Replacements stay unbound, so the ReplicaSet deletes them first; of two Ready pods it may delete either.
+    # Replacements stay unbound, so the ReplicaSet deletes them first.
     cluster.stop_scheduler("kube-scheduler")
     path, labels = f"{PODS}/{pod['metadata']['name']}", pod["metadata"]["labels"]
     owner = pod["metadata"]["ownerReferences"][0] | {"controller": False}
@@ -89,17 +129,63 @@ def test_fence_admits_only_the_two_patches_and_uninstalling_gives_back(cluster):
         wait_until(is_controlled, "adoption")
         api.patch(path, {"metadata": detach})
 
-    # KWOK only pretends to run a hook's Job, so its command is run here, with the hook's rights alone.
     hooks = helm("get", "hooks", "bayplan", kubeconfig=config)
     helm("upgrade", "bayplan", CHART, "--reset-values", "--no-hooks", kubeconfig=config)
     assert helm("get", "hooks", "bayplan", kubeconfig=config) == hooks.replace("post-delete", "post-upgrade")
     helm("uninstall", "bayplan", kubeconfig=config)
-    cluster.kubectl("apply", "-f", "-", given=hooks)
-    job = pod_spec(by_identity(hooks)["Job", NAMESPACE, "bayplan-give-back"])
-    own = cluster.kubeconfig("hook", cluster.service_account_token(NAMESPACE, job["serviceAccountName"]))
-    right = {"verb": "patch", "resource": "pods", "namespace": "default"}
-    wait_until(lambda: is_allowed(cluster, job["serviceAccountName"], **right), "the hook's rights")
-    result = CliRunner().invoke(main, [*job["containers"][0]["args"], f"--kubeconfig={own}"])
+    result = run_hook(cluster, hooks, "bayplan-give-back")
 
     assert result.exit_code == 0, result.output
     wait_until(lambda: is_controlled() and len(admin.items(PODS)) == 1, "the old pod to be the only one")
+
+
+def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_the_replacement(cluster):
+    admin, config = cluster.admin, cluster.admin_kubeconfig
+    helm("install", "bayplan", CHART, "--create-namespace", values=EXTENDED, kubeconfig=config)
+    web = admin.create("/apis/apps/v1/namespaces/default/deployments", objects.deployment("web", 2))
+
+    def ready():
+        return {pod["metadata"]["name"] for pod in admin.items(PODS) if is_active_pod(pod) and is_ready(pod)}
+
+    wait_until(lambda: len(ready()) == 2, "the pods")
+    time.sleep(1)  # without a record, the replacement is known by its age
+    before, (pod, sibling) = ready(), admin.items(PODS)
+    admin.patch(f"{PODS}/{sibling['metadata']['name']}", {"metadata": {"annotations": {DELETION_COST: "-1"}}})
+    path, owner = f"{PODS}/{pod['metadata']['name']}", pod["metadata"]["ownerReferences"][0] | {"controller": False}
+    stand_in = {
+        "apiVersion": "apps/v1",
+        "kind": "Deployment",
+        "name": "web",
+        "uid": web["metadata"]["uid"],
+        "controller": True,
+    }
+    digest = pod["metadata"]["labels"][TEMPLATE_HASH]
+    detach = {"labels": {TEMPLATE_HASH: None, DETACHED_HASH: digest}, "ownerReferences": [owner, stand_in]}
+    cheapen = {"annotations": {DELETION_COST: str(LOWEST_COST)}}
+
+    with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
+        image = {"metadata": cheapen, "spec": {"containers": [pod["spec"]["containers"][0] | {"image": "other"}]}}
+        wait_until(lambda: "may not change a pod's spec" in refusal(api, path, image), "the fence")
+        for change, expected in (
+            ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
+            (cheapen | {"labels": {"app": None}}, "only the labels"),
+            (cheapen | {"ownerReferences": None}, "owners"),
+            (detach | cheapen, "only the annotations"),
+            (detach | {"labels": {TEMPLATE_HASH: None, DETACHED_HASH: "other"}}, "only move the hash"),
+            (detach | {"labels": {TEMPLATE_HASH: None, DETACHED: digest}}, "owners"),
+            (detach | {"ownerReferences": [stand_in]}, "owners"),
+            (detach | {"ownerReferences": [owner, stand_in | {"name": "other"}]}, "owners"),
+            (detach | {"ownerReferences": [owner, stand_in | {"kind": "DaemonSet"}]}, "owners"),
+        ):
+            assert expected in refusal(api, path, {"metadata": change})
+        with pytest.raises(ApiRefusedError, match="may not delete this pod"):
+            api.delete(path)
+        api.patch(path, {"metadata": detach})
+    wait_until(lambda: len(ready()) == 3, "the replacement")
+
+    helm("upgrade", "bayplan", CHART, "--no-hooks", values=ON, kubeconfig=config)
+    result = run_hook(cluster, helm("get", "hooks", "bayplan", kubeconfig=config), "bayplan-reattach")
+
+    assert result.exit_code == 0, result.output
+    wait_until(lambda: len(ready()) == 2, "the surplus pod to go")
+    assert (ready(), admin.get(path)["metadata"]["ownerReferences"]) == (before, pod["metadata"]["ownerReferences"])

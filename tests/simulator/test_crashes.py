@@ -20,7 +20,7 @@ def finds(words):
 
 
 def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
-    monkeypatch.setattr(detaching, "give_back", lambda *_, **__: True)
+    monkeypatch.setattr(detaching, "attach", lambda *_, **__: True)
 
     assert finds("is still detached")
 

@@ -190,6 +190,11 @@ policy of the layout descheduler. */}}
   {{- if ternary $set $wanted (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if the component surge-extended is installed too. */}}
+{{- define "bayplan.extendedFence" -}}
+  {{- if and (include "bayplan.surge" .) (eq ((.Values.surge).fence | default "") "extended") }}true{{ end -}}
+{{- end -}}
+
 {{/* The same for the component enrolment, which the preset brings only where it can work. */}}
 {{- define "bayplan.enrolment" -}}
   {{- $set := (.Values.enrolment).enabled -}}

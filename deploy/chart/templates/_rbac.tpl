@@ -39,7 +39,7 @@ rules that write are printed as Roles there. Reading stays cluster-wide: every p
       {{- $kept = append $kept . -}}
     {{- end -}}
   {{- end -}}
-  {{- if and $namespaces (has .object.metadata.name (list "bayplan-enrolment" "bayplan-surge")) -}}
+  {{- if and $namespaces (has .object.metadata.name (list "bayplan-enrolment" "bayplan-surge" "bayplan-surge-extended")) -}}
     {{- include "bayplan.grant" (dict "root" .root "name" .object.metadata.name "rules" $kept "namespaces" $namespaces) -}}
     {{- $kept = list -}}
   {{- end -}}

@@ -9,16 +9,26 @@ A hook runs afterwards, when the descheduler has lost the right, so it brings it
 {{- $nodes := dict "rules" (list (dict "apiGroups" (list "") "resources" (list "nodes") "verbs" (list "list" "patch"))) -}}
 {{- $surge := dict "component" "surge" "name" "bayplan-give-back" "args" (list "give-back") "grants" (list $pods $records) -}}
 {{- $_ := set $surge "enabled" (eq (include "bayplan.surge" .) "true") -}}
+{{- /* It has another account, because the basic fence may be back in force, and would deny its patches. */ -}}
+{{- $sets := dict "apiGroups" (list "apps") "resources" (list "replicasets") "verbs" (list "list") -}}
+{{- $more := dict "rules" (list (merge (dict "verbs" (list "get" "list" "patch" "delete")) (first $pods.rules)) $sets) -}}
+{{- $extended := dict "component" "surge-extended" "name" "bayplan-reattach" "args" $surge.args "grants" (list $more (deepCopy $records)) -}}
+{{- $_ := set $extended "enabled" (eq (include "bayplan.extendedFence" .) "true") -}}
 {{- $consolidation := dict "component" "consolidation" "name" "bayplan-open-nodes" "args" (list "give-back" "--only=nodes") "grants" (list $nodes) -}}
 {{- $_ := set $consolidation "enabled" (not (empty (.Values.consolidation).enabled)) -}}
 
-{{- range list $surge $consolidation -}}
+{{- $hooked := list -}}
+{{- range list $extended $surge $consolidation -}}
   {{- $role := print "bayplan-" .component -}}
   {{- if not (or .enabled (and $.Release.IsUpgrade (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" $role))) }}{{ continue }}{{ end -}}
   {{- $hook := dict "helm.sh/hook" (ternary "post-delete" "post-upgrade" .enabled) -}}
+  {{- /* The extended hook does the basic one's work too. */ -}}
+  {{- $fence := trimSuffix "-extended" $role -}}
+  {{- if has (print $fence .enabled) $hooked }}{{ continue }}{{ end -}}
+  {{- $hooked = append $hooked (print $fence .enabled) -}}
   {{- $_ := set $hook "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}
 
-  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $role .name | splitList "\n---\n" -}}
+  {{- range $.Files.Get (printf "files/components/%s/fence.yaml" .component) | replace $fence .name | splitList "\n---\n" -}}
     {{- $first := merge (dict "helm.sh/hook-weight" "-1") $hook -}}
     {{- include "bayplan.print" (dict "root" $ "object" (merge (fromYaml .) (dict "metadata" (dict "annotations" $first)))) -}}
   {{- end -}}

@@ -19,12 +19,15 @@
 {{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
 {{- if include "bayplan.enrolment" . }}{{ $folders = append $folders "components/enrolment" }}{{ end -}}
 {{- if include "bayplan.surge" . }}{{ $folders = append $folders "components/surge" }}{{ end -}}
+{{- $extended := include "bayplan.extendedFence" . -}}
+{{- if $extended }}{{ $folders = append $folders "components/surge-extended" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
 {{- /* A budget for a single replica would block every drain. */ -}}
 {{- if lt (int .Values.extender.replicas) 2 }}{{ $omitted = append $omitted "PodDisruptionBudget" }}{{ end -}}
 
 {{- range $folders -}}
   {{- range $path, $_ := $.Files.Glob (printf "files/%s/**" .) -}}
+    {{- if and $extended (eq $path "files/components/surge/fence.yaml") }}{{ continue }}{{ end -}}
     {{- range $.Files.Get $path | replace "bayplan-system" $.Release.Namespace | splitList "\n---\n" -}}
       {{- $object := fromYaml . -}}
       {{- if or (has $object.kind $omitted) (and $alone (eq $object.metadata.name "bayplan-extender")) }}{{ continue }}{{ end -}}

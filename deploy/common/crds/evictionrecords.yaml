@@ -135,9 +135,15 @@ spec:
                     description: >-
                       Recorded, Detached, Landed, Evicting or GivingBack while it is open; then Done, Undone (the pod
                       stays) or Abandoned (the pod ended by itself). Observed is used in observe mode.
-                  deadline: {type: string, format: date-time, description: When the pod is given back at the latest.}
-                  generation: {type: integer, description: The Deployment's at the start; a newer one ends the surge.}
+                  deadline: {type: string, format: date-time, description: When the surge is given up.}
+                  generation: {type: integer, description: The Deployment's at the start.}
                   plan: {type: string, description: "The plan that drives it, if one does."}
                   confined: {type: boolean, description: Whether topology spread confines the replacement to the alternatives.}
                   cause: {type: string, description: "Why it ended without an eviction, in one word."}
                   message: {type: string, description: "What it waits for, or why it ended."}
+                  replicas: {type: integer, description: The workload's size at the start.}
+                  autoscaled: {type: boolean, description: Whether the workload may have a HorizontalPodAutoscaler.}
+                  added: {type: integer, description: "The replicas that it gained, one at a time, while both pods ran."}
+                  standby: {type: boolean, description: Whether a single replica's replacement runs but has never been Ready.}
+                  calledAt: {type: number, description: "When an eviction without an answer was requested, in Unix seconds, or 0."}
+                  stalled: {type: boolean, description: Whether the pod stays detached because giving it back could delete another pod.}

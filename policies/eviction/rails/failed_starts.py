@@ -20,6 +20,12 @@ from policies.values.surges import FAILURES, NOT_STARTING, Surge
 
 # Seconds that a pod must stay Ready once it has lost its readiness: a crash loop is Ready between crashes. Arbitrary.
 _READY_FOR_AFTER_RELAPSE: Final = 300.0
+# Seconds after binding; arbitrary: by then the kubelet has retried four times.
+_BROKEN_FOR: Final = 120.0
+_BROKEN_STATES: Final = frozenset(
+    {"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError", "CrashLoopBackOff"}
+)
+_CRASHES: Final = 3  # restarts; the kubelet may show a container in a crash loop as terminated instead of waiting
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -42,6 +48,18 @@ def can_judge(record: EvictionRecord, view: ClusterIndex) -> bool:
     """
     lists = (cluster.LISTS_OF.get(ref.kind) for ref in (record.workload, record.controller) if ref is not None)
     return not any(kind in view.cluster.unreadable for kind in (cluster.PODS, *lists))
+
+
+def why_broken(pod: Pod, now: float) -> str | None:
+    """Return why a replacement need not be awaited any longer, or None."""
+    if pod.ready or pod.health is None or pod.bound_at is None or now - pod.bound_at < _BROKEN_FOR:
+        return None
+    for container in pod.health.of({"main", "init"}):
+        if container.state in _BROKEN_STATES:
+            return f"{pod.name} is in {container.state}"
+        if container.exit_code and container.restarts >= _CRASHES:
+            return f"{pod.name} has crashed {container.restarts + 1} times"
+    return None
 
 
 def never_ready(record: EvictionRecord) -> bool:
@@ -173,7 +191,8 @@ def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> R
     deleted, or when more workloads have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
     A surge whose replacement did not start counts while its workload is in cool-down. After that, repairs and optional
-    moves may try another surge, but evict no pod outright until pods start again.
+    moves may try another surge, but evict no pod outright until pods start again. Only the latter holds
+    for a single replica that [seems to be Ready only as the leader](../surge.md#workloads-that-need-care).
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
 
@@ -285,9 +304,10 @@ def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> Evictio
 def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
     """Return the workloads that are in cool-down because a surge's replacement did not start.
 
-    Each workload maps to the time at which that surge began.
+    Each workload maps to the time at which that surge began. A replacement that only stood by is no sign of an outage.
     """
-    return {ref: at for ref, at in _unstarted(context).items() if find_rest(ref, context)}
+    rests = ((ref, at, find_rest(ref, context)) for ref, at in _unstarted(context).items())
+    return {ref: at for ref, at, rest in rests if rest and not (rest.record.surge and rest.record.surge.stood_by)}
 
 
 def _still_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:

@@ -9,6 +9,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import find_second_writer
+from policies.eviction.surge_history import why_never_finished, why_not_again
 from policies.values import surges
 from policies.values.cluster import Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
@@ -40,13 +41,14 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     pod, workload = candidate.pod, context.workload(candidate)
     if workload is None or workload.strategy is None:
         return SurgeObstacle(ObstacleKind.UNSUITED, f"{context.ref(candidate) or pod} is not a Deployment")
-    why = why_opted_out(pod, workload) or next(_strategy_objections(workload, workload.strategy), None)
+    why = why_opted_out(pod, workload) or next(strategy_objections(workload, workload.strategy), None)
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
     if why or template is None or TEMPLATE_HASH not in pod.labels:
         return SurgeObstacle(ObstacleKind.UNSUITED, why or "its ReplicaSet is not known")
     if not template.probed and not context.policy.eviction.surge.without_probe:
         return _NO_PROBE
-    if why := next(_pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None):
+    why = next(_pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None)
+    if why := why or why_not_again(workload, context.view):
         return SurgeObstacle(ObstacleKind.UNSUITED, why)
     why = next(_state_objections(workload, context.view), None)
     busy = None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
@@ -57,6 +59,21 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return the message of `find_obstacle`."""
     obstacle = find_obstacle(candidate, context)
     return None if obstacle is None else obstacle.message
+
+
+def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return why a pod that can surge is better evicted outright, where the rails allow that. This may ask the API."""
+    workload = context.workload(candidate)
+    return workload and (why_never_finished(workload, context.view) or why_replica_is_added(candidate, context))
+
+
+def why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Name the autoscaler that would keep a replica for a surge's extra pod. This may ask the API."""
+    workload = context.workload(candidate)
+    autoscaler = workload and context.autoscaler_of(workload.ref)
+    if workload is None or autoscaler is None or not autoscaler.keeps_extra_pod(workload.wanted or 0):
+        return None
+    return f"HorizontalPodAutoscaler {autoscaler.name} would count the extra pod's memory and add a replica for good"
 
 
 def why_opted_out(pod: Pod, workload: Workload) -> str | None:
@@ -79,8 +96,10 @@ def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def detached_labels(pod: Pod) -> Mapping[str, str]:
-    """Return the labels that a pod has while it is detached."""
-    return {surges.DETACHED if key == TEMPLATE_HASH else key: value for key, value in pod.labels.items()}
+    """Return the labels that a pod has while it is detached, with the marks of both fences."""
+    labels = dict(pod.labels)
+    template_hash = labels.pop(TEMPLATE_HASH, None)
+    return labels if template_hash is None else labels | dict.fromkeys(surges.DETACHED_LABELS, template_hash)
 
 
 def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
@@ -98,7 +117,8 @@ def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
     return next((f"{name} would adopt the pod" for name, one in selectors.items() if one.matches(detached)), None)
 
 
-def _strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]:
+def strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]:
+    """Yield the settings by which a workload's owner forbids a second pod."""
     if strategy.recreate:
         yield f"{workload.ref} has the strategy Recreate"
     if strategy.max_surge < 1:
@@ -122,7 +142,7 @@ def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSel
     found: dict[str, dict[str, LabelSelector]] = {}
     for pdb in view.cluster.pdbs:
         if pdb.selector is not None and any(
-            one.key in {TEMPLATE_HASH, surges.DETACHED} for one in pdb.selector.requirements
+            one.key in {TEMPLATE_HASH, *surges.DETACHED_LABELS} for one in pdb.selector.requirements
         ):
             found.setdefault(pdb.namespace, {})[f"PDB {pdb}"] = pdb.selector
     return found
@@ -140,10 +160,7 @@ def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
 
 
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
-    """Yield the conditions under which undoing a surge could delete the wrong pod.
-
-    When the old pod is returned to its ReplicaSet, the ReplicaSet must delete the replacement and no other pod.
-    """
+    """Yield the conditions under which the replacement could not be told from the workload's other new pods."""
     if workload.rollout is not None:
         yield f"{workload.ref} is in a rollout"
     if why := why_unavailable(workload, view):

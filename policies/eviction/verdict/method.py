@@ -7,9 +7,9 @@ from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import Hold, Rail, Trait, WorkloadOnNode, first_plan_refusal, rails_with
-from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.rails.surge import find_obstacle, why_evict_instead, why_replica_is_added
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
-from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
+from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency, Victim
 from policies.values.formatting import format_duration
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
@@ -38,12 +38,24 @@ def surge_or_evict(
         return _without_surge(plain or check(candidate), obstacle)
     surged = check(replace(candidate, surge=True))
     if isinstance(surged, Victim):
-        why = context.surge_obstacle(candidate.pod) if asking else None
-        obstacle = None if why is None else SurgeObstacle(ObstacleKind.UNSUITED, why)
-        return surged if obstacle is None else _without_surge(plain or check(candidate), obstacle)
+        return _after_asking(surged, context, lambda: plain or check(candidate)) if asking else surged
     # If both fail, the missing node is reported: a plan can mend that, and the rails have let the surge pass.
     if surged.rail in NO_SUITABLE_NODE and isinstance(plain := plain or check(candidate), Victim):
         return _without_surge(plain, _NO_NODE)
+    return surged
+
+
+def _after_asking(surged: Victim, context: EvictionContext, evict: Callable[[], Victim | Refusal]) -> Victim | Refusal:
+    """Return the surge, unless the objects around its pod rule it out or make a plain eviction the better way."""
+    candidate = surged.candidate
+    why = context.surge_obstacle(candidate.pod)
+    if why is None and context.urgency(candidate) is Urgency.OPTIONAL:
+        why = why_replica_is_added(candidate, context)  # no optional move is worth a replica
+    if why is not None:
+        return _without_surge(evict(), SurgeObstacle(ObstacleKind.UNSUITED, why))
+    why = why_evict_instead(candidate, context)
+    if why is not None and isinstance(plain := evict(), Victim):
+        return _without_surge(plain, SurgeObstacle(ObstacleKind.UNSUITED, why))
     return surged
 
 

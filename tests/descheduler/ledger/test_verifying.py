@@ -7,6 +7,7 @@ from descheduler.ledger.verifying import HeadroomAndSlack, LandingTimes
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord, Landing, RecordState, Verification
+from policies.values.health import ContainerHealth, PodHealth
 from policies.values.pods import Owner, Phase, Pod
 from tests.builders import NOW, make_cluster, make_pod, make_workload
 from tests.descheduler.builders import make_record
@@ -50,6 +51,16 @@ def test_a_replacement_on_the_source_has_returned_even_before_it_is_ready() -> N
     seen = look(make_record(), make_cluster(pods=[young(node="n1", ready=False, ready_since=None)]))
 
     assert (seen.landing, seen.node) == (Landing.RETURNED, "n1")
+
+
+def test_a_broken_replacement_is_given_up_after_two_minutes() -> None:
+    def landing(bound_for: float, **container: Any) -> Landing:
+        health = PodHealth(containers=(ContainerHealth(**container),))
+        pod = young(ready=False, ready_since=None, bound_at=NOW - bound_for, health=health)
+        return look(make_record(), make_cluster(pods=[pod])).landing
+
+    assert landing(120, state="ImagePullBackOff") is landing(120, restarts=3, exit_code=1) is Landing.TIMED_OUT
+    assert landing(119, state="ImagePullBackOff") is landing(300, state="ContainerCreating") is Landing.PENDING
 
 
 def test_a_pending_replacement_is_waited_for_and_named() -> None:

@@ -336,13 +336,13 @@ def test_large_workload_that_cannot_surge_is_evicted_plainly():
     assert decision.reason.endswith("no surge: Deployment default/web has the strategy Recreate")
 
 
-def test_observing_records_the_surge_and_sends_no_patch():
+def test_observing_records_the_surge_and_changes_no_pod():
     site = single(mode="observe")
 
     (decision,) = site.process().run().decisions
 
     assert (decision.kind, decision.surge, surge(site)["phase"]) == (DecisionKind.OBSERVED, True, "Observed")
-    assert site.server.calls.of("patch", "pods") == []
+    assert pod_writes(site) == []
 
 
 def test_outdated_crd_that_drops_the_surge_detaches_nothing():

@@ -9,7 +9,7 @@ from policies.eviction.moves import MoveState, after_refusal, is_stray, last_ref
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import RecordState, Refusal
-from policies.values.health import ContainerHealth, PodHealth
+from policies.values.health import ContainerHealth, PodCondition, PodHealth
 from policies.values.pods import NO_EVICT, Constraints, Owner, Phase, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import SURGE, Cause, Detachment, Strategy, Surge, SurgePhase
@@ -84,7 +84,7 @@ def test_move_waits_until_its_deadline(changes, message, cause, phase):
         ({"new": None, "failure": "exceeded quota"}, Cause.NOT_CREATED, "exceeded quota"),
         ({"new": PENDING | {"unschedulable_since": NOW - 30, "unscheduled": "full"}}, Cause.UNSCHEDULABLE, "full"),
         ({"new": UNREADY, "nodes": CORDONED}, Cause.DRAIN, "n1 is cordoned"),
-        ({"workload": {"strategy": Strategy(generation=8)}}, Cause.WORKLOAD_CHANGED, "scaled, rolled out or edited"),
+        ({"workload": {"strategy": Strategy(generation=8)}}, Cause.WORKLOAD_CHANGED, "was rolled out"),
         ({"old": {"owner": None}}, Cause.WORKLOAD_CHANGED, "was deleted"),
         ({"old": {"annotations": {NO_EVICT: "true"}}}, Cause.HALTED, NO_EVICT),
         ({"workload": {"annotations": {SURGE: "false"}}}, Cause.HALTED, SURGE),
@@ -259,3 +259,24 @@ def test_surge_keeps_its_place_unless_the_limit_forbids_all_evictions(most, rail
     refusal = last_refusal(make_candidate(context.cluster.pods["uid-old"], replacement="uid-new"), context)
 
     assert (refusal and refusal.rail) == rail
+
+
+def unready_with(*conditions, containers=()):
+    conditions = tuple(PodCondition(type=name, status=status, since=since) for name, status, since in conditions)
+    return UNREADY | {"started_at": BEGAN + 2, "health": PodHealth(conditions=conditions, containers=containers)}
+
+
+@pytest.mark.parametrize(
+    ("changes", "stood_by"),
+    [
+        ({"new": unready_with(("Ready", "False", BEGAN + 2))}, True),
+        ({"new": unready_with(("Ready", "False", BEGAN + 50))}, False),  # it was Ready until then
+        ({"new": unready_with(("ContainersReady", "True", BEGAN + 2))}, False),  # a readiness gate holds it
+        ({"new": unready_with(containers=(ContainerHealth(restarts=1),))}, False),
+        ({"new": unready_with() | {"phase": Phase.PENDING}}, False),
+        ({"new": unready_with(), "old": UNREADY}, False),
+        ({"new": unready_with(), "workload": {"wanted": 2}}, False),
+    ],
+)
+def test_only_a_faultless_second_copy_of_a_single_replica_stands_by(changes, stood_by):
+    assert next_step(record(left=0), state(**changes)).surge.stood_by is stood_by

@@ -45,6 +45,9 @@ spec:
     - {key: .metadata.deletionTimestamp, operator: DoesNotExist}
     - {key: .status.podIP, operator: DoesNotExist}
     - {key: '.metadata.annotations["controlplane.test/unready"]', operator: Exists}
+  delay:
+    durationMilliseconds: 0
+    durationFrom: {expressionFrom: '.metadata.annotations["controlplane.test/starts-after"]'}
   next:
     statusTemplate: |
       {{ $now := Now | Quote }}

@@ -1,0 +1,91 @@
+# Admits what the basic fence does, and three things more: a mark that Cilium ignores, the Deployment as the controller of
+# a detached pod, and the lowest deletion cost on a ReplicaSet's pod.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: bayplan-surge
+  annotations: {bayplan.dev/fence: extended}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE, DELETE], resources: [pods]}
+  matchConditions:
+  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-(descheduler|give-back|reattach)$')
+  - name: not-for-enrolment  # which deletes the pods that wait for a dead scheduler
+    expression: >-
+      request.operation != 'DELETE' || has(oldObject.spec.nodeName) || oldObject.spec.schedulerName != 'bayplan-scheduler'
+      || !('bayplan.dev/enrolled' in oldObject.metadata.?labels.orValue({}))
+  variables:
+  - {name: labels, expression: "object.metadata.?labels.orValue({})"}
+  - {name: oldLabels, expression: "oldObject.metadata.?labels.orValue({})"}
+  - {name: annotations, expression: "object.metadata.?annotations.orValue({})"}
+  - {name: oldAnnotations, expression: "oldObject.metadata.?annotations.orValue({})"}
+  - {name: owners, expression: "object.metadata.?ownerReferences.orValue([])"}
+  - {name: oldOwners, expression: "oldObject.metadata.?ownerReferences.orValue([])"}
+  - {name: marks, expression: "['bayplan.dev/detached', 'pod-template-hash.bayplan.dev/detached']"}
+  - name: replicaSets
+    expression: variables.oldOwners.filter(old, old.kind == 'ReplicaSet' && old.?controller.orValue(false))
+  - name: detaches
+    expression: >-
+      'pod-template-hash' in variables.oldLabels && !('pod-template-hash' in variables.labels) && size(variables.replicaSets) == 1
+      && variables.marks.exists_one(mark, mark in variables.labels)
+      && variables.marks.exists(mark, variables.labels[?mark] == variables.oldLabels[?'pod-template-hash'])
+  - name: givesBack
+    expression: >-
+      !variables.marks.exists(mark, mark in variables.labels) && variables.marks.exists(mark,
+        mark in variables.oldLabels && variables.labels[?'pod-template-hash'] == variables.oldLabels[?mark])
+  - name: cheapens
+    expression: >-
+      variables.labels == variables.oldLabels && size(variables.replicaSets) == 1
+      && variables.annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
+  - name: standIns  # a Deployment names its ReplicaSets after itself and the hash
+    expression: >-
+      variables.owners.filter(new, new.?controller.orValue(false) && new.apiVersion == 'apps/v1' && new.kind == 'Deployment'
+        && !has(new.blockOwnerDeletion) && variables.replicaSets.exists(set, set.name ==
+          new.name + '-' + variables.labels[?'pod-template-hash.bayplan.dev/detached'].orValue('')))
+  validations:
+  - expression: request.operation != 'DELETE'
+    message: Bayplan may not delete this pod
+    reason: Forbidden
+  - expression: >-
+      object.spec == oldObject.spec
+      && object.metadata.?finalizers == oldObject.metadata.?finalizers
+      && object.metadata.?generateName == oldObject.metadata.?generateName
+    message: Bayplan may not change a pod's spec, finalizers or generateName
+    reason: Forbidden
+  - expression: >-
+      [variables.labels, variables.oldLabels].all(side, side.all(key,
+        key == 'pod-template-hash' || key in variables.marks || variables.labels[?key] == variables.oldLabels[?key]))
+    message: Bayplan may change only the labels pod-template-hash and its own marks
+    reason: Forbidden
+  - expression: >-
+      [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
+        key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
+        || variables.annotations[?key] == variables.oldAnnotations[?key]))
+    message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
+    reason: Forbidden
+  - expression: variables.detaches || variables.givesBack || variables.cheapens
+    message: Bayplan may only move the hash of a ReplicaSet's pod to its own mark, and back
+    reason: Forbidden
+  - expression: >-
+      variables.detaches ?
+        size(variables.owners) == size(variables.oldOwners) + size(variables.standIns)
+        && variables.oldOwners.all(old, variables.owners.exists(new,
+          !old.?controller.orValue(false) ? new == old :
+          !new.?controller.orValue(false) && new.uid == old.uid && new.name == old.name && new.kind == old.kind
+          && new.apiVersion == old.apiVersion && new.?blockOwnerDeletion == old.?blockOwnerDeletion)) :
+      variables.givesBack && 'pod-template-hash.bayplan.dev/detached' in variables.oldLabels ?
+        variables.owners == variables.oldOwners.filter(old, !old.?controller.orValue(false)) :
+      variables.owners == variables.oldOwners
+    message: Bayplan may change a pod's owners only by passing control from its ReplicaSet to its Deployment while it is detached
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: bayplan-surge
+spec:
+  policyName: bayplan-surge
+  validationActions: [Deny]

@@ -1,0 +1,72 @@
+"""What earlier surges have shown about a workload. It is read from the ledger, so it outlasts restarts."""
+
+from collections.abc import Iterator, Sequence
+from itertools import takewhile
+from typing import Final
+
+from policies.values.cluster import Workload
+from policies.values.evictions import EvictionRecord
+from policies.values.formatting import format_count, format_duration
+from policies.values.index import ClusterIndex
+from policies.values.surges import SURGE, Cause
+
+# Seconds until the next attempt. They grow, because a new pod that cannot reach its database looks the same.
+_STANDBY_WAITS: Final = (3600.0, 86_400.0, 7 * 86_400.0)
+_INTERRUPTIONS: Final = frozenset({Cause.WORKLOAD_CHANGED, Cause.REFUSED})
+_MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
+
+
+def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return why another surge of a workload would fail or do harm, or None."""
+    if standbys := _standbys(workload, view):
+        left = standbys[0].at + _STANDBY_WAITS[len(standbys) - 1] - view.cluster.now
+        if left > 0:
+            return (
+                f"{workload.ref} seems to be Ready only as the leader: a second copy ran but never became Ready; "
+                f"the next attempt is in {format_duration(left)}"
+            )
+    record = _last_growth(workload, view)
+    if record is None or record.surge is None or workload.annotations.get(SURGE) == "true":
+        return None
+    return (
+        f"{workload.ref} gained {format_count(record.surge.added, 'replica')} during its last surge and has not "
+        "shrunk since, as if an autoscaler counted the extra pod"
+    )
+
+
+def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return a message if a workload's last surges were all interrupted, so that a plain eviction is the better bet."""
+    last = [record.surge for record in view.workload_records(workload.ref)[-_MOST_INTERRUPTIONS:]]
+    messages = [surge.message for surge in last if surge is not None and surge.cause in _INTERRUPTIONS]
+    if len(messages) < _MOST_INTERRUPTIONS:
+        return None
+    return f"the last {len(messages)} surges of {workload.ref} were undone: {messages[-1]}"
+
+
+def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
+    """Yield the records that `why_not_again` reads, which must outlast the ledger's usual retention."""
+    standbys = _standbys(workload, view)
+    if standbys and view.cluster.now < standbys[0].at + 2 * _STANDBY_WAITS[-1]:
+        yield from standbys
+    if (record := _last_growth(workload, view)) is not None:
+        yield record
+
+
+def _standbys(workload: Workload, view: ClusterIndex) -> Sequence[EvictionRecord]:
+    """Return the surges whose replacement stood by since one was last Ready, newest first. A rollout clears them."""
+    records = view.workload_records(workload.ref)
+    if not records or workload.wanted != 1:
+        return ()
+    since = takewhile(lambda one: one.surge is None or one.verification.ready_at is None, reversed(records))
+    owners = {pod.owner.name for pod in view.pods_in(workload.ref) if pod.owner}
+    found = [one for one in since if one.surge and one.surge.stood_by]
+    return [one for one in found if one.controller and one.controller.name in owners][: len(_STANDBY_WAITS)]
+
+
+def _last_growth(workload: Workload, view: ClusterIndex) -> EvictionRecord | None:
+    """Return the surge during which a workload gained replicas, if it still has them."""
+    for record in reversed(view.workload_records(workload.ref)):
+        if (surge := record.surge) is not None and surge.added and not record.surging:
+            # The autoscaler may add one more from its last look at the old pod.
+            return record if 0 <= (workload.wanted or 0) - surge.replicas - surge.added <= 1 else None
+    return None

@@ -1,0 +1,160 @@
+"""Decides how to undo a surge so that the ReplicaSet deletes the replacement and no other pod.
+
+A pod that is given back is one too many, and its ReplicaSet chooses which to delete. That choice is predicted here, by
+the order of `ActivePodsWithRanks` in kube-controller-manager. docs/design/moves.md lists the cases.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from policies.eviction.rails.pod import veto_since_decision
+from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecord
+from policies.values.pods import Phase, Pod
+from policies.values.surges import LOWEST_COST, Cause, SurgePhase
+
+_PHASES: Final = {Phase.UNKNOWN: 1, Phase.RUNNING: 2}
+_ACTS_WITHIN: Final = 10.0  # seconds; arbitrary: the controller may lag, and its clock may be ahead
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Replica:
+    """A live pod, with what its ReplicaSet ranks it by.
+
+    `ready_at` is as the kubelet wrote it, however wrong its clock. `restarts` holds the most restarts of a main
+    container, and of a sidecar.
+    """
+
+    pod: Pod
+    cost: int = 0
+    ready_at: float | None = None
+    restarts: tuple[int, int] = (0, 0)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ReplicaSetState:
+    """A detached pod and the ReplicaSet that would adopt it.
+
+    `related` holds the attached pods of all the workload's revisions. `wanted` is None if it could not be read.
+    """
+
+    old: Replica
+    related: tuple[Replica, ...]
+    wanted: int | None
+    now: float
+
+    @property
+    def members(self) -> list[Replica]:
+        """The pods that the ReplicaSet controls."""
+        return [one for one in self.related if one.pod.owner == self.old.pod.owner]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Risk:
+    """Why a pod must not simply be given back, and what would make that safe.
+
+    Either remedy is enough: the lowest deletion cost on `cheapen`, or the eviction of `evict`.
+    """
+
+    message: str
+    cheapen: Pod | None = None
+    evict: Pod | None = None
+
+
+def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
+    """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
+    old, members = state.old, state.members
+    new = _find_replacement(state, record)
+    # Without a replacement the ReplicaSet has room, or its owner has scaled it down and so asked for a deletion.
+    if new is None or state.wanted == 0 or len(members) < (state.wanted or 0):
+        return None
+    if new.pod.ready and not old.pod.ready:
+        if _old_pod_may_go(state, record) and _find_rival([old], state) is None:
+            return None
+        return Risk(message=f"it is not Ready, and {new.pod.name} serves in its place")
+    # A pod that has never served is as good a victim: the replacement takes its place.
+    spare = [one for one in members if one is not new and not one.pod.ready and _is_new(one, record)]
+    rival = _find_rival([new, *spare], state)
+    if rival is None:
+        return None
+    message = f"its ReplicaSet might delete {rival.pod.name} instead of {new.pod.name}"
+    if record is None and (state.wanted is None or _has_veto(new.pod)):
+        return Risk(message=message)  # too little is known to act on a guess
+    cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
+    # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
+    others_run = all(one.pod.phase in _PHASES for one in (old, *members) if one is not new and one not in spare)
+    evicts = others_run and not _may_be_under_eviction(state, record)
+    return Risk(message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None)
+
+
+def choose_replacement(pods: Iterable[Pod], *, known: str | None, since: float) -> Pod | None:
+    """Return the pod with the UID `known`, or else the earliest that was created since a surge began."""
+    earliest = since if known else since - CLOCKS_APART
+    new = (pod for pod in pods if pod.uid == known or pod.created_at >= earliest)
+    return min(new, key=lambda pod: (pod.uid != known, pod.created_at < since, pod.created_at, pod.name), default=None)
+
+
+def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Replica | None:
+    """Return the surge's replacement. Without a record, it is taken to be the youngest pod."""
+    if record is None or record.surge is None:
+        younger = (one for one in state.members if one.pod.created_at >= state.old.pod.created_at)
+        return max(younger, key=lambda one: (one.pod.created_at, not one.pod.ready), default=None)
+    pods = (one.pod for one in state.members)
+    pod = choose_replacement(pods, known=record.verification.replacement_uid, since=record.surge.started_at)
+    return next((one for one in state.members if one.pod is pod), None)
+
+
+def _is_new(replica: Replica, record: EvictionRecord | None) -> bool:
+    return record is not None and record.surge is not None and replica.pod.created_at > record.surge.started_at
+
+
+def _has_veto(pod: Pod) -> bool:
+    return veto_since_decision(pod.annotations, pod.annotations) is not None
+
+
+def _old_pod_may_go(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
+    """Return whether the ReplicaSet may finish the move by deleting the old pod, which is unready."""
+    surge = None if record is None else record.surge
+    if surge is None or surge.cause is Cause.HALTED or _has_veto(state.old.pod):
+        return False
+    return surge.cause is Cause.POD_ENDED or state.now >= surge.deadline
+
+
+def _may_be_under_eviction(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
+    """Return whether a call to evict the old pod may still arrive. Without its replacement, neither would serve."""
+    if record is None or record.surge is None:
+        marks = state.old.pod.detached
+        return marks is not None and state.now < marks.deadline + SETTLES_AFTER
+    if record.surging and record.surge.phase is not SurgePhase.GIVING_BACK:
+        return state.now < record.surge.deadline + SETTLES_AFTER
+    return state.now < record.surge.called_at + SETTLES_AFTER
+
+
+def _find_rival(victims: Sequence[Replica], state: ReplicaSetState) -> Replica | None:
+    """Return a pod that the ReplicaSet might delete before any of `victims`, or None."""
+    per_node = Counter(one.pod.node for one in (state.old, *state.related))
+
+    def rank(one: Replica) -> tuple[bool, int, bool, int, int]:
+        return bool(one.pod.node), _PHASES.get(one.pod.phase, 0), one.pod.ready, one.cost, -per_node[one.pod.node]
+
+    def precedes(first: Replica, second: Replica) -> bool:
+        return _wins_tie(first, second, state.now) if rank(first) == rank(second) else rank(first) < rank(second)
+
+    uids, first = {one.pod.uid for one in victims}, min(victims, key=rank)
+    others = (one for one in (*state.members, state.old) if one.pod.uid not in uids)
+    return min((one for one in others if not precedes(first, one)), key=rank, default=None)
+
+
+def _wins_tie(first: Replica, second: Replica, now: float) -> bool:
+    """Return whether the first of two pods of equal rank is surely deleted before the second."""
+    times = first.pod.created_at, second.pod.created_at
+    if first.ready_at != second.ready_at:
+        if first.ready_at is None or second.ready_at is None:
+            return False
+        times = first.ready_at, second.ready_at
+    elif first.restarts != second.restarts:
+        return first.restarts > second.restarts
+    # Ages are compared by powers of two, and within one the lower UID goes first.
+    age, other_age = (now + _ACTS_WITHIN - at for at in times)
+    return age < other_age and (first.pod.uid < second.pod.uid or 2 * max(age, _ACTS_WITHIN) <= other_age)

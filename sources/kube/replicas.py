@@ -1,0 +1,68 @@
+"""Read the pods among which a ReplicaSet would choose its surplus, for undoing a surge."""
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from typing import Any
+
+from policies.eviction.undoing import Replica, ReplicaSetState
+from policies.values.pods import Pod
+from policies.values.surges import DELETION_COST, TEMPLATE_HASH
+from sources.kube import listing
+from sources.kube.api import Forbidden, KubeApi
+from sources.kube.decode_fields import decode_checked, unix_seconds_or_none
+from sources.kube.decode_pods import decode_pod
+from sources.kube.refreshing import selector_query, sibling_selector
+from sources.kube.related import named
+
+_Raw = Mapping[str, Any]
+
+
+def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetState:
+    """Read a detached pod's ReplicaSet and its pods. The uninstall hook may only list pods, so that is enough.
+
+    Raises:
+        ApiError, MalformedObject: something could not be read.
+    """
+    old = decode_checked(_decode_replica, detached)
+    pod, kind = old.pod, listing.REPLICA_SETS
+    if pod.owner is None:
+        return ReplicaSetState(old=old, related=(), wanted=None, now=now)
+    sets: Mapping[str, Any] = {}
+    with suppress(Forbidden):
+        query = named(kind, pod.owner.name, pod.namespace)
+        sets = listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values
+    labels = selector_query(sibling_selector({kind.name: sets}, pod)) or TEMPLATE_HASH
+    page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
+    replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
+    return ReplicaSetState(
+        old=old,
+        related=tuple(one for one in replicas if _is_related(one.pod, pod)),
+        wanted=next((one.workload.wanted for one in sets.values()), None),
+        now=now,
+    )
+
+
+def _is_related(pod: Pod, old: Pod) -> bool:
+    if pod.owner is None or old.owner is None or pod.detached or pod.terminating or pod.ended or pod.uid == old.uid:
+        return False
+    # The names of a workload's ReplicaSets differ only in the hash at their end.
+    return pod.owner.name.rpartition("-")[0] == old.owner.name.rpartition("-")[0]
+
+
+def _decode_replica(raw: _Raw) -> Replica:
+    status = raw.get("status") or {}
+    ready = (one for one in status.get("conditions") or () if (one["type"], one["status"]) == ("Ready", "True"))
+    sidecars = {one["name"] for one in raw["spec"].get("initContainers") or () if one.get("restartPolicy") == "Always"}
+    return Replica(
+        pod=decode_pod(raw),
+        cost=int((raw["metadata"].get("annotations") or {}).get(DELETION_COST) or 0),
+        ready_at=next((unix_seconds_or_none(one.get("lastTransitionTime")) for one in ready), None),
+        restarts=(
+            _most_restarts(status.get("containerStatuses") or ()),
+            _most_restarts(one for one in status.get("initContainerStatuses") or () if one["name"] in sidecars),
+        ),
+    )
+
+
+def _most_restarts(containers: Iterable[_Raw]) -> int:
+    return max((int(one.get("restartCount") or 0) for one in containers), default=0)

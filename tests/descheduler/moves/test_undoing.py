@@ -1,0 +1,167 @@
+"""Surges that are undone after their replacement is Ready, while two siblings share a node."""
+
+import math
+
+import pytest
+
+from descheduler.moves import detaching
+from policies.values.pods import NO_EVICT
+from policies.values.surges import DELETION_COST, LOWEST_COST
+from simulator.kube.faults import Before, Fail
+from simulator.kube.rbac import Rights
+from simulator.kube.writes import Failure
+from sources.kube.api import Forbidden
+from tests.descheduler.moves.test_moving import CHANGES, POD, is_controlled, started, undoer, unready
+from tests.descheduler.site import OWN
+from tests.descheduler.surging import layout, names, pods, single, surge
+from tests.raw import raw_pdb
+
+
+@pytest.fixture
+def basic_fence(monkeypatch):
+    """The simulated API server has no admission policies."""
+
+    def deny(*_):
+        raise Forbidden(403, message="Bayplan may change only the annotations …")
+
+    monkeypatch.setattr(detaching, "cheapen", deny)
+
+
+def landed(replicas=3):
+    """Return the site, its process, the names of the pods from before the surge, and that of the Ready replacement."""
+    site, process = started(replicas=replicas)
+    process.run(after=10)
+    (new,) = names(site, "n2")
+    return site, process, names(site) - {new}, new
+
+
+def annotate(site, node, key, value):
+    site.edit("pods", min(names(site, node)), {"metadata": {"annotations": {key: str(value)}}})
+
+
+def fail_probe(site, node):
+    unready(site, site.server.find("pods", min(names(site, node))))
+
+
+TRIGGERS = {
+    "pause": lambda site, _: CHANGES["paused"](site),
+    "veto": lambda site, _: annotate(site, "n1", NO_EVICT, "true"),
+    "cordon": lambda site, _: CHANGES["cordoned"](site),
+    "give-back": lambda site, process: undoer(site, process).give_back_all("asked"),
+    "shutdown": lambda _, process: process.cycle.moves.give_back_all("shutting down"),
+}
+
+
+@pytest.mark.parametrize("trigger", TRIGGERS)
+@pytest.mark.parametrize("basic", [False, True])
+def test_only_the_replacement_goes(trigger, basic, request):
+    if basic:
+        request.getfixturevalue("basic_fence")
+    site, process, before, new = landed()
+
+    TRIGGERS[trigger](site, process)
+    process.run(after=1)
+
+    assert (names(site), surge(site)["phase"], site.evictions()) == (before, "Undone", [new] * basic)
+    assert (f"the replacement {new} was evicted" in surge(site)["message"]) is basic
+
+
+@pytest.mark.parametrize(
+    ("disturb", "evicted"),
+    [
+        (lambda site: annotate(site, "rest", DELETION_COST, -100), False),
+        (lambda site: annotate(site, "n1", DELETION_COST, -100), False),
+        (lambda site: annotate(site, "n2", DELETION_COST, 100), False),
+        (lambda site: annotate(site, "rest", DELETION_COST, LOWEST_COST), True),
+        (lambda site: fail_probe(site, "rest"), True),
+    ],
+)
+def test_replacement_is_evicted_only_where_no_deletion_cost_would_do(disturb, evicted):
+    site, process, before, new = landed()
+
+    disturb(site)
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert (names(site), site.evictions()) == (before, [new] * evicted)
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_without_the_right_to_evict_the_pod_stays_detached_and_the_record_says_why():
+    site = single(replicas=3)
+    first = site.process()
+    first.run()
+    first.elector.release()
+    site.rights = Rights(tuple(one for one in site.rights.grants if "pods/eviction" not in one.resources))
+    CHANGES["observing"](site)
+    process = site.process("b")
+
+    for after in (10, 1000):
+        process.run(after=after)
+
+    assert (sorted(layout(site)), surge(site)["phase"]) == (["n1 detached", "n2", "rest", "rest"], "GivingBack")
+    assert surge(site)["message"].count("the pod stays detached: its ReplicaSet might delete web-") == 1
+    assert site.evictions() == []
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_move_that_could_not_be_undone_is_finished_after_the_pause():
+    site, process, *_ = landed()
+    acting = site.policy
+    site.server.put(raw_pdb(allowed=None, spec={"minAvailable": 4}))
+    CHANGES["paused"](site)
+    process.run(after=40)
+    paused = surge(site)
+
+    site.policy = acting
+    site.server.remove("poddisruptionbudgets", "web")
+    process.run(after=5)
+
+    assert "could not be evicted: 429 disruption budget" in paused["message"]
+    assert (sorted(layout(site)), surge(site)["phase"]) == (["n2", "rest", "rest"], "Done")
+
+
+def test_pause_removes_neither_an_unready_pod_nor_the_replacement_that_serves_for_it():
+    site, process, *_ = landed(replicas=1)
+    acting = site.policy
+
+    fail_probe(site, "n1")
+    CHANGES["paused"](site)
+    process.run(after=40)
+    paused = layout(site)
+    site.policy = acting
+    process.run(after=5)
+
+    assert (paused, layout(site)) == (["n1 detached unready", "n2"], ["n2"])
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_replacement_is_not_evicted_while_a_call_for_the_old_pod_is_under_way():
+    site, process, _, new = landed()
+    site.server.faults.add(Before(lambda: TRIGGERS["give-back"](site, process)), method="POST", path="*/eviction")
+
+    process.run(after=30)
+
+    assert (sorted(layout(site)), new in site.evictions()) == (["n2", "rest", "rest"], False)
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_replacement_is_not_evicted_if_the_pod_could_not_be_given_back_anyway():
+    site, process, *_ = landed()
+    site.server.faults.add(Fail(Failure(403, "Forbidden", "denied")), method="PATCH", path=POD, times=math.inf)
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert (len(pods(site)), site.evictions()) == (4, [])
+
+
+def test_pod_without_a_record_costs_the_youngest_pod():
+    site, process, before, _ = landed()
+    (record,) = site.server.all("evictionrecords")
+
+    site.server.remove("evictionrecords", record["metadata"]["name"], namespace=OWN)
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert (names(site), all(map(is_controlled, pods(site)))) == (before, True)

@@ -1,0 +1,64 @@
+"""Which pod a ReplicaSet deletes when a pod is given back, held against the simulator's restatement of its order."""
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from policies.eviction.undoing import ReplicaSetState, find_risk
+from policies.values.evictions import RecordState
+from policies.values.surges import DELETION_COST, LOWEST_COST, Surge, SurgePhase
+from simulator.controllers.ranking import in_deletion_order
+from simulator.kube.objects import merged, timestamp
+from sources.kube.replicas import _decode_replica
+from tests.builders import NOW
+from tests.policies.situations import make_record
+from tests.raw import raw_pod
+
+BEGAN = NOW - 100
+
+
+@st.composite
+def replicas(draw, name, ages):
+    age, ready = draw(ages), draw(st.sampled_from([True, True, True, False]))
+    since = timestamp(NOW - draw(st.integers(0, age)))
+    metadata = {
+        "uid": f"{draw(st.integers(0, 9))}-{name}",
+        "creationTimestamp": timestamp(NOW - age),
+        "annotations": {DELETION_COST: str(draw(st.sampled_from([0, 0, 0, -5, 5, LOWEST_COST])))},
+    }
+    status = {
+        "phase": "Running" if ready else draw(st.sampled_from(["Running", "Pending"])),
+        "conditions": [{"type": "Ready", "status": str(ready), "lastTransitionTime": since}],
+        "containerStatuses": [{"name": "main", "restartCount": draw(st.integers(0, 1))}],
+    }
+    spec = {"nodeName": draw(st.sampled_from(["n1", "n2", "n3", "n4"]))}
+    return merged(raw_pod(name), {"metadata": metadata, "spec": spec, "status": status})
+
+
+OLD = st.integers(110, 1000)
+
+
+@given(
+    old=replicas("old", OLD),
+    new=replicas("new", st.integers(0, 100)),
+    siblings=st.tuples(replicas("a", OLD), replicas("b", OLD)),
+    count=st.integers(0, 2),
+    delay=st.integers(0, 10),
+)
+def test_whatever_is_called_safe_costs_only_the_replacement(old, new, siblings, count, delay):
+    siblings = siblings[:count]
+    related = tuple(map(_decode_replica, (new, *siblings)))
+    state = ReplicaSetState(old=_decode_replica(old), related=related, wanted=count + 1, now=NOW)
+    surge = Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN, deadline=NOW + 500)
+
+    def victim(replacement):
+        pods = [old, *siblings, replacement]
+        return in_deletion_order(pods, related=pods, now=NOW + delay)[0]["metadata"]["name"]
+
+    risk = find_risk(state, make_record("old", state=RecordState.INTENT, surge=surge))
+
+    if risk is None:
+        assert victim(new) == "new"
+    if risk and risk.cheapen:
+        assert victim(merged(new, {"metadata": {"annotations": {DELETION_COST: str(LOWEST_COST)}}})) == "new"
+    if risk and risk.evict:
+        assert (risk.evict.name, victim(new | {"status": {"phase": "Pending"}})) == ("new", "new")
