@@ -91,6 +91,11 @@ e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the test
 	$(BIN)/python -m controlplane.autoscaler
 	$(BIN)/pytest -m 'e2e and autoscaler' tests/e2e
 
+.PHONY: e2e-rollouts
+e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (3 min, and 5 to build it)
+	$(BIN)/python -m controlplane.rollouts
+	$(BIN)/pytest -m 'e2e and rollouts' tests/e2e
+
 .PHONY: e2e-nodes-short
 e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
 	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move

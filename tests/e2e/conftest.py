@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from controlplane import build, configs
+from controlplane import build, configs, rollouts
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.observer import Observer
@@ -46,8 +46,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(TEST_SECONDS))
     if "e2e" in config.option.markexpr:
-        with_autoscaler = "autoscaler" in config.option.markexpr
-        items += in_order([item for item in ours if with_autoscaler or not item.get_closest_marker("autoscaler")])
+        unasked = [marker for marker in ("autoscaler", "rollouts") if marker not in config.option.markexpr]
+        items += in_order([item for item in ours if not any(map(item.get_closest_marker, unasked))])
     else:
         config.hook.pytest_deselected(items=ours)
 
@@ -103,6 +103,16 @@ def services(plane: ControlPlane) -> Iterator[Services]:
     """Bayplan's services as processes; what they wrote to the cluster is gone after the test."""
     with installed(plane) as made:
         yield made
+
+
+@pytest.fixture(scope="session")
+def rollouts_controller(shared_plane: ControlPlane) -> Iterator[None]:
+    """The real controller of Argo Rollouts, with its CRDs."""
+    if not rollouts.current().exists():
+        pytest.fail("Argo Rollouts is not built: run `make e2e-rollouts`")
+    rollouts.install_definitions(shared_plane)
+    with rollouts.controller(shared_plane):
+        yield
 
 
 @pytest.fixture(scope="session")

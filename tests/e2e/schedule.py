@@ -35,6 +35,7 @@ MARKERS = (
     "alone: measures a pace or takes the whole machine; no other end-to-end test runs meanwhile",
     "together: the tests of this file look at one set-up",
     "autoscaler: needs Cluster Autoscaler, and runs only if asked for (make e2e-autoscaler)",
+    "rollouts: needs Argo Rollouts, and runs only if asked for (make e2e-rollouts)",
 )
 # The moment (Unix seconds) after which no test may start; without it all run.
 VARIABLE = "E2E_START_UNTIL"
