@@ -92,7 +92,7 @@ e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the test
 	$(BIN)/pytest -m 'e2e and autoscaler' tests/e2e
 
 .PHONY: e2e-rollouts
-e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (3 min, and 5 to build it)
+e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (2 min, and 5 to build it)
 	$(BIN)/python -m controlplane.rollouts
 	$(BIN)/pytest -m 'e2e and rollouts' tests/e2e
 

@@ -14,7 +14,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import veto_since_decision
 from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
-from policies.values.surges import find_mark
+from policies.values.workload_kinds import find_mark
 from sources.kube import api
 from sources.kube.api import ApiError, KubeApi, NotFound, ServerError, TooManyRequests, Unanswered, Unreachable
 from sources.kube.decode_fields import MalformedObject, decode_checked

@@ -122,7 +122,7 @@ class PodScope:
 
 def owners(pod: Pod) -> tuple[WorkloadRef, ...]:
     """Return a pod's controller and, if that is a Deployment's ReplicaSet, the Deployment; empty for a bare pod."""
-    if pod.owner is None or traits_of(pod.owner).through is REPLICA_SET:  # its replicas belong to its ReplicaSets
+    if pod.owner is None or traits_of(pod.owner) is DEPLOYMENT:  # its replicas belong to its ReplicaSets
         return ()
     controller = WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
     deployment = _deployment(pod.owner, pod.labels)

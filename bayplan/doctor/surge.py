@@ -8,6 +8,7 @@ from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
 from descheduler.moves.obstacles import PATCH_FAILED
 from descheduler.reporting import reporter
+from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
 from sources.kube.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, is_extended
 from sources.signals.reader import first_and_count
@@ -40,6 +41,13 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                 f"{account} is not allowed to {', '.join(missing)}",
                 _INSTALL,
             )
+        rollouts = (NeededRight("list", "rollouts.argoproj.io", namespace) for namespace in namespaces)
+        if policy.eviction.surge.covers(ROLLOUT) and not all(
+            is_allowed(installation, account, one) for one in rollouts
+        ):
+            yield error(
+                f"eviction.surge.argoRollouts is on, but {account} may not list Rollouts, so their pods stay", _EXTEND
+            )
         if any(right.verb == "patch" for right in granted) and (
             why := why_unfenced(installation, account, fence=FENCE)
         ):
@@ -51,6 +59,10 @@ def check_fence(installation: InstallationReader) -> Iterator[Finding]:
     """Suggest the extended fence, and say what fails without it on this cluster."""
     policy = installation.policy
     fence = installation.find(FENCE_PATH) if policy.eviction.surge.enabled else None
+    if policy.eviction.surge.covers(ROLLOUT) and installation.find(CILIUM_PATH):
+        yield warning(
+            "no Rollout surges, as its pod would get another Cilium identity", "remove eviction.surge.argoRollouts"
+        )
     if fence is None or is_extended(fence):
         return
     deleting = (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))

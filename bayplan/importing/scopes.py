@@ -43,7 +43,7 @@ def owner_kinds(args: Settings) -> Raw:
     """Return PodLifeTime's `ownerKinds`. There they match only a pod's own controller; here also its workload."""
     found = lists(args, "ownerKinds", to="ownerKinds")
     included = found.get("ownerKinds", {}).get("include", [])
-    if indirect := [kind for kind in included if traits_named(kind).through]:
+    if indirect := [kind for kind in included if traits_named(kind).owns_no_replicas]:
         text = f"no pod is owned directly by a {' or '.join(indirect)}"
         if indirect == included:
             raise CannotImportError(f"{args.name('ownerKinds')}: {text}")

@@ -13,6 +13,7 @@ from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 
 def verify(
@@ -155,8 +156,7 @@ class _ReplacementFinder:
     def _fits(self, pod: Pod, record: EvictionRecord) -> bool:
         if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - CLOCKS_APART:
             return False
-        ordinal = record.controller is not None and record.controller.kind == "StatefulSet"
-        return pod.name == record.pod or not ordinal
+        return pod.name == record.pod or not traits_of(record.controller).ordered
 
     def needs_none(self, record: EvictionRecord) -> bool:
         """Return whether no replacement is expected, because the workload has enough pods or was deleted."""

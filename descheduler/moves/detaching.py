@@ -10,17 +10,8 @@ from typing import Any, Final
 
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
 from policies.values.pods import Pod
-from policies.values.surges import (
-    DELETION_COST,
-    DETACHED,
-    DETACHED_HASH,
-    DETACHED_LABELS,
-    LOWEST_COST,
-    MOVE,
-    MOVE_DEADLINE,
-    TEMPLATE_HASH,
-    find_mark,
-)
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
+from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
 from sources.kube.decode_fields import rfc3339
@@ -48,7 +39,7 @@ def read_pod(api: KubeApi, pod: Pod) -> RawPod | None:
 def is_attached(raw: RawPod) -> bool:
     """Return whether a pod has the template hash and the controller reference that detaching removes."""
     labels, owners = raw["metadata"].get("labels") or {}, raw["metadata"].get("ownerReferences") or ()
-    return TEMPLATE_HASH in labels and find_mark(labels) is None and any(one.get("controller") for one in owners)
+    return kind_by_hash(labels).surges and find_mark(labels) is None and any(one.get("controller") for one in owners)
 
 
 def list_detached(api: KubeApi) -> list[Pod]:
@@ -57,7 +48,7 @@ def list_detached(api: KubeApi) -> list[Pod]:
     Raises:
         ApiError: they could not be listed.
     """
-    lists = (listing.list_kind(api, listing.PODS, select={"labelSelector": label}) for label in DETACHED_LABELS)
+    lists = (listing.list_kind(api, listing.PODS, select={"labelSelector": label}) for label in MARKS)
     return [pod for listed in lists for pod in listed.values.values() if not pod.terminating]
 
 
@@ -82,7 +73,7 @@ def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
     """
     if pod.owner is None or not has_extended_fence(api):
         return None
-    path, select = f"/apis/apps/v1/namespaces/{pod.namespace}/replicasets", f"metadata.name={pod.owner.name}"
+    path, select = REPLICA_SET.path(pod.namespace), f"metadata.name={pod.owner.name}"
     sets = listing.list_raw(api, path, select={"fieldSelector": select}).items
     owners = (one for raw in sets for one in raw["metadata"].get("ownerReferences") or () if one.get("controller"))
     # Without blockOwnerDeletion, for which OpenShift demands a right on the workload.
@@ -102,9 +93,11 @@ def detach(  # the marks
         ApiError: the patch failed or got no response.
     """
     metadata = raw["metadata"]
+    kind = kind_by_hash(metadata["labels"])
+    mark = DETACHED if kind.native and not stand_in else kind.mark
     owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
     changes = {
-        "labels": {TEMPLATE_HASH: None, DETACHED_HASH if stand_in else DETACHED: metadata["labels"][TEMPLATE_HASH]},
+        "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
         "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline)},
         "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
@@ -118,12 +111,12 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
         ApiError: the patch failed or got no response.
     """
     labels, owners = raw["metadata"]["labels"], raw["metadata"].get("ownerReferences") or ()
-    mark = find_mark(labels)
+    mark = find_mark(labels) or DETACHED
     changes: dict[str, Any] = {
-        "labels": {TEMPLATE_HASH: labels[mark], mark: None},
+        "labels": {MARKS[mark]: labels[mark], mark: None},
         "annotations": {MOVE: None, MOVE_DEADLINE: None},
     }
-    if mark == DETACHED_HASH:  # no ReplicaSet adopts a pod that has another controller
+    if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
         changes["ownerReferences"] = [one for one in owners if not one.get("controller")]
     _patch(api, raw, changes, dry_run=dry_run)
 

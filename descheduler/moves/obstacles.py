@@ -11,11 +11,12 @@ from policies.eviction.rails.surge import why_adopted, why_selection_changes
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Owner, Pod
 from policies.values.surges import Autoscaler
+from policies.values.workload_kinds import kind_by_hash
 from sources.kube.api import ApiError, KubeApi, may_patch_pods
 from sources.kube.autoscalers import read_autoscalers
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.fence import has_extended_fence, runs_cilium
-from sources.kube.surroundings import read_surroundings
+from sources.kube.surroundings import find_scaled_budget, read_surroundings
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
@@ -66,6 +67,8 @@ class ObstacleFinder:
             return f"{pod} has changed or is gone"
         around = read_surroundings(self._api, raw)
         why = why_selection_changes(pod, around.selectors) or why_adopted(pod, around.controllers) or around.full_quota
+        if why is None and not kind_by_hash(pod.labels).native:
+            why = self._check_foreign_kind(pod, patching=patching)
         if why is not None or not patching:
             return why
         if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
@@ -88,6 +91,14 @@ class ObstacleFinder:
             found[namespace] = now, read_autoscalers(self._api, namespace)
         self._autoscalers = found
         return found[namespace][1]
+
+    def _check_foreign_kind(self, pod: Pod, *, patching: bool) -> str | None:
+        kind = kind_by_hash(pod.labels)
+        if runs_cilium(self._api):
+            return f"removing {kind.hash_label} would change its Cilium identity"
+        if budget := find_scaled_budget(self._api, pod):
+            return f"PDB {budget} would count the {kind.name}'s replicas twice, unless it sets minAvailable to a number"
+        return f"a {kind.name} needs the extended fence" if patching and not has_extended_fence(self._api) else None
 
     def _try_patch(self, pod: Pod, raw: detaching.RawPod) -> str | None:
         move, stand_in = f"{self._namespace}/{pod.uid}", detaching.read_stand_in(self._api, pod)

@@ -15,7 +15,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.rails.surge import strategy_objections, why_opted_out, why_unavailable
+from policies.eviction.rails.surge import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.eviction.undoing import choose_replacement
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
@@ -25,6 +25,7 @@ from policies.values.cluster import Workload, why_unusable
 from policies.values.evictions import Action, Candidate, EvictionRecord, Landing, RecordState, Refusal
 from policies.values.pods import Phase, Pod
 from policies.values.surges import Cause, Detachment, Surge, SurgePhase
+from policies.values.workload_kinds import traits_of
 
 # Seconds; arbitrary: long enough for a hold of the extender, too short for an autoscaler to add a node for nothing.
 UNSCHEDULABLE_FOR: Final = 30.0
@@ -290,6 +291,8 @@ def _rule_is_off(record: EvictionRecord, state: MoveState) -> _Reason | None:
 def _objections(
     record: EvictionRecord, candidate: Candidate, workload: Workload, context: EvictionContext
 ) -> Iterator[_Reason]:
+    if not context.policy.eviction.surge.covers(traits_of(workload.ref)):
+        yield Cause.HALTED, why_not_covered(candidate, context)
     strategy, owner = workload.strategy, candidate.pod.owner
     if strategy is None or strategy.generation != surge_of(record).generation:
         # Only a ReplicaSet that has replicas has a template.

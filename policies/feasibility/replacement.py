@@ -35,8 +35,8 @@ from policies.values.resources import (
     Resources,
     is_extended,
 )
-from policies.values.surges import TEMPLATE_HASH
 from policies.values.templates import PodTemplate
+from policies.values.workload_kinds import HASH_LABELS
 
 T = TypeVar("T")
 
@@ -89,7 +89,7 @@ def beside_original(replacement: Pod) -> Pod:
     """
 
     def sees_original(selector: LabelSelector | None) -> bool:
-        return selector is None or all(one.key != TEMPLATE_HASH for one in selector.requirements)
+        return selector is None or all(one.key not in HASH_LABELS for one in selector.requirements)
 
     own = replacement.constraints
     constraints = replace(

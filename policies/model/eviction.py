@@ -25,6 +25,7 @@ from policies.model.scratch import MountMatch
 from policies.values.cluster import BUILT_IN
 from policies.values.pods import EVICT, NodeVolume
 from policies.values.resources import whole
+from policies.values.workload_kinds import ROLLOUT, WorkloadKind
 
 
 class Limit(Section):
@@ -216,6 +217,15 @@ class Surging(Section):
         description="Whether pods without a readiness probe or gate surge too. Default: false, since such a pod is "
         "Ready before it serves.",
     )
+    argo_rollouts: Flag = Field(
+        default=False,
+        description="Whether Argo Rollouts with a plain canary strategy surge too. Needs the extended fence. "
+        "Default: false, since their single replicas would begin to move.",
+    )
+
+    def covers(self, kind: WorkloadKind) -> bool:
+        """Return whether workloads of a kind may surge."""
+        return self.enabled and kind.surges and (self.argo_rollouts or kind is not ROLLOUT)
 
 
 class ScalableOwner(Section):

@@ -157,7 +157,7 @@ class Workload:
 
     `wanted` is `spec.replicas` (None if the kind has none). `rollout` describes why the workload counts as being rolled
     out, and is None otherwise. `update_revision` is a StatefulSet's target revision, against which a pod's
-    `controller-revision-hash` label is compared. Only a Deployment has a `strategy`.
+    `controller-revision-hash` label is compared. Only a kind that surges has a `strategy`.
     """
 
     ref: WorkloadRef

@@ -1,25 +1,16 @@
 """Types and labels for surges. A surge is a move that starts the replacement before evicting the old pod."""
 
-from collections.abc import Container
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
 TEMPLATE_HASH: Final = "pod-template-hash"
 DETACHED: Final = "bayplan.dev/detached"  # a label, whose value is the template hash that was taken off
-# The same under the extended fence. Cilium leaves every label that begins like the hash out of a pod's identity.
-DETACHED_HASH: Final = f"{TEMPLATE_HASH}.{DETACHED}"
-DETACHED_LABELS: Final = (DETACHED, DETACHED_HASH)
 DELETION_COST: Final = "controller.kubernetes.io/pod-deletion-cost"
 LOWEST_COST: Final = -(2**31)
 MOVE: Final = "bayplan.dev/move"
 MOVE_DEADLINE: Final = "bayplan.dev/move-deadline"
 SURGE: Final = "bayplan.dev/surge"  # an annotation by which a workload opts out
-
-
-def find_mark(labels: Container[str]) -> str | None:
-    """Return the label that marks a pod as detached, or None."""
-    return DETACHED if DETACHED in labels else DETACHED_HASH if DETACHED_HASH in labels else None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -112,9 +103,10 @@ class Surge:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Strategy:
-    """The rollout settings of a Deployment that affect a surge.
+    """The rollout settings of a workload that affect a surge.
 
     `max_surge` is a number of pods, with percentages already resolved. It is 0 for the `Recreate` strategy.
+    `plain` is false for a Rollout that selects pods by their hash, or takes its template from another object.
     """
 
     recreate: bool = False
@@ -122,6 +114,7 @@ class Strategy:
     paused: bool = False
     min_ready_seconds: float = 0.0
     generation: int = 0
+    plain: bool = True
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

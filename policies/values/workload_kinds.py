@@ -3,12 +3,12 @@
 Other modules ask for a trait, and do not compare a kind's name.
 """
 
-from collections.abc import Mapping
+from collections.abc import Container, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Final, Protocol
 
-from policies.values.surges import TEMPLATE_HASH
+from policies.values.surges import DETACHED, TEMPLATE_HASH
 
 
 class Replicas(Enum):
@@ -46,6 +46,18 @@ class WorkloadKind:
     """The label by which its ReplicaSets, named `<workload>-<hash>`, select their pods."""
     surges: bool = False
     """Whether a pod can be moved by taking `hash_label` off it."""
+    native: bool = False
+    """Cilium ignores its hash, a PDB counts it and its ReplicaSets as one, and the basic fence admits its surges."""
+
+    @property
+    def mark(self) -> str:
+        """The label that holds a detached pod's hash under the extended fence. Cilium treats it like the hash."""
+        return f"{self.hash_label}.{DETACHED}"
+
+    @property
+    def owns_no_replicas(self) -> bool:
+        """Whether a pod that names it as its controller is surely no replica. Custom kinds may share a name."""
+        return self.through is not None and self.replicas is not Replicas.INDIRECT
 
     def path(self, namespace: str = "") -> str:
         """Return the API path that lists this kind, in one namespace or in all."""
@@ -76,6 +88,15 @@ DEPLOYMENT: Final = WorkloadKind(
     replicas=Replicas.SPEC,
     through=REPLICA_SET,
     hash_label=TEMPLATE_HASH,
+    surges=True,
+    native=True,
+)
+ROLLOUT: Final = WorkloadKind(
+    name="Rollout",
+    api_version="argoproj.io/v1alpha1",
+    resource="rollouts",
+    through=REPLICA_SET,
+    hash_label="rollouts-pod-template-hash",
     surges=True,
 )
 STATEFUL_SET: Final = WorkloadKind(
@@ -115,9 +136,23 @@ _OTHER: Final = WorkloadKind(name="")
 
 KINDS: Final[Mapping[str, WorkloadKind]] = {
     kind.name: kind
-    for kind in (DEPLOYMENT, REPLICA_SET, STATEFUL_SET, DAEMON_SET, JOB, CRON_JOB, _REPLICATION_CONTROLLER, _NODE)
+    for kind in (
+        DEPLOYMENT,
+        REPLICA_SET,
+        STATEFUL_SET,
+        DAEMON_SET,
+        JOB,
+        CRON_JOB,
+        ROLLOUT,
+        _REPLICATION_CONTROLLER,
+        _NODE,
+    )
 }
 WATCHED: Final = tuple(kind for kind in KINDS.values() if kind.watched)
+SURGING: Final = tuple(kind for kind in KINDS.values() if kind.surges)
+HASH_LABELS: Final = frozenset(kind.hash_label for kind in SURGING)
+# Each label that marks a detached pod, with the label whose value it holds.
+MARKS: Final[Mapping[str, str]] = {DETACHED: TEMPLATE_HASH} | {kind.mark: kind.hash_label for kind in SURGING}
 
 
 class Reference(Protocol):
@@ -136,6 +171,19 @@ def traits_of(reference: Reference | None) -> WorkloadKind:
 def traits_named(kind: str) -> WorkloadKind:
     """Return the row for the name of a kind."""
     return KINDS.get(kind, _OTHER)
+
+
+def kind_by_hash(labels: Container[str]) -> WorkloadKind:
+    """Return the first kind whose hash is among a pod's labels, or the default traits."""
+    return next((kind for kind in SURGING if kind.hash_label in labels), _OTHER)
+
+
+def find_mark(labels: Container[str]) -> str | None:
+    """Return the label that marks a pod as detached, or None."""
+    for mark in MARKS:  # a generator would slow the pod decoder
+        if mark in labels:
+            return mark
+    return None
 
 
 def namesake_of(reference: Reference) -> WorkloadKind:

@@ -5,6 +5,7 @@ replicas.
 """
 
 from collections import Counter, defaultdict
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -49,7 +50,7 @@ class OwnedPods:
         self.revisions[labels.get(REVISION)] += sign
         if is_active(pod):
             self.active += sign
-            self.hashes[labels.get(TEMPLATE_HASH)] += sign
+            self.hashes[template_hash(labels)] += sign
             if since is not None:
                 self.active_ready += sign
                 self.ready_since[since] += sign
@@ -78,3 +79,8 @@ class ReplicaCounts:
     def _count(self, pod: Raw, sign: int) -> None:
         if (reference := controller_of(pod)) is not None:
             self._by_uid[reference["uid"]].count(pod, sign)
+
+
+def template_hash(labels: Mapping[str, str]) -> str | None:
+    """Return the hash that a Deployment or an Argo Rollout gives to its ReplicaSet's pods."""
+    return labels.get(TEMPLATE_HASH) or labels.get(f"rollouts-{TEMPLATE_HASH}")

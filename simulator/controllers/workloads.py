@@ -8,7 +8,7 @@ import orjson
 
 from policies.values.surges import TEMPLATE_HASH
 from simulator.controllers.ranking import in_deletion_order
-from simulator.controllers.replicas import REVISION, OwnedPods, ReplicaCounts, is_active
+from simulator.controllers.replicas import REVISION, OwnedPods, ReplicaCounts, is_active, template_hash
 from simulator.controllers.rollouts import count_of, grown_size, recreates, shrunk_sizes, size_of
 from simulator.kube.objects import KINDS, Failure, Raw, ServedKind
 from simulator.kube.store import Store, StoreChange, controller_of, key_of, selector_of
@@ -174,7 +174,7 @@ def _failures(replica_set: Raw) -> list[Raw]:
 
 
 def _hash_selected(replica_set: Raw) -> str | None:
-    return ((replica_set["spec"].get("selector") or {}).get("matchLabels") or {}).get(TEMPLATE_HASH)
+    return template_hash((replica_set["spec"].get("selector") or {}).get("matchLabels") or {})
 
 
 def _adopter(seen: Raw, writer: Writer) -> Raw | None:
@@ -183,7 +183,7 @@ def _adopter(seen: Raw, writer: Writer) -> Raw | None:
     if pod is None or controller_of(pod) is not None or not active([pod]):
         return None
     labels = pod["metadata"].get("labels") or {}
-    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if TEMPLATE_HASH in labels else ():
+    for replica_set in writer.store.all(REPLICA_SETS, key_of(pod)[0]) if template_hash(labels) else ():
         selector = selector_of(replica_set["spec"]["selector"]) if _hash_selected(replica_set) else None
         if selector is not None and selector.matches(labels):
             _set_reference(pod, replica_set, writer, controls=True)
@@ -195,7 +195,7 @@ def _release_strays(replica_set: Raw, writer: Writer) -> None:
     digest, counts = _hash_selected(replica_set), counts_of(writer.store, replica_set)
     if digest is not None and counts.hashes[digest] < counts.active:
         for pod in active(owned(writer.store, PODS, replica_set)):
-            if (pod["metadata"].get("labels") or {}).get(TEMPLATE_HASH) != digest:
+            if template_hash(pod["metadata"].get("labels") or {}) != digest:
                 _set_reference(pod, replica_set, writer, controls=False)
 
 

@@ -236,6 +236,7 @@ KINDS: tuple[ServedKind, ...] = (
     *_kinds("scheduling.x-k8s.io", "v1alpha1", "podgroups PodGroup status"),
     *_kinds("resource.k8s.io", "v1", "deviceclasses DeviceClass cluster"),
     *_kinds("apps.kruise.io", "v1alpha1", "clonesets CloneSet status conditional"),
+    *_kinds("argoproj.io", "v1alpha1", "rollouts Rollout status conditional"),
     *_kinds("events.k8s.io", "v1", "events Event"),
     *_kinds("metrics.k8s.io", "v1beta1", "nodes NodeMetrics cluster\npods PodMetrics"),
     *_kinds("bayplan.dev", "v1alpha1", _BAYPLAN, conditional=True),

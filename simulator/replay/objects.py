@@ -148,7 +148,7 @@ def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
 def _workload(workload: Workload) -> Raw:
     """Encode a workload. If a rollout is in progress, its status lags behind its spec."""
     ref, wanted, rolling = workload.ref, workload.wanted or 0, workload.rollout is not None
-    plural = traits_of(ref).resource if traits_of(ref).watched else SCALABLE_KIND.plural
+    plural = traits_of(ref).resource if traits_of(ref).watched or workload.strategy else SCALABLE_KIND.plural
     generation = max(1, workload.strategy.generation) if workload.strategy else 1
     meta = {"uid": workload.uid, "generation": generation + rolling, "annotations": dict(workload.annotations)}
     status = {

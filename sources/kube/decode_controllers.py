@@ -18,6 +18,7 @@ from policies.values.workload_kinds import (
     DEPLOYMENT,
     JOB,
     REPLICA_SET,
+    ROLLOUT,
     STATEFUL_SET,
     WorkloadKind,
     traits_of,
@@ -31,6 +32,8 @@ from sources.kube.decode_fields import (
     labels_of,
     pod_constraints,
     resources,
+    unix_seconds,
+    unix_seconds_or_none,
 )
 from sources.kube.decode_pods import controller_of
 
@@ -42,6 +45,8 @@ _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _LABEL_KEYS: Final = (("matchLabelKeys", "In"), ("mismatchLabelKeys", "NotIn"))
 
 _DEFAULT_MAX_SURGE: Final = "25%"
+# With any of these, Argo Rollouts writes the hash into a selector, which would lose a detached pod.
+_BY_HASH: Final = ("stableService", "canaryService", "pingPong", "trafficRouting", "antiAffinity")
 
 
 def decode_template(
@@ -172,14 +177,40 @@ def decode_deployment(raw: _Raw) -> PodController:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
     """
     rollout = _stale(raw) or _replacing(raw) or _scaling(raw)
-    return _controller(DEPLOYMENT, raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw))
+    return _controller(DEPLOYMENT, raw, wanted=_wanted(raw), rollout=rollout, strategy=_strategy(raw, "rollingUpdate"))
 
 
-def _strategy(raw: _Raw) -> Strategy:
+def decode_rollout(raw: _Raw) -> PodController:
+    """Read an Argo Rollout.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    spec, canary = raw["spec"], (raw["spec"].get("strategy") or {}).get("canary")
+    plain = (
+        canary is not None and not spec.get("workloadRef") and all(canary.get(key) in (None, "") for key in _BY_HASH)
+    )
+    strategy = replace(_strategy(raw, "canary"), plain=plain)
+    return _controller(ROLLOUT, raw, wanted=_wanted(raw), rollout=_progressing(raw), strategy=strategy)
+
+
+def _progressing(raw: _Raw) -> str | None:
+    """Describe what a Rollout is doing that its ReplicaSets may not show."""
+    status, restart = raw.get("status") or {}, raw["spec"].get("restartAt")
+    if str(status.get("observedGeneration")) != str(raw["metadata"].get("generation")):
+        return "its controller has not yet observed its last change"
+    if status.get("currentPodHash") != status.get("stableRS"):
+        return "its newest revision has not been promoted"
+    if restart and int(unix_seconds(restart)) != unix_seconds_or_none(status.get("restartedAt")):
+        return "it is to be restarted"
+    return None
+
+
+def _strategy(raw: _Raw, section: str) -> Strategy:
     spec = raw["spec"]
     strategy = spec.get("strategy") or {}
     recreate = strategy.get("type") == "Recreate"
-    extra = (strategy.get("rollingUpdate") or {}).get("maxSurge", _DEFAULT_MAX_SURGE)
+    extra = (strategy.get(section) or {}).get("maxSurge", _DEFAULT_MAX_SURGE)
     if isinstance(extra, str):
         extra = math.ceil(int(extra.removesuffix("%")) * _wanted(raw) / 100)
     return Strategy(

@@ -34,7 +34,8 @@ from policies.values.resources import (
     total,
     whole,
 )
-from policies.values.surges import DETACHED, DETACHED_HASH, MOVE, MOVE_DEADLINE, TEMPLATE_HASH, Detachment
+from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, Detachment
+from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
@@ -288,8 +289,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod = _PodDraft(namespace=intern_text(metadata["namespace"]), name=metadata["name"], uid=metadata["uid"])
     pod.labels = labels_of(metadata.get("labels"))
     pod.owner = controller_of(metadata)
-    if DETACHED in pod.labels or DETACHED_HASH in pod.labels:
-        _read_marks(pod, metadata)
+    if mark := find_mark(pod.labels):
+        _read_marks(pod, metadata, mark)
     pod.node = intern_or_none(spec.get("nodeName"))
     pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
     pod.scheduler_name = intern_text(spec.get("schedulerName") or "default-scheduler")
@@ -315,11 +316,11 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     return pod
 
 
-def _read_marks(pod: Any, metadata: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  # a `_PodDraft`
     """Restore a detached pod's template hash and owner, so that it still counts as part of its workload."""
     labels, annotations = dict(pod.labels), metadata.get("annotations") or _EMPTY
-    controlled = DETACHED not in labels
-    template_hash = labels.pop(DETACHED_HASH if controlled else DETACHED)
+    controlled = mark != DETACHED
+    template_hash = labels.pop(mark)
     try:
         deadline = unix_seconds(annotations[MOVE_DEADLINE])
     except (KeyError, ValueError):
@@ -327,8 +328,8 @@ def _read_marks(pod: Any, metadata: _Raw) -> None:  # noqa: ANN401  # a `_PodDra
     pod.detached = Detachment(
         template_hash=template_hash, move=annotations.get(MOVE) or "", deadline=deadline, controlled=controlled
     )
-    pod.labels = labels_of({TEMPLATE_HASH: template_hash, **labels})
-    former = [{**one, "controller": one["kind"] == "ReplicaSet"} for one in metadata.get("ownerReferences") or ()]
+    pod.labels = labels_of({MARKS[mark]: template_hash, **labels})
+    former = [{**one, "controller": one["kind"] == REPLICA_SET.name} for one in metadata.get("ownerReferences") or ()]
     if controlled or pod.owner is None:
         pod.owner = controller_of({"ownerReferences": former})
 

@@ -10,7 +10,7 @@ from typing import Any, Final, Generic, NamedTuple, TypeVar
 
 from policies.values import cluster
 from policies.values.cluster import Cluster
-from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
+from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, ROLLOUT, STATEFUL_SET
 from sources.kube.api import (
     ApiError,
     Forbidden,
@@ -51,6 +51,7 @@ from sources.kube.decode_controllers import (
     decode_deployment,
     decode_job,
     decode_replica_set,
+    decode_rollout,
     decode_stateful_set,
 )
 from sources.kube.decode_fields import MalformedObject, decode_checked, labels_of, name_of
@@ -161,6 +162,8 @@ DAEMON_SETS: Final = WatchedKind(
     name=DAEMON_SET.resource, path=DAEMON_SET.path(), decode=decode_daemon_set, key=by_path
 )
 JOBS: Final = WatchedKind(name=JOB.resource, path=JOB.path(), decode=decode_job, key=by_path)
+# Not watched, and listed only for surges.
+ROLLOUTS: Final = WatchedKind(name=ROLLOUT.resource, path=ROLLOUT.path(), decode=decode_rollout, key=by_path)
 CONTROLLERS: Final = {
     DEPLOYMENT.name: DEPLOYMENTS,
     STATEFUL_SET.name: STATEFUL_SETS,

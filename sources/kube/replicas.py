@@ -6,7 +6,8 @@ from typing import Any
 
 from policies.eviction.undoing import Replica, ReplicaSetState
 from policies.values.pods import Pod
-from policies.values.surges import DELETION_COST, TEMPLATE_HASH
+from policies.values.surges import DELETION_COST
+from policies.values.workload_kinds import kind_by_hash
 from sources.kube import listing
 from sources.kube.api import Forbidden, KubeApi
 from sources.kube.decode_fields import decode_checked, unix_seconds_or_none
@@ -31,7 +32,7 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     with suppress(Forbidden):
         query = named(kind, pod.owner.name, pod.namespace)
         sets = listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values
-    labels = selector_query(sibling_selector({kind.name: sets}, pod)) or TEMPLATE_HASH
+    labels = selector_query(sibling_selector({kind.name: sets}, pod)) or kind_by_hash(pod.labels).hash_label
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
     replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
     return ReplicaSetState(

@@ -7,7 +7,9 @@ from typing import Any
 
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord
+from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
+from policies.values.workload_kinds import ROLLOUT, traits_of
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode_controllers import PodController
@@ -62,6 +64,22 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
     )
 
 
+def find_scaled_budget(api: KubeApi, pod: Pod) -> str | None:
+    """Name a PDB of a pod whose allowance depends on the scale of the pod's controller.
+
+    Raises:
+        ApiError, MalformedObject: the PDBs could not be read.
+    """
+
+    def name_if_scaled(raw: _Raw) -> str | None:
+        spec, selector = raw["spec"], label_selector(raw["spec"].get("selector"))
+        scaled = not isinstance(spec.get("minAvailable"), int)
+        return raw["metadata"]["name"] if scaled and selector is not None and selector.matches(pod.labels) else None
+
+    budgets = listing.list_raw(api, f"/apis/policy/v1/namespaces/{pod.namespace}/poddisruptionbudgets").items
+    return next(filter(None, (decode_checked(name_if_scaled, raw) for raw in budgets)), None)
+
+
 def _service_selector(raw: _Raw) -> dict[str, LabelSelector]:
     selector = label_selector({"matchLabels": (raw.get("spec") or {}).get("selector") or {}})
     return {} if selector is None else {f"Service {raw['metadata']['name']}": selector}
@@ -113,10 +131,11 @@ class MoveReader:
 
         Later requests depend on the results of earlier ones, which the caller adds to `stores`.
         """
-        for kind, ref in ((listing.DEPLOYMENTS, record.workload), (listing.REPLICA_SETS, record.controller)):
+        above = listing.ROLLOUTS if traits_of(record.workload) is ROLLOUT else listing.DEPLOYMENTS
+        for kind, ref in ((above, record.workload), (listing.REPLICA_SETS, record.controller)):
             if ref is not None:
                 yield named(kind, ref.name, ref.namespace)
-        workload = _controller(stores, listing.DEPLOYMENTS.name, record.workload)
+        workload = _controller(stores, above.name, record.workload)
         if workload is not None and workload.selector is not None and _was_edited(workload, record):
             yield ObjectQuery(listing.REPLICA_SETS, record.namespace, labels=selector_query(workload.selector))
         replica_set = _controller(stores, listing.REPLICA_SETS.name, record.controller)

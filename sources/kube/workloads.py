@@ -15,11 +15,12 @@ from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
 from policies.values.pods import Owner, Pod
-from policies.values.workload_kinds import DEPLOYMENT, WATCHED, namesake_of, traits_of
+from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT, WATCHED, namesake_of, traits_of
 from sources.kube import api
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import REVISION_LABEL, PodController
 from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.rollouts import RolloutReader
 from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
@@ -140,7 +141,7 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
     """
     found: dict[WorkloadRef, Workload] = {}
     below: dict[WorkloadRef, list[Workload]] = {}
-    for kind in WATCHED:
+    for kind in (*WATCHED, ROLLOUT):
         for controller in stores.get(kind.resource, {}).values():
             ref = _top(controller)
             if ref is controller.workload.ref or ref == controller.workload.ref:
@@ -181,7 +182,7 @@ class _CachedScale:
 
 
 class ScaleReader:
-    """Reads workloads of the kinds in `eviction.scalableOwners` through their `scale` subresource.
+    """Reads workloads of the kinds in `eviction.scalableOwners` through their `scale` subresource, and Argo Rollouts.
 
     A Scale can be neither listed nor watched and costs one request per owner, so responses are cached. Threads may
     share an instance: at worst an owner is read twice.
@@ -190,6 +191,7 @@ class ScaleReader:
     def __init__(self, api: KubeApi, clock: Clock) -> None:
         self._api = api
         self._clock = clock
+        self._rollouts = RolloutReader(api, clock)
         self._cache: Mapping[tuple[WorkloadRef, tuple[ScalableOwner, ...]], _CachedScale] = {}
 
     def add_to(
@@ -202,6 +204,7 @@ class ScaleReader:
         An owner that cannot be read is left out. The first such error for each kind is stored in the cluster's
         `unreadable`, under the key `<Kind>/scale`.
         """
+        cluster = self._rollouts.add_to(cluster, policy, only=only, fresh=fresh)
         named = policy.eviction.scalable_owners
         if not named:
             return cluster
@@ -316,13 +319,13 @@ def replica_test(owner: Owner, ref: WorkloadRef, find: Callable[[str, str], Any]
 
     `find` looks up a controller by kind and key.
     """
-    if traits_of(owner).through is not None:
+    if traits_of(owner).owns_no_replicas:
         return _never
     if owner.kind not in cluster.LISTS_OF:
         return _always
     controller: PodController | None = find(cluster.LISTS_OF[owner.kind], f"{ref.namespace}/{owner.name}")
     above: PodController | None = None
-    if (kind := traits_of(ref)).watched and kind.through is not None:
+    if (kind := traits_of(ref)).through is not None:
         above = find(kind.resource, f"{ref.namespace}/{ref.name}")
     if controller is None:
         # The watch may not show a new ReplicaSet yet; by the time its pods are Ready, it has been deleted instead.

@@ -21,8 +21,8 @@ REPORT = {reports_path(NAMESPACE, "descheduler"): {"status": {"lastRun": {"decis
 class Surging(FakeInstallation):
     """An installation with the component, but for some kinds of its objects."""
 
-    def __init__(self, *, enabled=True, mode="enforce", without=(), served=()):
-        super().__init__(eviction={"mode": mode, "surge": {"enabled": enabled}})
+    def __init__(self, *, enabled=True, mode="enforce", without=(), served=(), **surge):
+        super().__init__(eviction={"mode": mode, "surge": {"enabled": enabled, **surge}})
         self.served = dict(served)
         self.objects += [raw for raw in rendered("components/surge") if raw["kind"] not in without]
 
@@ -45,6 +45,8 @@ class Surging(FakeInstallation):
             {"served": {CILIUM_PATH: GROUP}},
             "warning [eviction] under the basic fence, a surge changes its pod's Cilium",
         ),
+        ({"argoRollouts": True}, "may not list Rollouts, so their pods stay"),
+        ({"argoRollouts": True, "served": EXTENDED | {CILIUM_PATH: GROUP}}, "warning [eviction] no Rollout surges"),
         ({"served": REPORT}, "warning [eviction] shop/web cannot surge: a dry run of the patch failed: 403"),
         ({"enabled": False, "without": ["ClusterRoleBinding", "ValidatingAdmissionPolicy"]}, "No problems found."),
         ({"without": ["ClusterRoleBinding"]}, "error [eviction] eviction.surge is on, but single replicas cannot move"),

@@ -87,8 +87,10 @@ def answers(seed, policy):
 def test_the_cluster_has_every_field_and_much_to_decide():
     unset = set_fields(Filler().of(Cluster)) - set_fields(full_snapshot(0).cluster)
 
-    # The first comes from the policy, and with the second nothing would be decided.
-    assert unset == {"Constraints.added_node_terms", "Cluster.unreadable"}, "set new fields in cluster.py"
+    # The first comes from the policy, and with the second nothing would be decided. Only Rollouts set the third.
+    assert unset == {"Constraints.added_node_terms", "Cluster.unreadable", "Strategy.plain"}, (
+        "set new fields in cluster.py"
+    )
     rules = {name for (kind, name), pods in expected(0).items() if kind == "proposed" and pods}
     assert rules >= {"memory", "expectedOverload", "nodeTaints", "nodeAffinity", "tooManyRestarts"}
     assert any(kind == "victim" for kind, _ in expected(0))

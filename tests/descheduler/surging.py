@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from policies.values.surges import find_mark
+from policies.values.workload_kinds import find_mark
 from simulator.cluster import deployment
 from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Grant, Rights, rights_of

@@ -170,9 +170,10 @@ def test_a_pdb_that_goes_by_the_scale_counts_it_twice(scene, budget, expected, a
     path = objects.collection(scene.create(objects.pdb("web", app="web", **budget)), scene.namespace)
 
     def status():
-        found = scene.api.get(f"{path}/web")["status"]
+        # The disruption controller learns of a new CRD within 30 s, and then needs a change to try again.
+        found = scene.api.patch(f"{path}/web", {"metadata": {"annotations": {"at": str(datetime.now(UTC))}}})["status"]
         return found["currentHealthy"], found["expectedPods"], found["disruptionsAllowed"]
 
     web.let_start()
 
-    wait_until(lambda: status() == (4, expected, allowed), "the allowance of four pods", seen=status)
+    wait_until(lambda: status() == (4, expected, allowed), "the allowance of four pods", interval=1, seen=status)

@@ -12,15 +12,8 @@ from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
-from policies.values.surges import (
-    DELETION_COST,
-    DETACHED,
-    DETACHED_HASH,
-    LOWEST_COST,
-    MOVE,
-    MOVE_DEADLINE,
-    TEMPLATE_HASH,
-)
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.fence import FENCE, is_extended
 from tests.e2e.charts import CHART, by_identity, helm, render
 from tests.e2e.components import is_allowed
@@ -160,7 +153,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
         "controller": True,
     }
     digest = pod["metadata"]["labels"][TEMPLATE_HASH]
-    detach = {"labels": {TEMPLATE_HASH: None, DETACHED_HASH: digest}, "ownerReferences": [owner, stand_in]}
+    detach = {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: digest}, "ownerReferences": [owner, stand_in]}
     cheapen = {"annotations": {DELETION_COST: str(LOWEST_COST)}}
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
@@ -171,7 +164,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             (cheapen | {"labels": {"app": None}}, "only the labels"),
             (cheapen | {"ownerReferences": None}, "owners"),
             (detach | cheapen, "only the annotations"),
-            (detach | {"labels": {TEMPLATE_HASH: None, DETACHED_HASH: "other"}}, "only move the hash"),
+            (detach | {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: "other"}}, "only move the hash"),
             (detach | {"labels": {TEMPLATE_HASH: None, DETACHED: digest}}, "owners"),
             (detach | {"ownerReferences": [stand_in]}, "owners"),
             (detach | {"ownerReferences": [owner, stand_in | {"name": "other"}]}, "owners"),

@@ -67,3 +67,7 @@
   old: text
   new: nothing
   why: The field stays, but the list is empty here. Its entry was a Ready floor that passes when a surge ends.
+- item: policy > eviction.surge > default
+  old: '{''enabled'': False, ''withoutProbe'': False}'
+  new: '{''enabled'': False, ''withoutProbe'': False, ''argoRollouts'': False}'
+  why: The section has a new setting, which is off.

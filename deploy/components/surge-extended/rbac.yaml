@@ -9,6 +9,9 @@ rules:
 - apiGroups: [autoscaling]
   resources: [horizontalpodautoscalers]
   verbs: [list]  # would the extra pod add a replica for good
+- apiGroups: [argoproj.io]
+  resources: [rollouts]
+  verbs: [list]  # used only with eviction.surge.argoRollouts
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -10,7 +10,7 @@ from policies.values import cluster
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_share
-from policies.values.workload_kinds import KINDS, WATCHED
+from policies.values.workload_kinds import KINDS, WATCHED, traits_of
 
 PAUSED: Final = "paused"
 
@@ -68,19 +68,21 @@ def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | 
         return Refusal(READABLE, message, Scope.CLUSTER)
     if not context.cluster.unreadable:
         return None
-    for kind, scope in _needed(candidate):
+    for kind, scope in _needed(candidate, context):
         cause = context.cluster.unreadable.get(kind)
         if cause is not None:
             return Refusal(READABLE, f"{kind} could not be read: {cause}", scope)
     return None
 
 
-def _needed(candidate: Candidate) -> Iterator[tuple[str, Scope]]:
+def _needed(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Scope]]:
     for kind in _ALWAYS_NEEDED:
         yield kind, Scope.CLUSTER
     owner = candidate.pod.owner
     for kind in _CONTROLLERS.get(owner.kind, ()) if owner else ():
         yield kind, Scope.POD
+    if (above := traits_of(context.ref(candidate))).surges:  # it may bear a veto
+        yield above.resource, Scope.POD
     for kind in _VOLUMES if candidate.pod.claims else ():
         yield kind, Scope.POD
     if candidate.pod.claims or candidate.pod.disks:

@@ -17,6 +17,7 @@ from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, L
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.surges import FAILURES, NOT_STARTING, Surge
+from policies.values.workload_kinds import KINDS, Replicas
 
 # Seconds that a pod must stay Ready once it has lost its readiness: a crash loop is Ready between crashes. Arbitrary.
 _READY_FOR_AFTER_RELAPSE: Final = 300.0
@@ -181,7 +182,7 @@ def check_failed_replacement(candidate: Candidate, context: EvictionContext) -> 
 PODS_NOT_STARTING: Final = "pods-not-starting"
 _NAMED: Final = 5
 # Pods of these kinds start all the time, mostly from images that the nodes have cached.
-_NO_EVIDENCE: Final = frozenset({"DaemonSet", "Job", "CronJob", "Node"})
+_NO_EVIDENCE: Final = frozenset(name for name, kind in KINDS.items() if kind.replicas is Replicas.UNCOUNTED)
 
 
 def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> Refusal | None:

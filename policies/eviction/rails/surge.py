@@ -10,13 +10,13 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import find_second_writer
 from policies.eviction.surge_history import why_never_finished, why_not_again
-from policies.values import surges
 from policies.values.cluster import Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
-from policies.values.surges import SURGE, TEMPLATE_HASH, Strategy
+from policies.values.surges import SURGE, Strategy
+from policies.values.workload_kinds import HASH_LABELS, MARKS, kind_by_hash, traits_of
 
 NO_SURGE: Final = "no-surge"
 _NO_PROBE: Final = SurgeObstacle(
@@ -39,11 +39,15 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     if not context.policy.eviction.surge.enabled:
         return SurgeObstacle(ObstacleKind.UNSUITED, "eviction.surge.enabled is false")
     pod, workload = candidate.pod, context.workload(candidate)
-    if workload is None or workload.strategy is None:
-        return SurgeObstacle(ObstacleKind.UNSUITED, f"{context.ref(candidate) or pod} is not a Deployment")
+    if (
+        workload is None
+        or workload.strategy is None
+        or not context.policy.eviction.surge.covers(traits_of(workload.ref))
+    ):
+        return SurgeObstacle(ObstacleKind.UNSUITED, why_not_covered(candidate, context))
     why = why_opted_out(pod, workload) or next(strategy_objections(workload, workload.strategy), None)
     template = None if pod.owner is None else context.cluster.templates.get(pod.owner.uid)
-    if why or template is None or TEMPLATE_HASH not in pod.labels:
+    if why or template is None or kind_by_hash(pod.labels) is not traits_of(workload.ref):
         return SurgeObstacle(ObstacleKind.UNSUITED, why or "its ReplicaSet is not known")
     if not template.probed and not context.policy.eviction.surge.without_probe:
         return _NO_PROBE
@@ -53,6 +57,16 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     why = next(_state_objections(workload, context.view), None)
     busy = None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
     return find_second_writer(pod, workload, context.cluster) or busy
+
+
+def why_not_covered(candidate: Candidate, context: EvictionContext) -> str:
+    """Say why a pod's workload is of no kind that may surge, or that its strategy is unknown."""
+    ref = context.ref(candidate)
+    if not traits_of(ref).surges:
+        return f"{ref or candidate.pod} is not a Deployment"
+    if not context.policy.eviction.surge.covers(traits_of(ref)):
+        return f"{ref} is not a Deployment, and eviction.surge.argoRollouts is false"
+    return f"{ref} was not read"
 
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
@@ -96,10 +110,10 @@ def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def detached_labels(pod: Pod) -> Mapping[str, str]:
-    """Return the labels that a pod has while it is detached, with the marks of both fences."""
+    """Return the labels that a pod has while it is detached, with the marks of all fences and kinds."""
     labels = dict(pod.labels)
-    template_hash = labels.pop(TEMPLATE_HASH, None)
-    return labels if template_hash is None else labels | dict.fromkeys(surges.DETACHED_LABELS, template_hash)
+    template_hash = labels.pop(kind_by_hash(labels).hash_label, None)
+    return labels if template_hash is None else labels | dict.fromkeys(MARKS, template_hash)
 
 
 def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
@@ -107,7 +121,7 @@ def why_selection_changes(pod: Pod, selectors: Mapping[str, LabelSelector]) -> s
     detached = detached_labels(pod)
     for name, selector in selectors.items():
         if selector.matches(pod.labels) != selector.matches(detached):
-            return f"{name} selects on {TEMPLATE_HASH}"
+            return f"{name} selects on {kind_by_hash(pod.labels).hash_label}"
     return None
 
 
@@ -119,6 +133,8 @@ def why_adopted(pod: Pod, selectors: Mapping[str, LabelSelector]) -> str | None:
 
 def strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]:
     """Yield the settings by which a workload's owner forbids a second pod."""
+    if not strategy.plain:
+        yield f"{workload.ref} is not a plain canary: it has blueGreen, Services, routing, antiAffinity or workloadRef"
     if strategy.recreate:
         yield f"{workload.ref} has the strategy Recreate"
     if strategy.max_surge < 1:
@@ -141,9 +157,7 @@ def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSel
     """Return the PDBs' selectors that name a label which detaching changes, by namespace."""
     found: dict[str, dict[str, LabelSelector]] = {}
     for pdb in view.cluster.pdbs:
-        if pdb.selector is not None and any(
-            one.key in {TEMPLATE_HASH, *surges.DETACHED_LABELS} for one in pdb.selector.requirements
-        ):
+        if pdb.selector is not None and any(one.key in {*HASH_LABELS, *MARKS} for one in pdb.selector.requirements):
             found.setdefault(pdb.namespace, {})[f"PDB {pdb}"] = pdb.selector
     return found
 

@@ -5,7 +5,8 @@ import math
 import pytest
 
 from descheduler.reporting.decisions import DecisionKind
-from policies.values.surges import DETACHED, DETACHED_HASH, SURGE
+from policies.values.surges import DETACHED, SURGE
+from policies.values.workload_kinds import DEPLOYMENT
 from simulator.controllers.standard import Kubelets, standard_controllers
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.encoding import manifest
@@ -174,7 +175,7 @@ def test_under_the_extended_fence_the_deployment_controls_the_pod_and_a_cordon_u
     process.run(after=1)
 
     assert [one["kind"] for one in detached["ownerReferences"] if one["controller"]] == ["Deployment"]
-    assert (DETACHED_HASH in detached["labels"], DETACHED in detached["labels"]) == (True, False)
+    assert (DEPLOYMENT.mark in detached["labels"], DETACHED in detached["labels"]) == (True, False)
     assert (layout(site), is_controlled(pods(site)[0]), len(pods(site)[0]["metadata"]["ownerReferences"])) == (
         ["n1"],
         True,

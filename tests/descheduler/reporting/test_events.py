@@ -92,7 +92,7 @@ def test_an_event_that_cannot_be_written_is_counted_and_tried_again(server: ApiS
 
 
 def test_long_messages_and_names_are_cut_to_what_the_api_takes(server: ApiServer) -> None:
-    long = events.about_workload(WorkloadRef("Rollout", "default", "x" * 253), "u", reason="R", message="m" * 5000)
+    long = events.about_workload(WorkloadRef("Custom", "default", "x" * 253), "u", reason="R", message="m" * 5000)
 
     assert writer(server).tell([long]) == 1
     (event,) = server.all("events")

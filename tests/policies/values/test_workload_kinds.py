@@ -18,10 +18,6 @@ MAY_NAME_KINDS = {
     # These read how the other descheduler is installed.
     "bayplan/importing/finding.py",
     "bayplan/importing/schedule.py",
-    # These do not ask the table yet.
-    "descheduler/ledger/verifying.py",
-    "policies/eviction/rails/failed_starts.py",
-    "sources/kube/decode_pods.py",
 }
 
 

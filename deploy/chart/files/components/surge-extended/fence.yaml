@@ -1,5 +1,5 @@
 # Admits what the basic fence does, and three things more: a mark that Cilium ignores, the Deployment as the controller of
-# a detached pod, and the lowest deletion cost on a ReplicaSet's pod.
+# a detached pod, and the lowest deletion cost on a ReplicaSet's pod. It treats an Argo Rollout like a Deployment.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -24,27 +24,35 @@ spec:
   - {name: oldAnnotations, expression: "oldObject.metadata.?annotations.orValue({})"}
   - {name: owners, expression: "object.metadata.?ownerReferences.orValue([])"}
   - {name: oldOwners, expression: "oldObject.metadata.?ownerReferences.orValue([])"}
-  - {name: marks, expression: "['bayplan.dev/detached', 'pod-template-hash.bayplan.dev/detached']"}
+  - name: ofRollout
+    expression: >-
+      !['pod-template-hash', 'pod-template-hash.bayplan.dev/detached', 'bayplan.dev/detached'].exists(key, key in variables.oldLabels)
+  - {name: workload, expression: "variables.ofRollout ? ['argoproj.io/v1alpha1', 'Rollout'] : ['apps/v1', 'Deployment']"}
+  - {name: hash, expression: "variables.ofRollout ? 'rollouts-pod-template-hash' : 'pod-template-hash'"}
+  - name: marks
+    expression: >-
+      variables.ofRollout ? ['rollouts-pod-template-hash.bayplan.dev/detached'] :
+      ['pod-template-hash.bayplan.dev/detached', 'bayplan.dev/detached']
   - name: replicaSets
     expression: variables.oldOwners.filter(old, old.kind == 'ReplicaSet' && old.?controller.orValue(false))
   - name: detaches
     expression: >-
-      'pod-template-hash' in variables.oldLabels && !('pod-template-hash' in variables.labels) && size(variables.replicaSets) == 1
+      variables.hash in variables.oldLabels && !(variables.hash in variables.labels) && size(variables.replicaSets) == 1
       && variables.marks.exists_one(mark, mark in variables.labels)
-      && variables.marks.exists(mark, variables.labels[?mark] == variables.oldLabels[?'pod-template-hash'])
+      && variables.marks.exists(mark, variables.labels[?mark] == variables.oldLabels[?variables.hash])
   - name: givesBack
     expression: >-
       !variables.marks.exists(mark, mark in variables.labels) && variables.marks.exists(mark,
-        mark in variables.oldLabels && variables.labels[?'pod-template-hash'] == variables.oldLabels[?mark])
+        mark in variables.oldLabels && variables.labels[?variables.hash] == variables.oldLabels[?mark])
   - name: cheapens
     expression: >-
       variables.labels == variables.oldLabels && size(variables.replicaSets) == 1
       && variables.annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
   - name: standIns  # a Deployment names its ReplicaSets after itself and the hash
     expression: >-
-      variables.owners.filter(new, new.?controller.orValue(false) && new.apiVersion == 'apps/v1' && new.kind == 'Deployment'
+      variables.owners.filter(new, new.?controller.orValue(false) && [new.apiVersion, new.kind] == variables.workload
         && !has(new.blockOwnerDeletion) && variables.replicaSets.exists(set, set.name ==
-          new.name + '-' + variables.labels[?'pod-template-hash.bayplan.dev/detached'].orValue('')))
+          new.name + '-' + variables.labels[?variables.marks[0]].orValue('')))
   validations:
   - expression: request.operation != 'DELETE'
     message: Bayplan may not delete this pod
@@ -57,7 +65,7 @@ spec:
     reason: Forbidden
   - expression: >-
       [variables.labels, variables.oldLabels].all(side, side.all(key,
-        key == 'pod-template-hash' || key in variables.marks || variables.labels[?key] == variables.oldLabels[?key]))
+        key == variables.hash || key in variables.marks || variables.labels[?key] == variables.oldLabels[?key]))
     message: Bayplan may change only the labels pod-template-hash and its own marks
     reason: Forbidden
   - expression: >-
@@ -76,7 +84,7 @@ spec:
           !old.?controller.orValue(false) ? new == old :
           !new.?controller.orValue(false) && new.uid == old.uid && new.name == old.name && new.kind == old.kind
           && new.apiVersion == old.apiVersion && new.?blockOwnerDeletion == old.?blockOwnerDeletion)) :
-      variables.givesBack && 'pod-template-hash.bayplan.dev/detached' in variables.oldLabels ?
+      variables.givesBack && variables.marks[0] in variables.oldLabels ?
         variables.owners == variables.oldOwners.filter(old, !old.?controller.orValue(false)) :
       variables.owners == variables.oldOwners
     message: Bayplan may change a pod's owners only by passing control from its ReplicaSet to its Deployment while it is detached
