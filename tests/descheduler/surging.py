@@ -2,8 +2,10 @@
 
 from typing import Any
 
+from policies.values.pods import Owner
 from policies.values.workload_kinds import find_mark
 from simulator.cluster import deployment
+from simulator.kube.encoding import encode_owner, manifest
 from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Grant, Rights, rights_of
 from simulator.kube.writes import is_ready
@@ -35,6 +37,21 @@ def single(*, replicas: int = 1, spec: Raw | None = None, **eviction: Any) -> Si
     site.server.put(merged(raw, {"spec": spec or {}}))
     site.clock.advance(3600)
     return site
+
+
+def as_rollout(raw: Raw) -> tuple[Raw, Raw]:
+    """Return an Argo Rollout at rest and its ReplicaSet, in place of the Deployment `web`."""
+    labels = {"rollouts-pod-template-hash": "abc"}
+    own = manifest("rollouts", namespace="default", name="web", uid="web", generation=1)
+    own["spec"] = raw["spec"] | {"strategy": {"canary": {}}}
+    own["status"] = {"observedGeneration": "1", "stableRS": "abc", "currentPodHash": "abc"}
+    replica_set: Raw = {
+        "kind": "ReplicaSet",
+        "metadata": {"name": "web-abc", "ownerReferences": [encode_owner(Owner("Rollout", "web", "web"))]},
+        "spec": {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}}},
+    }
+    replica_set["metadata"]["labels"] = raw["spec"]["selector"]["matchLabels"]
+    return own, merged(raw, replica_set)
 
 
 def extend_fence(site: Site) -> Site:

@@ -3,15 +3,14 @@
 import pytest
 
 from descheduler.reporting.decisions import DecisionKind
-from policies.values.pods import NO_EVICT, Owner
+from policies.values.pods import NO_EVICT
 from policies.values.surges import SURGE
 from simulator.cluster import deployment
-from simulator.kube.encoding import encode_owner, manifest
+from simulator.kube.encoding import manifest
 from simulator.kube.objects import kind_named, merged
 from tests.descheduler.site import Site, policy
-from tests.descheduler.surging import PROBE, extend_fence, layout, pods, surge, surge_rights
+from tests.descheduler.surging import PROBE, as_rollout, extend_fence, layout, pods, surge, surge_rights
 
-HASH = {"rollouts-pod-template-hash": "abc"}
 ON = {"enabled": True, "argoRollouts": True}
 THEN = "2020-01-01T00:00:00Z"
 
@@ -24,16 +23,8 @@ def rollout(changes=None, *, settings=ON, extended=True):
     raw = deployment("web", namespace="default", replicas=1, cores=0.1)
     raw["spec"]["template"]["spec"]["schedulerName"] = "bayplan-scheduler"
     raw["spec"]["template"]["spec"]["containers"][0] |= PROBE
-    own = manifest("rollouts", namespace="default", name="web", uid="web", generation=1)
-    own["spec"] = raw["spec"] | {"strategy": {"canary": {}}}
-    own["status"] = {"observedGeneration": "1", "stableRS": "abc", "currentPodHash": "abc"}
-    replica_set = {
-        "kind": "ReplicaSet",
-        "metadata": {"name": "web-abc", "ownerReferences": [encode_owner(Owner("Rollout", "web", "web"))]},
-        "spec": {"selector": {"matchLabels": HASH}, "template": {"metadata": {"labels": HASH}}},
-    }
-    replica_set["metadata"]["labels"] = raw["spec"]["selector"]["matchLabels"]
-    site.server.put(merged(own, changes or {}), merged(raw, replica_set))
+    own, replica_set = as_rollout(raw)
+    site.server.put(merged(own, changes or {}), replica_set)
     site.clock.advance(3600)
     return extend_fence(site) if extended else site
 

@@ -19,7 +19,7 @@ from simulator.kube.writes import is_ready
 from sources.kube import custom_resources
 from tests.descheduler.builders import make_policy
 from tests.descheduler.plans.site import OWN, Site
-from tests.descheduler.surging import PROBE, surge_rights
+from tests.descheduler.surging import PROBE, as_rollout, extend_fence, surge_rights
 from tests.manifests import rights
 from tests.policies.situations import make_record
 from tests.raw import raw_object
@@ -28,8 +28,9 @@ from tests.raw import raw_object
 class Surging(Site):
     """Nodes of one core. `fewest` has the fewest Ready pods that each app has had; `meanwhile` runs once mid-surge."""
 
-    def __init__(self, nodes=2, **plan):
+    def __init__(self, nodes=2, *, rollouts=False, **plan):
         eviction = {"mode": "enforce", "surge": {"enabled": True}, "readyFor": "3s", "landingTimeout": "20s"}
+        eviction["surge"]["argoRollouts"] = self.rollouts = rollouts
         rails = {"minPodAge": "0s"} | plan.pop("eviction", {})
         policy = make_policy(
             eviction=eviction, plan={"mode": "enforce", "trigger": "periodic", "eviction": rails} | plan
@@ -45,7 +46,7 @@ class Surging(Site):
         pod |= {"schedulerName": "bayplan-scheduler", "terminationGracePeriodSeconds": 4, "priority": priority}
         pod["containers"][0] |= merged(PROBE, {"readinessProbe": {"initialDelaySeconds": starts_in}})
         pod["containers"][0]["resources"] = {"requests": {"cpu": f"{cpu}m"}}
-        self.server.put(merged(raw, change or {}))
+        self.server.put(*(as_rollout(raw) if self.rollouts and app == "web" else [merged(raw, change or {})]))
         for made, node in zip(self.pods(app), nodes, strict=False):
             self.server.bind(made["metadata"]["name"], node, "default")
         self.clock.advance(starts_in + 1)
@@ -118,8 +119,11 @@ def steps(result):
     return [(entry.verb, entry.workload.name) for entry in result.plan.disruptions]
 
 
-def test_a_single_replica_moves_without_a_gap():
-    site = one_move(hold="all")
+@pytest.mark.parametrize("rollouts", [False, True])
+def test_a_single_replica_moves_without_a_gap(rollouts):
+    site = one_move(hold="all", rollouts=rollouts)
+    if rollouts:
+        extend_fence(site)
 
     result = site.attempt()
 
