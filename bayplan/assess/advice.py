@@ -95,10 +95,11 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{helm_cluster} \\",
         f"  --set image.registry=REGISTRY{layout} --set-file policyText={file}",
     ]
-    if not layout and assessment.prometheus_url is None:
-        commands[-1] += " \\"
-        commands.append("  --set kubelets=verified")
     if not layout:
+        commands[-1] += " \\"
+        commands.append(
+            "  --set surge.fence=extended" + " --set kubelets=verified" * (assessment.prometheus_url is None)
+        )
         commands.append(f"kubectl{cluster} label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true")
     return commands
 

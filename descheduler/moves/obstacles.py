@@ -22,7 +22,6 @@ from sources.runtime import Clock
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
 PATCH_FAILED: Final = "a dry run of the patch failed"
 _NEW_IDENTITY: Final = "the mark would change its Cilium identity under NetworkPolicies; install the extended fence"
-_Autoscalers = Mapping[tuple[str, str], Autoscaler]
 
 
 class ObstacleFinder:
@@ -36,7 +35,7 @@ class ObstacleFinder:
         self._clock = clock
         self._namespace = namespace
         self._found: dict[tuple[Owner | None, bool], tuple[float, str | None]] = {}
-        self._autoscalers: dict[str, tuple[float, _Autoscalers | None]] = {}
+        self._autoscalers: dict[str, tuple[float, Mapping[tuple[str, str], Autoscaler]]] = {}
 
     def find(self, pod: Pod, *, patching: bool, fresh: bool = False) -> str | None:
         """Return why a pod cannot surge, or None if it can.
@@ -77,20 +76,12 @@ class ObstacleFinder:
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
-        return (self._read_autoscalers(ref.namespace) or {}).get((ref.kind, ref.name))
-
-    def may_be_autoscaled(self, ref: WorkloadRef) -> bool:
-        """Return whether a workload is not known to be without an autoscaler."""
-        autoscalers = self._read_autoscalers(ref.namespace)
-        return autoscalers is None or (ref.kind, ref.name) in autoscalers
-
-    def _read_autoscalers(self, namespace: str) -> _Autoscalers | None:
-        now = self._clock.monotonic()
+        now, namespace = self._clock.monotonic(), ref.namespace
         found = {other: one for other, one in self._autoscalers.items() if now - one[0] < _CACHED_FOR}
         if namespace not in found:
             found[namespace] = now, read_autoscalers(self._api, namespace)
         self._autoscalers = found
-        return found[namespace][1]
+        return found[namespace][1].get((ref.kind, ref.name))
 
     def _check_foreign_kind(self, pod: Pod, *, patching: bool) -> str | None:
         kind = kind_by_hash(pod.labels)

@@ -85,8 +85,7 @@ class Mover(Undoer):
         # The generation that is stored must be one that the rails have seen at rest.
         if workload is None or workload.rollout is not None:
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
-        autoscaled = self._obstacles.may_be_autoscaled(workload.ref)
-        return replace(draft, surge=moves.begin(candidate, context, plan=plan, autoscaled=autoscaled))
+        return replace(draft, surge=moves.begin(candidate, context, plan=plan))
 
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]

@@ -59,7 +59,7 @@ def surge_of(record: EvictionRecord) -> Surge:
     return record.surge
 
 
-def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "", autoscaled: bool = True) -> Surge:
+def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> Surge:
     """Return the initial surge state for a candidate's eviction record."""
     workload, eviction = context.workload(candidate), context.policy.eviction
     strategy = None if workload is None else workload.strategy
@@ -73,7 +73,6 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "", aut
         plan=plan,
         confined=bool(replacement.constraints.spread),
         replicas=(workload.wanted or 0) if workload else 0,
-        autoscaled=autoscaled,
     )
 
 
@@ -330,7 +329,7 @@ def _with_replacement(record: EvictionRecord, new: Pod | None) -> EvictionRecord
 def _with_traits(record: EvictionRecord, old: Pod, new: Pod | None, workload: Workload) -> EvictionRecord:
     """Note what the surge shows about its workload, for `surge_history.py`."""
     surge, runs = surge_of(record), new is not None and new.phase is Phase.RUNNING
-    grew = runs and surge.autoscaled and workload.wanted == surge.replicas + surge.added + 1
+    grew = runs and surge.replicas > 0 and workload.wanted == surge.replicas + surge.added + 1
     standby = runs and old.ready and workload.wanted == 1 and new is not None and _stands_by(new)
     return in_phase(record, surge.phase, added=surge.added + grew, standby=standby)
 

@@ -74,10 +74,10 @@ class Surge:
     any. `confined` means that the replacement must go to one of the record's `alternatives`, so that its topology
     spread still holds once the old pod is gone. `message` says what the move is waiting for, or why it ended.
 
-    `replicas` is the workload's size when the surge began, or 0 if that is unknown. `autoscaled` means that it may have
-    an autoscaler; `added` then counts the replicas that it gained, one at a time, while both pods ran. `standby` means
-    that a single replica's replacement runs without a fault but has never been Ready. `called_at` is the time of a call
-    to evict the old pod that has no answer, or 0. `stalled` means that the pod could not be given back safely.
+    `replicas` is the workload's size when the surge began, or 0 if that is unknown. `added` counts the replicas that it
+    gained, one at a time, while both pods ran. `standby` means that a single replica's replacement runs without a fault
+    but has never been Ready. `called_at` is the time of a call to evict the old pod that has no answer, or 0. `stalled`
+    means that the pod could not be given back safely.
     """
 
     phase: SurgePhase
@@ -89,7 +89,6 @@ class Surge:
     cause: Cause | None = None
     message: str = ""
     replicas: int = 0
-    autoscaled: bool = False
     added: int = 0
     standby: bool = False
     called_at: float = 0.0

@@ -12,15 +12,18 @@ from sources.kube.decode_fields import MalformedObject, decode_checked
 _Raw = Mapping[str, Any]
 
 
-def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler] | None:
-    """Return a namespace's autoscalers by the kind and name of their target, or None if they cannot be read."""
+def read_autoscalers(api: KubeApi, namespace: str) -> Mapping[tuple[str, str], Autoscaler]:
+    """Return a namespace's autoscalers by the kind and name of their target.
+
+    Those that cannot be read are left out: a surge notices by itself that its workload grows.
+    """
     if may(api, namespace=namespace, verb="list", group="autoscaling", resource="horizontalpodautoscalers") is False:
-        return None
+        return {}
     try:
         page = listing.list_raw(api, f"/apis/autoscaling/v2/namespaces/{namespace}/horizontalpodautoscalers")
         return dict(decode_checked(_decode, raw) for raw in page.items)
     except (ApiError, MalformedObject):
-        return None
+        return {}
 
 
 def _decode(raw: _Raw) -> tuple[tuple[str, str], Autoscaler]:

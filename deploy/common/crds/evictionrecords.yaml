@@ -142,7 +142,6 @@ spec:
                   cause: {type: string, description: "Why it ended without an eviction, in one word."}
                   message: {type: string, description: "What it waits for, or why it ended."}
                   replicas: {type: integer, description: The workload's size at the start.}
-                  autoscaled: {type: boolean, description: Whether the workload may have a HorizontalPodAutoscaler.}
                   added: {type: integer, description: "The replicas that it gained, one at a time, while both pods ran."}
                   standby: {type: boolean, description: Whether a single replica's replacement runs but has never been Ready.}
                   calledAt: {type: number, description: "When an eviction without an answer was requested, in Unix seconds, or 0."}

@@ -117,16 +117,12 @@ def test_plain_eviction_is_preferred_where_an_autoscaler_would_keep_the_extra_po
     assert ("HorizontalPodAutoscaler web" in decision.reason) is not surges
 
 
-@pytest.mark.parametrize(
-    ("replicas", "known", "phase"), [(2, False, "Done"), (1, False, "Detached"), (2, True, "Detached")]
-)
-def test_rise_cuts_the_wait_short_if_an_autoscaler_may_be_the_cause_and_two_pods_serve(replicas, known, phase):
-    site = single(replicas=replicas)
-    process = (extend_fence(site) if known else site).process()
-    process.run()
+@pytest.mark.parametrize(("replicas", "rise", "phase"), [(2, 1, "Done"), (1, 1, "Detached"), (2, 3, "Detached")])
+def test_rise_cuts_the_wait_short_if_the_extra_pod_may_be_the_cause_and_two_pods_serve(replicas, rise, phase):
+    site, process = started(replicas=replicas)
     process.run(after=5)
 
-    edit(site, replicas=replicas + 1)
+    edit(site, replicas=replicas + rise)
     process.run(after=1)
 
     assert surge(site)["phase"] == phase
