@@ -78,13 +78,14 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return why a pod that can surge is better evicted outright, where the rails allow that. This may ask the API."""
     workload = context.workload(candidate)
-    return workload and (why_never_finished(workload, context.view) or why_replica_is_added(candidate, context))
+    why = None if workload is None else why_never_finished(workload, context.view)
+    return why or why_replica_is_added(candidate, context)
 
 
 def why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
     """Name the autoscaler that would keep a replica for a surge's extra pod. This may ask the API."""
     workload = context.workload(candidate)
-    autoscaler = workload and context.autoscaler_of(workload.ref)
+    autoscaler = None if workload is None else context.autoscaler_of(workload.ref)
     if workload is None or autoscaler is None or not autoscaler.keeps_extra_pod(workload.wanted or 0):
         return None
     return f"HorizontalPodAutoscaler {autoscaler.name} would count the extra pod's memory and add a replica for good"
