@@ -184,9 +184,11 @@ class Writer:
             return current
         if kind is PODS and _ungated(current, wanted) != wanted.get("spec"):
             raise invalid(kind.qualified, key[1], "spec: Forbidden: pod updates may not change fields of the spec here")
-        if _without(wanted, "metadata", "status" if kind.status else "") != _without(
-            current, "metadata", "status" if kind.status else ""
-        ):
+        # A Deployment's annotations count too, because they are copied to its ReplicaSets.
+        annotated = wanted["metadata"].get("annotations") != current["metadata"].get("annotations")
+        if (annotated and kind.name == "Deployment") or _without(
+            wanted, "metadata", "status" if kind.status else ""
+        ) != _without(current, "metadata", "status" if kind.status else ""):
             wanted["metadata"]["generation"] = current["metadata"].get("generation", 1) + 1
         if dry_run:
             return wanted

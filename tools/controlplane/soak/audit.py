@@ -8,7 +8,7 @@ from typing import Final
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import AuditedRequest, ObjectRevision
 from controlplane.soak.leftovers import left_behind
-from controlplane.soak.moves import AuditedMove, Limit, over_limits, over_rule_limits, sent_back, trace_moves
+from controlplane.soak.moves import NO_RULE, AuditedMove, Limit, over_limits, over_rule_limits, sent_back, trace_moves
 from controlplane.soak.room import pending_beside_room
 
 AUDITED_KINDS: Final = frozenset(
@@ -62,6 +62,7 @@ def audit_soak(
     moves = trace_moves(changes, evicted={call.uid for call in granted if call.user in rules.users} - withdrawn)
     findings = (
         *audit.findings,
+        *(f"{move}, expected a record" for move in moves if move.done and move.rule == NO_RULE),
         *over_limits(moves, rules.limits),
         *over_rule_limits(moves, rules.rule_limits),
         *sent_back(moves, within=rules.no_return_within),

@@ -16,6 +16,7 @@ from controlplane.soak.leftovers import is_open
 SINGLE: Final = "single"
 PLAN: Final = "plan"
 CONSOLIDATION: Final = "consolidation"
+NO_RULE: Final = "no rule"
 _FOR_RULE: Final = "forRule."
 _REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
 _ROUNDING: Final = 1.0  # records have whole seconds
@@ -111,7 +112,7 @@ class _Tracer:
     def _begin(self, pod: Object, at: float) -> AuditedMove:
         metadata = pod["metadata"]
         record = self.records.get(metadata["uid"], {})
-        rule, evidence = record.get("rule", "no rule"), record.get("evidence") or ()
+        rule, evidence = record.get("rule", NO_RULE), record.get("evidence") or ()
         move = AuditedMove(
             pod=metadata["name"],
             workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),

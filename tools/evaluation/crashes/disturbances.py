@@ -6,6 +6,7 @@ from collections import Counter
 from functools import partial
 from typing import Final
 
+from evaluation.crashes.late_undos import LateUndos, is_detaching
 from simulator.cluster import SimulatedCluster
 from simulator.controllers.standard import NODES, set_ready
 from simulator.controllers.workloads import DEPLOYMENTS, active
@@ -18,6 +19,7 @@ from sources.kube.api import ApiError
 DRAIN: Final = "kubectl-drain"
 LASTS: Final = 40.0  # seconds until whatever is temporary has passed
 _SHARE: Final = 0.6  # of the surges that are disturbed
+_LATE_SHARE: Final = 0.4  # of the surges whose replacement is Ready, that are undone
 
 
 class Disturbances:
@@ -28,7 +30,14 @@ class Disturbances:
         self.stopped = False
         self._cluster, self._server, self._dice = cluster, cluster.server, dice
         self._failing: set[str] = set()
+        self._late = LateUndos(
+            cluster.server,
+            dice,
+            strikes=lambda: not self.stopped and dice.random() < _LATE_SHARE,
+            tell=lambda what, _: self.counts.update([what]),
+        )
         self._kinds = {
+            "harmless edit": self._annotate,
             "rollout": self._roll_out,
             "scaling": self._scale,
             "drain": self._drain,
@@ -46,13 +55,11 @@ class Disturbances:
         self._cluster.clock.call_after(2 * LASTS, partial(self._set_ready, pod, ready=True))
         return False
 
-    def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
+    def react(self, change: StoreChange, writer: Writer) -> None:
         """Schedule a disturbance when a pod is detached."""
-        detached = (
-            change.kind is PODS and change.before and controller_of(change.before) and not controller_of(change.now)
-        )
-        if detached and not self.stopped and self._dice.random() < _SHARE:
-            (kind,) = self._dice.choices([*self._kinds], weights=(3, 3, 3, 2, 2, 1, 1, 0.5))
+        self._late.react(change, writer)
+        if is_detaching(change) and not self.stopped and self._dice.random() < _SHARE:
+            (kind,) = self._dice.choices([*self._kinds], weights=(2, 3, 3, 3, 2, 2, 1, 1, 0.5))
             after = 0.0 if kind in {"failing start", "full quota"} else self._dice.uniform(0, 25)
             self._cluster.clock.call_after(after, partial(self._disturb, kind, change.now))
 
@@ -65,6 +72,10 @@ class Disturbances:
     def _edit(self, app: str, spec: Raw) -> None:
         with self._server.writing() as writer:
             writer.patch(DEPLOYMENTS, (app, app), {"spec": spec})
+
+    def _annotate(self, app: str, _pod: Raw) -> None:
+        with self._server.writing() as writer:
+            writer.patch(DEPLOYMENTS, (app, app), {"metadata": {"annotations": {"synced": str(self._server.version)}}})
 
     def _roll_out(self, app: str, _pod: Raw) -> None:
         self._edit(app, {"template": {"metadata": {"annotations": {"release": str(self._server.version)}}}})

@@ -2,7 +2,7 @@
 
 import random
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import partial
 from math import inf
@@ -24,12 +24,17 @@ MOST_WRITES: Final = 12
 
 @dataclass
 class RequestLog:
-    """A pass-through fault that keeps what an audit log would of the evictions and deletions of pods."""
+    """A pass-through fault that keeps what an audit log would of the evictions and deletions of pods.
 
+    `admit` may refuse a call first.
+    """
+
+    admit: Callable[[RecordedCall], None]
     requests: list[AuditedRequest] = field(default_factory=list)
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Serve the call, and log it if it succeeds."""
+        self.admit(call)
         answer, target = serve(), call.target
         if call.resource == "pods/eviction" or (call.verb, call.resource) == ("delete", "pods"):
             options = (call.body or {}).get("deleteOptions") or {}

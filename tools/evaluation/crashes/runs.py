@@ -13,7 +13,10 @@ import yaml
 
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
+from evaluation.crashes.autoscalers import MemoryAutoscalers
 from evaluation.crashes.disturbances import DRAIN, LASTS, Disturbances
+from evaluation.crashes.fences import Fence
+from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
 from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
@@ -30,6 +33,7 @@ from sources.kube.custom_resources import decode_plan, decode_record
 from sources.policy_file import PolicyFile
 
 _NODES: Final = ("hot-1", "hot-2", "calm-1", "calm-2", "calm-3")
+_APPS: Final = tuple(f"app-{number}" for number in range(8))
 _CORES: Final = 4
 _TICK: Final = 2.5  # seconds by which watches and kube-scheduler may lag; polling them is most of the cost
 _PLAN_TICK: Final = 1.0  # a plan stops unless it sees the extender renew its Lease every few seconds
@@ -83,10 +87,11 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
     """
     policy, tick = partial(_policy, swaps=swaps), _PLAN_TICK if swaps else _TICK
     most_writes = _SWAP_WRITES if swaps else MOST_WRITES
-    dice, log = random.Random(seed), RequestLog()  # noqa: S311  # repeatable by design
+    dice = random.Random(seed)  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
     with closing(SimulatedCluster(seed=seed, machine=Machine(cores=_CORES), loads=loads, solve_pace=pace)) as cluster:
         server, history = cluster.server, _History(cluster.clock, [])
+        log, autoscalers = RequestLog(Fence(server, seed).admit), MemoryAutoscalers(server)
         disturbances, lag = Disturbances(cluster, dice), dice.choice((0.0, 0.3, 2.0))
         workloads = (_Lagging(one, lag) for one in (Deployments(), ReplicaSets(), GarbageCollectorController()))
         kubelets = Kubelets(start_after=2.0, gets_ready=disturbances.gets_ready)
@@ -96,7 +101,10 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
         if swaps:
             _fill_calm_nodes(cluster, dice)
         cluster.install_extender(policy())
-        server.faults.add(log, user=DRAIN, times=math.inf)
+        for app in dice.sample(_APPS, 2):
+            autoscalers.add(app, app, phase=dice.random())
+        for user in (DRAIN, GIVE_BACK):
+            server.faults.add(log, user=user, times=math.inf)
         successors = *[policy()] * 5, policy(mode="observe"), policy(paused=True), policy(surges=False)
         with closing(Deschedulers(cluster, successors, dice, log, most_writes=most_writes)) as deschedulers:
             _advance(cluster, deschedulers, _TROUBLE, tick=tick)
@@ -105,11 +113,14 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
             ends = cluster.clock.monotonic() + _LONGEST_SURGE
             while True:
                 _advance(cluster, deschedulers, LASTS, tick=tick)
-                audit = audit_evictions(history.changes, log.requests, _rules(frozenset(deschedulers.lives)))
+                audit = audit_evictions(
+                    history.changes, log.requests, _rules(frozenset({*deschedulers.lives, GIVE_BACK}))
+                )
                 unfinished = [*_unfinished(server)]
                 if not (audit.findings or unfinished) or cluster.clock.monotonic() >= ends:
                     break
     counts = Counter(f"surges {surge.end or 'left detached'}" for surge in audit.surges)
+    counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
     counts += _count_moves(server) if swaps else Counter()
     return CrashRun(seed, (*audit.findings, *unfinished), counts + deschedulers.counts + disturbances.counts)
 
@@ -156,18 +167,19 @@ def _rules(users: frozenset[str]) -> AuditRules:
 
 def _populate(cluster: SimulatedCluster, dice: random.Random, *, cores: Sequence[float]) -> None:
     """Put the first pods of four Deployments on each hot node, using these `cores`, and their siblings elsewhere."""
-    server, apps = cluster.server, [f"app-{number}" for number in range(8)]
+    server = cluster.server
     server.put(*(node(name, cores=_CORES) for name in _NODES))
-    for app in apps:
+    for app in _APPS:
         server.put(*_workload(app, dice))
     cluster.clock.advance(5)
-    for number, app in enumerate(apps):
+    for number, app in enumerate(_APPS):
         first, *siblings = (pod["metadata"]["name"] for pod in server.all("pods", app))
         server.bind(first, _NODES[number % 2], app)
+        homes = dice.sample(_NODES[2:], dice.choice((1, 3)))  # a ReplicaSet first deletes pods that share a node
         for name in siblings:
-            server.bind(name, dice.choice(_NODES[2:]), app)
+            server.bind(name, dice.choice(homes), app)
         cluster.loads.surges[f"{app}/{first}"] = Profile(cores=cores[number // 2], cache=0, bandwidth=0)
-    cluster.loads.profiles = dict.fromkeys(apps, Profile(cores=0.1, cache=0, bandwidth=0))
+    cluster.loads.profiles = dict.fromkeys(_APPS, Profile(cores=0.1, cache=0, bandwidth=0))
     cluster.clock.advance(60)
 
 
@@ -193,7 +205,7 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
     probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": dice.choice((0, 5, 15))}
     container = {"name": "main", "resources": {"requests": {"cpu": "100m"}}, "readinessProbe": probe}
     pod = {"containers": [container], "terminationGracePeriodSeconds": 5}
-    made = deployment(app, namespace=app, replicas=dice.choice((1, 1, 1, 2, 2, 4)), cores=0, spec=pod)
+    made = deployment(app, namespace=app, replicas=dice.choice((1, 1, 1, 2, 2, 3, 4)), cores=0, spec=pod)
     spec = {"minReadySeconds": dice.choice((0, 0, 15)), "revisionHistoryLimit": dice.choice((0, 10))}
     objects = [merged(made, {"spec": spec})]
     if limit := dice.choice(_PDBS):

@@ -1,16 +1,19 @@
 """What owners, operators and bad luck do to the soak's cluster.
 
-The schedule depends on the seed alone, so that runs under different policies meet the same disturbances.
+The schedule depends on the seed alone, so that runs under different policies meet the same disturbances. Only
+late undos follow the surges, and they spare emergencies, whose relief is compared.
 """
 
 import contextlib
 import math
 import random
+from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
+from evaluation.crashes.late_undos import LateUndos
 from evaluation.soak.setting import FIXED_NODES, NAMESPACES
 from evaluation.stage import CORES, GIB, HOST, Stage, app_of
 from simulator.controllers.standard import set_ready
@@ -27,6 +30,8 @@ _GUEST_CORES: Final = 2.2
 _GUEST_GIB: Final = 6.0
 _NODE_GIB: Final = 4 * CORES
 _LIMITS: Final = {"load": 0.9, "memory": 0.95}  # of a node; at 90% of the cores, pressure lifts the score to 1
+_LATE_SHARE: Final = 0.15  # of the surges whose replacement is Ready, that are undone
+_EDIT_INTERVAL: Final = 45.0
 _SCRAPE_INTERVAL: Final = 15.0
 
 
@@ -55,6 +60,7 @@ class Disturbances:
 
     def __init__(self, stage: Stage, apps: Sequence[str]) -> None:
         self.story: list[tuple[float, str]] = []
+        self.counts: Counter[str] = Counter()
         self.emergencies: list[Emergency] = []
         self._stage, self._apps, self._after = stage, apps, stage.clock.call_after
         self._passed_at = 0.0
@@ -86,6 +92,17 @@ class Disturbances:
                 self.emergencies.append(emergency)
                 self._later(first + dice.uniform(0, span) - _SETTLE_IN, partial(self._prepare, emergency))
             first += _STORM + dice.uniform(1200, 2400)
+        self._after(_EDIT_INTERVAL, partial(self._keep_annotating, dice.sample(self._apps, 3)))
+        luck, server = random.Random(dice.random()), self._stage.server  # noqa: S311  # repeatable by design
+        server.join(LateUndos(server, luck, strikes=partial(self._undoes_late, luck), tell=self._count))
+
+    def _undoes_late(self, dice: random.Random) -> bool:
+        acute = any(one.began <= self._stage.clock.now() < min(one.until, one.ends) for one in self.emergencies)
+        return not acute and not self.passed and dice.random() < _LATE_SHARE
+
+    def _count(self, what: str, pod: str) -> None:
+        self.counts[what] += 1
+        self._tell(f"{what}: {pod}")
 
     def _later(self, seconds: float, action: Callable[[], None]) -> None:
         self._passed_at = max(self._passed_at, self._stage.clock.monotonic() + seconds)
@@ -100,6 +117,14 @@ class Disturbances:
         return min((name for name in self._stage.nodes() if name not in FIXED_NODES), key=ranks.__getitem__, default="")
 
     # ------------------------------------------------------------------ workloads
+
+    def _keep_annotating(self, apps: Sequence[str]) -> None:
+        """Rewrite an annotation of some Deployments all the time, as an operator does."""
+        stage = self._stage
+        for app in apps:
+            changes = {"metadata": {"annotations": {"synced": f"{stage.clock.monotonic():.0f}"}}}
+            stage.patch("deployments", app, changes, stage.namespaces[app])
+        self._after(_EDIT_INTERVAL, partial(self._keep_annotating, apps))
 
     def _roll_out(self, dice: random.Random) -> None:
         app = dice.choice(self._apps)

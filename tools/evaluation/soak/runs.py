@@ -13,9 +13,12 @@ from controlplane.observer import ObjectRevision
 from controlplane.soak.audit import AUDITED_KINDS, SoakRules, audit_soak
 from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
+from evaluation.crashes.autoscalers import MemoryAutoscalers
+from evaluation.crashes.fences import Fence
+from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import RequestLog
 from evaluation.soak.disturbances import DRAIN, Disturbances, Emergency
-from evaluation.soak.setting import LIMITS, RULE_LIMITS, autoscale, policy, populate
+from evaluation.soak.setting import LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
 from simulator.kube.store import StoreChange
@@ -27,6 +30,7 @@ _AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move
 _HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it meets optional work
 _SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
 _LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
+_AUTOSCALED: Final = 3  # Deployments with an HPA on memory
 _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
 
 
@@ -99,14 +103,20 @@ class _History:
 
 def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened."""
-    dice, log = random.Random(seed), RequestLog()  # noqa: S311  # repeatable by design
+    dice = random.Random(seed)  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
         stage.cluster.scraper.noise = 0.0  # or it would decide which run first sees a node pass its limit
+        log, autoscalers = RequestLog(Fence(stage.server, seed).admit), MemoryAutoscalers(stage.server)
         history = _History(stage)
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
-        stage.server.faults.add(log, user=DRAIN, times=math.inf)
-        disturbances = Disturbances(stage, populate(stage, dice))
+        for user in (DRAIN, GIVE_BACK):
+            stage.server.faults.add(log, user=user, times=math.inf)
+        apps = populate(stage, dice)
+        disturbances = Disturbances(stage, apps)
         disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
+        for app in dice.sample(apps, _AUTOSCALED):
+            autoscalers.add(stage.namespaces[app], app, phase=dice.random())
+        add_crowded_apps(stage, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
         stage.install(policy(optional=optional), after=_AGE)
         autoscale(stage)
@@ -119,7 +129,7 @@ def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
         rules = SoakRules(
             limits=LIMITS,
             rule_limits=RULE_LIMITS if optional else {},
-            users=frozenset(stage.users),
+            users=frozenset({*stage.users, GIVE_BACK}),
             outsiders=frozenset({DRAIN}),
         )
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
@@ -129,7 +139,9 @@ def run(seed: int, *, minutes: float, optional: bool = True) -> Soak:
         findings=audit.findings,
         reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
         lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
-        counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves),
+        counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves)
+        + autoscalers.counts
+        + disturbances.counts,
         story=tuple(f"{clock(at)} {text}" for at, text in story if at > START),
     )
 

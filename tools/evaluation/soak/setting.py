@@ -101,6 +101,13 @@ def populate(stage: Stage, dice: random.Random) -> list[str]:
     return apps
 
 
+def add_crowded_apps(stage: Stage, dice: random.Random) -> None:
+    """Add small Deployments of which two replicas share a node. Their ReplicaSets delete one of those first."""
+    for number, namespace in enumerate(NAMESPACES):
+        shared, other = dice.sample(stage.nodes(), 2)
+        stage.deploy(f"crowded{number}", [shared, shared, other], cores=0.1, namespace=namespace)
+
+
 def _constraint(dice: random.Random, app: str, friend: str) -> Raw:
     own, theirs = ({"labelSelector": {"matchLabels": {"app": name}}} for name in (app, friend))
     fast = {"matchExpressions": [{"key": "disk", "operator": "In", "values": ["ssd"]}]}
