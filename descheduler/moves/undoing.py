@@ -15,7 +15,7 @@ from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from policies.eviction import moves
 from policies.eviction.moves import surge_of
-from policies.eviction.undoing import Risk, find_risk
+from policies.eviction.undoing import Risk, find_risk, has_veto, is_orphan
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
@@ -25,6 +25,7 @@ from sources.kube.replicas import read_replica_set
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
+_PREDICTION_HOLDS: Final = 3.0  # seconds; arbitrary: less than a call that times out, during which pods may start
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -32,11 +33,13 @@ class Reattachment:
     """What became of an attempt to give a pod back.
 
     `obstacle` says why the pod is still detached. `evicted` names the replacement if it had to be evicted first.
+    `orphaned` means that the pod itself was evicted, because its ReplicaSet is gone.
     """
 
     patched: bool = False
     obstacle: str = ""
     evicted: str = ""
+    orphaned: bool = False
 
 
 def reattach(  # the pod, its move and the caller's state
@@ -53,27 +56,48 @@ def reattach(  # the pod, its move and the caller's state
     Raises:
         ApiError, MalformedObject: the pod may still be detached.
     """
-    evicted = ""
-    for _ in range(detaching.ATTEMPTS):
+    evicted, evictor = "", ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
+    for left in reversed(range(detaching.ATTEMPTS)):
         raw = detaching.read_detached(api, pod, move=move)
         if raw is None:
             return Reattachment(evicted=evicted)
-        risk = find_risk(read_replica_set(api, raw, now=now()), record)
-        if risk is not None:
+        state = read_replica_set(api, raw, now=now())
+        if is_orphan(state.old.pod):
+            return _evict_orphan(api, state.old.pod, evictor)
+        if (risk := find_risk(state, record)) is not None:
             detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
-        if risk is not None and not _cheapen(api, risk):
-            if risk.evict is None or may_evict(api, pod.namespace) is False:
-                return Reattachment(obstacle=risk.message)
-            answer = ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost").evict(risk.evict)
-            if answer.kind is not AnswerKind.ACCEPTED:
-                return Reattachment(obstacle=f"{risk.message}, which could not be evicted: {answer}")
-            _LOG.info("evicted the replacement %s, to give back %s", risk.evict, pod)
-            evicted = risk.evict.name
+            remedied = Reattachment() if _cheapen(api, risk) else _evict_replacement(api, risk, evictor)
+            if remedied.obstacle and not risk.slight:
+                return remedied
+            evicted = remedied.evicted or evicted
+        if left and now() - state.now > _PREDICTION_HOLDS:  # the last attempt goes on, or a slow server would get none
+            continue
         # At once, before the ReplicaSet's next pod can start.
         with suppress(Conflict, NotFound):
             detaching.attach(api, raw)
             return Reattachment(patched=True, evicted=evicted)
     return Reattachment(obstacle="it keeps changing")
+
+
+def _evict_replacement(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattachment:
+    if risk.evict is None or may_evict(api, risk.evict.namespace) is False:
+        return Reattachment(obstacle=risk.message)
+    answer = evictor.evict(risk.evict)
+    if answer.kind is not AnswerKind.ACCEPTED:
+        return Reattachment(obstacle=f"{risk.message}, which could not be evicted: {answer}")
+    _LOG.info("evicted the replacement %s, to undo its surge", risk.evict)
+    return Reattachment(evicted=risk.evict.name)
+
+
+def _evict_orphan(api: KubeApi, pod: Pod, evictor: ApiEvictor) -> Reattachment:
+    """Evict a pod that the garbage collector would have deleted with its ReplicaSet, had it not been detached."""
+    if has_veto(pod) or may_evict(api, pod.namespace) is False:
+        return Reattachment(obstacle="its ReplicaSet is gone, and it may not be evicted; delete it")
+    answer = evictor.evict_detached(pod, replacement=None)
+    if answer.kind is not AnswerKind.ACCEPTED:
+        return Reattachment(obstacle=f"its ReplicaSet is gone, and it could not be evicted: {answer}")
+    _LOG.info("evicted %s, whose ReplicaSet is gone", pod)
+    return Reattachment(orphaned=True)
 
 
 def _cheapen(api: KubeApi, risk: Risk) -> bool:
@@ -144,6 +168,9 @@ class Undoer:
         step = moves.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
         if result.obstacle:
             return self._store(stored, step)
+        if result.orphaned:
+            step = moves.giving_back(step, Cause.POD_ENDED, "the pod was evicted, because its ReplicaSet is gone")
+            return self._store(stored, moves.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:

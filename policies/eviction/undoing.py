@@ -54,12 +54,14 @@ class ReplicaSetState:
 class Risk:
     """Why a pod must not simply be given back, and what would make that safe.
 
-    Either remedy is enough: the lowest deletion cost on `cheapen`, or the eviction of `evict`.
+    Either remedy is enough: the lowest deletion cost on `cheapen`, or the eviction of `evict`. A `slight` risk is only
+    that the replacement becomes Ready just then. It is worth a remedy, but no wait.
     """
 
     message: str
     cheapen: Pod | None = None
     evict: Pod | None = None
+    slight: bool = False
 
 
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
@@ -76,16 +78,31 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
     # A pod that has never served is as good a victim: the replacement takes its place.
     spare = [one for one in members if one is not new and not one.pod.ready and _is_new(one, record)]
     rival = _find_rival([new, *spare], state)
+    if slight := rival is None and old.pod.ready and _may_turn_ready(new, record):
+        new = replace(new, pod=replace(new.pod, phase=Phase.RUNNING, ready=True), ready_at=state.now)
+        rival = _find_rival([new, *spare], state)
     if rival is None:
         return None
     message = f"its ReplicaSet might delete {rival.pod.name} instead of {new.pod.name}"
-    if record is None and (state.wanted is None or _has_veto(new.pod)):
-        return Risk(message=message)  # too little is known to act on a guess
+    if record is None and (state.wanted is None or has_veto(new.pod)):
+        return Risk(message=message, slight=slight)  # too little is known to act on a guess
     cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
     # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
-    others_run = all(one.pod.phase in _PHASES for one in (old, *members) if one is not new and one not in spare)
+    others_run = all(
+        one.pod.phase in _PHASES for one in (old, *members) if one.pod.uid != new.pod.uid and one not in spare
+    )
     evicts = others_run and not _may_be_under_eviction(state, record)
-    return Risk(message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None)
+    return Risk(
+        message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None, slight=slight
+    )
+
+
+def is_orphan(pod: Pod) -> bool:
+    """Return whether a detached pod outlives its ReplicaSet only because its workload was made its controller.
+
+    If it were given back, it would have no owner and run for ever.
+    """
+    return pod.detached is not None and pod.detached.controlled and pod.owner is None
 
 
 def choose_replacement(pods: Iterable[Pod], *, known: str | None, since: float) -> Pod | None:
@@ -109,14 +126,21 @@ def _is_new(replica: Replica, record: EvictionRecord | None) -> bool:
     return record is not None and record.surge is not None and replica.pod.created_at > record.surge.started_at
 
 
-def _has_veto(pod: Pod) -> bool:
+def _may_turn_ready(new: Replica, record: EvictionRecord | None) -> bool:
+    """Return whether a replacement is starting, and has not been given up on."""
+    failed = record is not None and record.surge is not None and record.surge.cause is Cause.NOT_READY
+    return new.pod.node is not None and not new.pod.ready and not failed
+
+
+def has_veto(pod: Pod) -> bool:
+    """Return whether an annotation of a pod forbids its eviction."""
     return veto_since_decision(pod.annotations, pod.annotations) is not None
 
 
 def _old_pod_may_go(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
     """Return whether the ReplicaSet may finish the move by deleting the old pod, which is unready."""
     surge = None if record is None else record.surge
-    if surge is None or surge.cause is Cause.HALTED or _has_veto(state.old.pod):
+    if surge is None or surge.cause is Cause.HALTED or has_veto(state.old.pod):
         return False
     return surge.cause is Cause.POD_ENDED or state.now >= surge.deadline
 

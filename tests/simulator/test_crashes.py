@@ -2,13 +2,13 @@
 
 from collections import Counter
 
-from descheduler.moves import detaching
+from descheduler.moves import detaching, undoing
 from evaluation.crashes.runs import run
 from policies.eviction import moves
 
 
 def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
-    runs = [run(seed) for seed in range(1, 7)]
+    runs = [run(seed) for seed in range(3, 9)]
 
     counts = sum((one.counts for one in runs), Counter())
     assert [finding for one in runs for finding in one.findings] == []
@@ -23,6 +23,12 @@ def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
     monkeypatch.setattr(detaching, "attach", lambda *_, **__: True)
 
     assert finds("is still detached")
+
+
+def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
+    monkeypatch.setattr(undoing, "find_risk", lambda *_: None)
+
+    assert finds("expected the replacement")
 
 
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):

@@ -13,7 +13,7 @@ from simulator.kube.writes import Failure
 from sources.kube.api import Forbidden
 from tests.descheduler.moves.test_moving import CHANGES, POD, is_controlled, started, undoer, unready
 from tests.descheduler.site import OWN
-from tests.descheduler.surging import layout, names, pods, single, surge
+from tests.descheduler.surging import extend_fence, layout, names, pods, single, surge
 from tests.raw import raw_pdb
 
 
@@ -165,3 +165,49 @@ def test_pod_without_a_record_costs_the_youngest_pod():
     process.run(after=1)
 
     assert (names(site), all(map(is_controlled, pods(site)))) == (before, True)
+
+
+@pytest.mark.parametrize("basic", [False, True])
+def test_replacement_that_turns_ready_during_the_undo_costs_no_sibling(basic, request):
+    if basic:
+        request.getfixturevalue("basic_fence")
+    site, process, before, new = landed()
+    ready = site.server.find("pods", new)["status"]
+    fail_probe(site, "n2")
+    site.server.faults.add(Before(lambda: site.edit("pods", new, {"status": ready})), method="PATCH", path=POD)
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert names(site) == before
+
+
+@pytest.mark.parametrize(
+    ("veto", "left", "phase"), [("false", ["n2"], "Abandoned"), ("true", ["n1 detached", "n2"], "GivingBack")]
+)
+def test_pod_whose_replica_set_a_rollout_deleted_is_not_left_without_an_owner(veto, left, phase):
+    site = single(spec={"revisionHistoryLimit": 0})
+    extend_fence(site)
+    process = site.process()
+    process.run()
+    annotate(site, "n1", NO_EVICT, veto)
+
+    site.edit("deployments", "web", {"spec": {"template": {"metadata": {"annotations": {"release": "2"}}}}})
+    process.run(after=60)
+
+    assert (sorted(layout(site)), surge(site)["phase"]) == (left, phase)
+    assert all(pod["metadata"]["ownerReferences"] for pod in pods(site))
+
+
+def test_victim_is_predicted_again_after_a_slow_call():
+    site, process, before, _ = landed()
+
+    def meanwhile():
+        process.pause(4)
+        fail_probe(site, "rest")
+
+    site.server.faults.add(Before(meanwhile), method="PATCH", path=POD)
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert names(site) == before
