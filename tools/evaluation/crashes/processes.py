@@ -47,7 +47,7 @@ class RequestLog:
                 namespace=target.namespace or "",
                 name=target.name or "",
                 code=answer.status,
-                at=clock.now(),
+                at=call.at,  # limits count from when a call is made, however long a freeze delays it
                 uid=(options.get("preconditions") or {}).get("uid", ""),
                 dry_run=bool(options.get("dryRun") or call.query.get("dryRun")),
             )
