@@ -216,7 +216,9 @@ class Cycle:
         with self._timed("decide"):
             view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
             sightings = self._sightings.note(proposals, context) if _has_waits(state.policy) else None
-            context = self.moves.mover.inform(replace(context, view=view, sightings=sightings))
+            context = replace(context, view=view, sightings=sightings)
+            if state.policy.eviction.surge.enabled:
+                context = self.moves.mover.inform(context)
             return state, *self._choose(proposals, state, context, loaded)
 
     def _choose(

@@ -160,9 +160,12 @@ def is_open(record: EvictionRecord) -> bool:
 def _dated(record: EvictionRecord, now: float) -> EvictionRecord:
     """Set the time of an unfinished surge's record to `now`.
 
-    Its eviction is still to come, so the record must keep counting against the limits.
+    Its eviction is still to come, so the record must keep counting against the limits. One that cannot be undone
+    evicts nothing after its deadline, and must not hold up other moves for ever.
     """
-    return replace(record, at=max(record.at, now)) if record.surging else record
+    if record.surge is None or not record.surging:
+        return record
+    return replace(record, at=max(record.at, min(now, record.surge.deadline) if record.surge.stalled else now))
 
 
 PERIOD_LABEL: Final = "bayplan.dev/period"

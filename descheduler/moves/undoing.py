@@ -15,16 +15,27 @@ from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from policies.eviction import moves
 from policies.eviction.moves import surge_of
-from policies.eviction.undoing import Risk, find_risk, has_veto, is_orphan
+from policies.eviction.undoing import ReplicaSetState, Risk, find_risk, is_orphan, why_orphan_stays
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
-from sources.kube.api import ApiError, Conflict, KubeApi, NotFound, ServerTime, StatusError, TimedApi, may_evict
+from sources.kube.api import (
+    ApiError,
+    Conflict,
+    Forbidden,
+    KubeApi,
+    NotFound,
+    ServerTime,
+    StatusError,
+    TimedApi,
+    may_evict,
+)
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.replicas import read_replica_set
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
+_RETRY_OVERDUE: Final = 60.0  # seconds; arbitrary: what has outlasted a deadline rarely passes soon
 _PREDICTION_HOLDS: Final = 3.0  # seconds; arbitrary: less than a call that times out, during which pods may start
 
 
@@ -42,7 +53,7 @@ class Reattachment:
     orphaned: bool = False
 
 
-def reattach(  # the pod, its move and the caller's state
+def reattach(
     api: KubeApi,
     pod: Pod,
     *,
@@ -63,7 +74,7 @@ def reattach(  # the pod, its move and the caller's state
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
         if is_orphan(state.old.pod):
-            return _evict_orphan(api, state.old.pod, evictor)
+            return _evict_orphan(api, state, evictor)
         if (risk := find_risk(state, record)) is not None:
             detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
             remedied = Reattachment() if _cheapen(api, risk) else _evict_replacement(api, risk, evictor)
@@ -89,10 +100,11 @@ def _evict_replacement(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattac
     return Reattachment(evicted=risk.evict.name)
 
 
-def _evict_orphan(api: KubeApi, pod: Pod, evictor: ApiEvictor) -> Reattachment:
+def _evict_orphan(api: KubeApi, state: ReplicaSetState, evictor: ApiEvictor) -> Reattachment:
     """Evict a pod that the garbage collector would have deleted with its ReplicaSet, had it not been detached."""
-    if has_veto(pod) or may_evict(api, pod.namespace) is False:
-        return Reattachment(obstacle="its ReplicaSet is gone, and it may not be evicted; delete it")
+    pod = state.old.pod
+    if (why := why_orphan_stays(state)) or may_evict(api, pod.namespace) is False:
+        return Reattachment(obstacle=f"its ReplicaSet is gone, and {why or 'the right to evict it is missing'}")
     answer = evictor.evict_detached(pod, replacement=None)
     if answer.kind is not AnswerKind.ACCEPTED:
         return Reattachment(obstacle=f"its ReplicaSet is gone, and it could not be evicted: {answer}")
@@ -127,6 +139,7 @@ class Undoer:
         self._namespace = namespace
         self._leads = leads
         self.stalled: dict[str, str] = {}
+        self._next_attempts: dict[str, float] = {}
 
     def give_back_all(self, message: str) -> tuple[list[Pod], list[Pod]]:
         """Undo every surge in the cluster, including surges that other Bayplan installations started.
@@ -153,16 +166,19 @@ class Undoer:
         if not record.surging:
             self._restore(_pod_of(record), move=self._mark(record), record=record)
             return record
-        begun = surge_of(record).phase is SurgePhase.GIVING_BACK
-        return self._undo(record, record if begun else moves.giving_back(record, cause, message))
+        return self._undo(record, record if _is_giving_back(record) else moves.giving_back(record, cause, message))
 
     def _undo(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
         # The pod is given back even if the record cannot be written, as that fences the eviction.
         stored = self._store(record, step)
+        if stored.surging and stored.resource_version != record.resource_version and not _is_giving_back(stored):
+            surge = surge_of(step)  # another process has written first
+            step = moves.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
+            stored = self._store(stored, step)
         result = self._restore(_pod_of(record), move=self._mark(record), record=stored)
         if result is None or not stored.surging:
             return stored
-        if surge_of(stored).phase is not SurgePhase.GIVING_BACK:
+        if not _is_giving_back(stored):
             step = moves.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
         step = replace(step, resource_version=stored.resource_version, at=stored.at)
         step = moves.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
@@ -204,15 +220,23 @@ class Undoer:
             return None
 
     def _restore(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
-        """Reattach a pod. Return None if a request failed."""
+        """Reattach a pod. Return None if a request failed, or it is too early to try again."""
+        now = self._server_time.now()
+        if now < self._next_attempts.get(pod.uid, 0.0):
+            return None
+        self._next_attempts.pop(pod.uid, None)
         before = self.stalled.pop(pod.uid, "")
         try:
             result = reattach(self._api, pod, move=move, record=record, now=self._server_time.now, leads=self._leads)
+        except Forbidden as error:
+            result = Reattachment(obstacle=f"a request was refused: {error}")
         except (ApiError, MalformedObject) as error:
             _LOG.warning("failed to give back %s: %s", pod, error)
             return None
         if result.obstacle:
             self.stalled[pod.uid] = result.obstacle
+            if result.obstacle == before and record and record.surge and now >= record.surge.deadline:
+                self._next_attempts[pod.uid] = now + _RETRY_OVERDUE
             if result.obstacle != before:
                 _LOG.warning("%s stays detached: %s", pod, result.obstacle)
         return result
@@ -236,6 +260,10 @@ class Undoer:
 
     def _mark(self, record: EvictionRecord) -> str:
         return f"{self._namespace}/{record.name}"
+
+
+def _is_giving_back(record: EvictionRecord) -> bool:
+    return surge_of(record).phase is SurgePhase.GIVING_BACK
 
 
 def _pod_of(record: EvictionRecord) -> Pod:

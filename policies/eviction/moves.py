@@ -232,7 +232,9 @@ def _while_giving_back(record: EvictionRecord, pod: Pod, state: MoveState) -> Ev
     if pod.detached is None or not surge.stalled or surge.cause is not Cause.HALTED:
         return record
     step = _while_detached(in_phase(record, SurgePhase.DETACHED, cause=None, stalled=False), pod, state)
-    return step if surge_of(step).phase is SurgePhase.LANDED or surge_of(step).cause is Cause.POD_ENDED else record
+    # After its deadline it has no place in the limits.
+    lands = surge_of(step).phase is SurgePhase.LANDED and state.context.now < surge.deadline
+    return step if lands or surge_of(step).cause is Cause.POD_ENDED else record
 
 
 def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> EvictionRecord:
@@ -376,7 +378,8 @@ def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: Evi
     if not new.ready or new.ready_since is None:
         return Cause.NOT_READY, f"{new.name} is not Ready{', though it runs without a fault' * surge.standby}"
     # An autoscaler that counts the old pod adds replicas until it is gone, so it goes once a plain eviction would do.
-    hurried = surge.added and len(context.view.ready_in(workload.ref)) >= max(2, eviction.min_ready_replicas)
+    floor = max(2, eviction.min_ready_replicas)
+    hurried = surge.added and wanted > floor and len(context.view.ready_in(workload.ref)) >= floor
     if not hurried and eviction.ready_for > max(0.0, context.now - new.ready_since):
         return Cause.NOT_READY, f"{new.name} has been Ready for less than {eviction.ready_for:.0f} s"
     return None if why is None else (Cause.REFUSED, why)

@@ -11,7 +11,7 @@ from policies.eviction.choosing import choose
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Hold, Reads, rails_for
 from policies.eviction.rails.pod import check_vetoes
-from policies.eviction.rails.surge import why_evict_instead, why_no_surge
+from policies.eviction.rails.surge import ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.eviction.rules.analysis import (
     SignalAnalysis,
     analyse_signals,
@@ -124,7 +124,7 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
         refusals = (answer,) if isinstance(answer, Refusal) else ()
     near = (one for one in case.proposals if one.node == candidate.node or (ref is not None and one.workload == ref))
     measured = case.analysis is not None and case.analysis.contention.headroom_of(candidate.node) is not None
-    no_surge = why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod)
+    no_surge = why_no_surge(candidate, context) or ask_for_obstacle(candidate, context)
     return EvictionVerdict(
         proposed=bool(wanted) if wanted or measured or context.policy.signals.source == "none" else None,
         wanted=wanted,

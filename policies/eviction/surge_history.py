@@ -34,6 +34,12 @@ def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
     )
 
 
+def is_known_standby(workload: Workload, view: ClusterIndex) -> bool:
+    """Return whether a workload's failed surges are its own trait. For an hour, the first may also be an outage."""
+    standbys = _standbys(workload, view)
+    return bool(standbys) and view.cluster.now >= standbys[-1].at + _STANDBY_WAITS[0]
+
+
 def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
     """Return a message if a workload's last surges were all interrupted, so that a plain eviction is the better bet."""
     last = [record.surge for record in view.workload_records(workload.ref)[-_MOST_INTERRUPTIONS:]]

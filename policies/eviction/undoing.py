@@ -75,8 +75,7 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
         if _old_pod_may_go(state, record) and _find_rival([old], state) is None:
             return None
         return Risk(message=f"it is not Ready, and {new.pod.name} serves in its place")
-    # A pod that has never served is as good a victim: the replacement takes its place.
-    spare = [one for one in members if one is not new and not one.pod.ready and _is_new(one, record)]
+    spare = [one for one in members if one is not new and _is_spare(one.pod, record)]
     rival = _find_rival([new, *spare], state)
     if slight := rival is None and old.pod.ready and _may_turn_ready(new, record):
         new = replace(new, pod=replace(new.pod, phase=Phase.RUNNING, ready=True), ready_at=state.now)
@@ -84,7 +83,7 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
     if rival is None:
         return None
     message = f"its ReplicaSet might delete {rival.pod.name} instead of {new.pod.name}"
-    if record is None and (state.wanted is None or has_veto(new.pod)):
+    if record is None and (state.wanted is None or _has_veto(new.pod)):
         return Risk(message=message, slight=slight)  # too little is known to act on a guess
     cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
     # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
@@ -105,6 +104,14 @@ def is_orphan(pod: Pod) -> bool:
     return pod.detached is not None and pod.detached.controlled and pod.owner is None
 
 
+def why_orphan_stays(state: ReplicaSetState) -> str | None:
+    """Return why a pod whose ReplicaSet is gone must not be evicted yet, or None."""
+    if _has_veto(state.old.pod):
+        return "an annotation forbids its eviction"
+    serving = state.related and all(one.pod.ready for one in state.related)
+    return None if serving else "its workload's new pods are not all Ready"
+
+
 def choose_replacement(pods: Iterable[Pod], *, known: str | None, since: float) -> Pod | None:
     """Return the pod with the UID `known`, or else the earliest that was created since a surge began."""
     earliest = since if known else since - CLOCKS_APART
@@ -122,8 +129,10 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
     return next((one for one in state.members if one.pod is pod), None)
 
 
-def _is_new(replica: Replica, record: EvictionRecord | None) -> bool:
-    return record is not None and record.surge is not None and replica.pod.created_at > record.surge.started_at
+def _is_spare(pod: Pod, record: EvictionRecord | None) -> bool:
+    """Return whether a pod is as good a victim as the replacement, which takes its place: it is new and has not run."""
+    is_new = record is not None and record.surge is not None and pod.created_at > record.surge.started_at
+    return is_new and pod.phase is Phase.PENDING and not _has_veto(pod)
 
 
 def _may_turn_ready(new: Replica, record: EvictionRecord | None) -> bool:
@@ -132,15 +141,14 @@ def _may_turn_ready(new: Replica, record: EvictionRecord | None) -> bool:
     return new.pod.node is not None and not new.pod.ready and not failed
 
 
-def has_veto(pod: Pod) -> bool:
-    """Return whether an annotation of a pod forbids its eviction."""
+def _has_veto(pod: Pod) -> bool:
     return veto_since_decision(pod.annotations, pod.annotations) is not None
 
 
 def _old_pod_may_go(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
     """Return whether the ReplicaSet may finish the move by deleting the old pod, which is unready."""
     surge = None if record is None else record.surge
-    if surge is None or surge.cause is Cause.HALTED or has_veto(state.old.pod):
+    if surge is None or surge.cause is Cause.HALTED or _has_veto(state.old.pod):
         return False
     return surge.cause is Cause.POD_ENDED or state.now >= surge.deadline
 

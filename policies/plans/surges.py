@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.surge import NO_SURGE, why_evict_instead, why_no_surge
+from policies.eviction.rails.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -101,7 +101,7 @@ def order_surges(
 def can_surge(step: PlanEntry, context: EvictionContext) -> bool:
     """Return whether a step could surge if its target had room."""
     candidate = _candidate_of(step, context)
-    return step.target is not None and not (why_no_surge(candidate, context) or context.surge_obstacle(candidate.pod))
+    return step.target is not None and not (why_no_surge(candidate, context) or ask_for_obstacle(candidate, context))
 
 
 def _candidate_of(step: PlanEntry, context: EvictionContext) -> Candidate:

@@ -2,16 +2,17 @@
 
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from typing import Any
 
 from policies.eviction.undoing import Replica, ReplicaSetState
-from policies.values.pods import Pod
+from policies.values.pods import Owner, Pod
 from policies.values.surges import DELETION_COST
-from policies.values.workload_kinds import kind_by_hash
+from policies.values.workload_kinds import REPLICA_SET, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import Forbidden, KubeApi
 from sources.kube.decode_fields import decode_checked, unix_seconds_or_none
-from sources.kube.decode_pods import decode_pod
+from sources.kube.decode_pods import controller_of, decode_pod
 from sources.kube.refreshing import selector_query, sibling_selector
 from sources.kube.related import named
 
@@ -26,28 +27,38 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     """
     old = decode_checked(_decode_replica, detached)
     pod, kind = old.pod, listing.REPLICA_SETS
-    if pod.owner is None:
+    name = _replica_set_name(pod, detached)
+    if name is None:
         return ReplicaSetState(old=old, related=(), wanted=None, now=now)
     sets: Mapping[str, Any] = {}
     with suppress(Forbidden):
-        query = named(kind, pod.owner.name, pod.namespace)
+        query = named(kind, name, pod.namespace)
         sets = listing.list_kind(api, kind, path=query.path, select={"fieldSelector": query.fields}).values
+    for one in sets.values():  # it may have been made anew, and would adopt the pod all the same
+        pod = replace(pod, owner=Owner(REPLICA_SET.name, name, one.workload.uid))
     labels = selector_query(sibling_selector({kind.name: sets}, pod)) or kind_by_hash(pod.labels).hash_label
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
     replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
     return ReplicaSetState(
-        old=old,
-        related=tuple(one for one in replicas if _is_related(one.pod, pod)),
+        old=replace(old, pod=pod),
+        related=tuple(one for one in replicas if one.pod.uid != pod.uid and _is_related(one.pod, name)),
         wanted=next((one.workload.wanted for one in sets.values()), None),
         now=now,
     )
 
 
-def _is_related(pod: Pod, old: Pod) -> bool:
-    if pod.owner is None or old.owner is None or pod.detached or pod.terminating or pod.ended or pod.uid == old.uid:
+def _replica_set_name(pod: Pod, raw: _Raw) -> str | None:
+    if pod.owner is not None:
+        return pod.owner.name
+    stand_in = controller_of(raw["metadata"])
+    return None if stand_in is None or pod.detached is None else f"{stand_in.name}-{pod.detached.template_hash}"
+
+
+def _is_related(pod: Pod, replica_set: str) -> bool:
+    if pod.owner is None or pod.detached or pod.terminating or pod.ended:
         return False
     # The names of a workload's ReplicaSets differ only in the hash at their end.
-    return pod.owner.name.rpartition("-")[0] == old.owner.name.rpartition("-")[0]
+    return pod.owner.name.rpartition("-")[0] == replica_set.rpartition("-")[0]
 
 
 def _decode_replica(raw: _Raw) -> Replica:

@@ -30,8 +30,6 @@ class RolloutReader:
 
         If `only` is given, just the namespaces of those controllers are read. `fresh` bypasses the cache.
         """
-        if not policy.eviction.surge.covers(ROLLOUT):
-            return cluster
         now, workloads, unreadable = self._clock.monotonic(), dict(cluster.workloads), dict(cluster.unreadable)
         cache = {namespace: one for namespace, one in self._cache.items() if now - one[0] < _CACHED_FOR}
         namespaces = {ref.namespace for ref in workloads if ref.kind == ROLLOUT.name}

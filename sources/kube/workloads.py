@@ -204,7 +204,8 @@ class ScaleReader:
         An owner that cannot be read is left out. The first such error for each kind is stored in the cluster's
         `unreadable`, under the key `<Kind>/scale`.
         """
-        cluster = self._rollouts.add_to(cluster, policy, only=only, fresh=fresh)
+        if policy.eviction.surge.covers(ROLLOUT):
+            cluster = self._rollouts.add_to(cluster, policy, only=only, fresh=fresh)
         named = policy.eviction.scalable_owners
         if not named:
             return cluster

@@ -81,7 +81,8 @@ def test_quick_start_enforces_only_in_the_namespace_that_it_labels():
 
 # By link text: a pattern for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
-    "Deployments that may move": r"(?=(?s:.*?)\| all \| \d+ \| .*? \| (\d+) )(?s:.*?)\| all \| (\d+) ",
+    "Deployments that may move": r"drawn (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) .*\n"
+    r".*others (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) ",
     "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
     "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) .*? \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
     "Extender memory": r"extender memory \| (\d+) MiB \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",

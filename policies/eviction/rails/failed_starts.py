@@ -10,6 +10,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import cool_down_seconds
+from policies.eviction.surge_history import is_known_standby
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
@@ -192,8 +193,8 @@ def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> R
     deleted, or when more workloads have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
     A surge whose replacement did not start counts while its workload is in cool-down. After that, repairs and optional
-    moves may try another surge, but evict no pod outright until pods start again. Only the latter holds
-    for a single replica that [seems to be Ready only as the leader](../surge.md#workloads-that-need-care).
+    moves may try another surge, but evict no pod outright until pods start again. Only the latter holds, for an
+    hour, after a single replica that [seems to be Ready only as the leader](../surge.md#workloads-that-need-care).
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
 
@@ -312,7 +313,8 @@ def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
 
 
 def _still_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:
-    return {ref: at for ref, at in _unstarted(context).items() if ref in context.cluster.workloads}
+    failed = ((context.cluster.workloads.get(ref), at) for ref, at in _unstarted(context).items())
+    return {one.ref: at for one, at in failed if one is not None and not is_known_standby(one, context.view)}
 
 
 def _unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:

@@ -11,7 +11,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import find_second_writer
 from policies.eviction.surge_history import why_never_finished, why_not_again
 from policies.values.cluster import Workload
-from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
+from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
@@ -75,14 +75,20 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
     return None if obstacle is None else obstacle.message
 
 
+def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> str | None:
+    """Return what keeps a pod from surging that only the API shows. No optional move is worth a replica."""
+    why, optional = context.surge_obstacle(candidate.pod), context.urgency(candidate) is Urgency.OPTIONAL
+    return _why_replica_is_added(candidate, context) if why is None and optional else why
+
+
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return why a pod that can surge is better evicted outright, where the rails allow that. This may ask the API."""
     workload = context.workload(candidate)
     why = None if workload is None else why_never_finished(workload, context.view)
-    return why or why_replica_is_added(candidate, context)
+    return why or _why_replica_is_added(candidate, context)
 
 
-def why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
+def _why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
     """Name the autoscaler that would keep a replica for a surge's extra pod. This may ask the API."""
     workload = context.workload(candidate)
     autoscaler = None if workload is None else context.autoscaler_of(workload.ref)

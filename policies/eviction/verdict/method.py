@@ -7,9 +7,9 @@ from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import Hold, Rail, Trait, WorkloadOnNode, first_plan_refusal, rails_with
-from policies.eviction.rails.surge import find_obstacle, why_evict_instead, why_replica_is_added
+from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_evict_instead
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
-from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency, Victim
+from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
 from policies.values.formatting import format_duration
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
@@ -48,10 +48,7 @@ def surge_or_evict(
 def _after_asking(surged: Victim, context: EvictionContext, evict: Callable[[], Victim | Refusal]) -> Victim | Refusal:
     """Return the surge, unless the objects around its pod rule it out or make a plain eviction the better way."""
     candidate = surged.candidate
-    why = context.surge_obstacle(candidate.pod)
-    if why is None and context.urgency(candidate) is Urgency.OPTIONAL:
-        why = why_replica_is_added(candidate, context)  # no optional move is worth a replica
-    if why is not None:
+    if (why := ask_for_obstacle(candidate, context)) is not None:
         return _without_surge(evict(), SurgeObstacle(ObstacleKind.UNSUITED, why))
     why = why_evict_instead(candidate, context)
     if why is not None and isinstance(plain := evict(), Victim):

@@ -5,8 +5,9 @@ import math
 import pytest
 
 from descheduler.moves import detaching
+from policies.eviction.moves import in_phase
 from policies.values.pods import NO_EVICT
-from policies.values.surges import DELETION_COST, LOWEST_COST
+from policies.values.surges import DELETION_COST, LOWEST_COST, Cause
 from simulator.kube.faults import Before, Fail
 from simulator.kube.rbac import Rights
 from simulator.kube.writes import Failure
@@ -154,6 +155,7 @@ def test_replacement_is_not_evicted_if_the_pod_could_not_be_given_back_anyway():
     process.run(after=1)
 
     assert (len(pods(site)), site.evictions()) == (4, [])
+    assert "the pod stays detached: a request was refused: 403" in surge(site)["message"]
 
 
 def test_pod_without_a_record_costs_the_youngest_pod():
@@ -211,3 +213,53 @@ def test_victim_is_predicted_again_after_a_slow_call():
     process.run(after=1)
 
     assert names(site) == before
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_give_back_that_loses_a_race_for_the_record_still_undoes():
+    site, process, before, _ = landed()
+    (record,) = process.keeper.read().records
+    process.keeper.update(in_phase(record, record.surge.phase, message="the leader was first"))
+
+    undoer(site, process).give_back(record, Cause.HALTED, "asked")
+
+    assert (names(site), surge(site)["phase"]) == (before, "Undone")
+
+
+def test_replica_that_was_added_meanwhile_and_has_run_is_no_victim():
+    site, process, _, new = landed()
+    site.place = lambda _: "n3"
+    site.edit("deployments", "web", {"spec": {"replicas": 5}})
+    process.run(after=5)
+    expected = names(site) - {new}
+
+    fail_probe(site, "n3")
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert names(site) == expected
+
+
+def test_overdue_undo_is_retried_rarely_and_ages_out_of_the_limits():
+    site, process, *_ = landed(replicas=2)
+    site.server.put(raw_pdb(allowed=None, spec={"minAvailable": 2}))
+    fail_probe(site, "rest")
+
+    for after in (700, 5, 5, 5, 5, 60):
+        process.run(after=after)
+
+    (record,) = process.keeper.read().records
+    assert (record.surge.stalled, record.at, len(site.evictions())) == (True, record.surge.deadline, 3)
+
+
+def test_pod_that_lost_its_reference_goes_back_to_the_replica_set_of_its_hash():
+    """As after `kubectl delete replicaset --cascade=orphan`, when the Deployment makes the same ReplicaSet again."""
+    site = extend_fence(single())
+    process = site.process()
+    process.run()
+    old = pods(site)[0]["metadata"]
+
+    site.edit("pods", old["name"], {"metadata": {"ownerReferences": old["ownerReferences"][1:]}})
+    process.run(after=1)
+
+    assert (layout(site), is_controlled(pods(site)[0]), site.evictions()) == (["n1"], True, [])

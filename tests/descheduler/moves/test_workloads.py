@@ -123,7 +123,7 @@ def test_rise_cuts_the_wait_short_if_the_extra_pod_may_be_the_cause_and_two_pods
     process.run(after=5)
 
     edit(site, replicas=replicas + rise)
-    process.run(after=1)
+    process.run(after=5)
 
     assert surge(site)["phase"] == phase
 

@@ -249,6 +249,8 @@ SCENARIOS: Final = (
 OF_THE_EXTENDER: Final = {"buoyancy.maxRefusedNodes", "buoyancy.maxHold", "steering.reserveDestination"}
 # It needs further rights: test_scalable_owners.py runs a cluster without and with it.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners"}
+# No rule for load reads it; tests/cases/rails/just-misplaced.yaml varies it.
+OF_PLACEMENT_RULES: Final = {"eviction.misplacedFor"}
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS, ids=str)
@@ -264,4 +266,6 @@ def test_fc_056_every_setting_of_evictions_has_a_scenario() -> None:
         f"{name}.{field.alias}" for name, section in sections.items() for field in section.model_fields.values()
     }
 
-    assert settings - OF_THE_EXTENDER - WITH_A_COMPONENT == {scenario.setting for scenario in SCENARIOS}
+    assert settings - OF_THE_EXTENDER - WITH_A_COMPONENT - OF_PLACEMENT_RULES == {
+        scenario.setting for scenario in SCENARIOS
+    }
