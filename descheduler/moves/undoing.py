@@ -15,7 +15,7 @@ from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from policies.eviction import moves
 from policies.eviction.moves import surge_of
-from policies.eviction.undoing import ReplicaSetState, Risk, find_risk, is_orphan, why_orphan_stays
+from policies.eviction.undoing import Risk, find_risk, is_orphan, why_orphan_stays
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
@@ -35,6 +35,7 @@ from sources.kube.replicas import read_replica_set
 from sources.runtime import Clock
 
 _LOG: Final = logging.getLogger("descheduler.undoing")
+_ORPHAN: Final = "its ReplicaSet is gone"
 _RETRY_OVERDUE: Final = 60.0  # seconds; arbitrary: what has outlasted a deadline rarely passes soon
 _PREDICTION_HOLDS: Final = 3.0  # seconds; arbitrary: less than a call that times out, during which pods may start
 
@@ -44,13 +45,13 @@ class Reattachment:
     """What became of an attempt to give a pod back.
 
     `obstacle` says why the pod is still detached. `evicted` names the replacement if it had to be evicted first.
-    `orphaned` means that the pod itself was evicted, because its ReplicaSet is gone.
+    `removed` says why the pod itself was evicted instead.
     """
 
     patched: bool = False
     obstacle: str = ""
     evicted: str = ""
-    orphaned: bool = False
+    removed: str = ""
 
 
 def reattach(
@@ -74,11 +75,14 @@ def reattach(
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
         if is_orphan(state.old.pod):
-            return _evict_orphan(api, state, evictor)
+            why = why_orphan_stays(state)
+            return (
+                Reattachment(obstacle=f"{_ORPHAN}, and {why}") if why else _remove(api, state.old.pod, evictor, _ORPHAN)
+            )
         if (risk := find_risk(state, record)) is not None:
             detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
-            remedied = Reattachment() if _cheapen(api, risk) else _evict_replacement(api, risk, evictor)
-            if remedied.obstacle and not risk.slight:
+            remedied = _remedy(api, risk, evictor)
+            if remedied.removed or (remedied.obstacle and not risk.slight):
                 return remedied
             evicted = remedied.evicted or evicted
         if left and now() - state.now > _PREDICTION_HOLDS:  # the last attempt goes on, or a slow server would get none
@@ -90,7 +94,11 @@ def reattach(
     return Reattachment(obstacle="it keeps changing")
 
 
-def _evict_replacement(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattachment:
+def _remedy(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattachment:
+    if _cheapen(api, risk):
+        return Reattachment()
+    if risk.evict is not None and risk.evict.detached is not None:
+        return _remove(api, risk.evict, evictor, risk.message)
     if risk.evict is None or may_evict(api, risk.evict.namespace) is False:
         return Reattachment(obstacle=risk.message)
     answer = evictor.evict(risk.evict)
@@ -100,16 +108,15 @@ def _evict_replacement(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattac
     return Reattachment(evicted=risk.evict.name)
 
 
-def _evict_orphan(api: KubeApi, state: ReplicaSetState, evictor: ApiEvictor) -> Reattachment:
-    """Evict a pod that the garbage collector would have deleted with its ReplicaSet, had it not been detached."""
-    pod = state.old.pod
-    if (why := why_orphan_stays(state)) or may_evict(api, pod.namespace) is False:
-        return Reattachment(obstacle=f"its ReplicaSet is gone, and {why or 'the right to evict it is missing'}")
+def _remove(api: KubeApi, pod: Pod, evictor: ApiEvictor, why: str) -> Reattachment:
+    """Evict a detached pod that Kubernetes would delete if it were attached."""
+    if may_evict(api, pod.namespace) is False:
+        return Reattachment(obstacle=f"{why}, and the right to evict it is missing")
     answer = evictor.evict_detached(pod, replacement=None)
     if answer.kind is not AnswerKind.ACCEPTED:
-        return Reattachment(obstacle=f"its ReplicaSet is gone, and it could not be evicted: {answer}")
-    _LOG.info("evicted %s, whose ReplicaSet is gone", pod)
-    return Reattachment(orphaned=True)
+        return Reattachment(obstacle=f"{why}, and it could not be evicted: {answer}")
+    _LOG.info("evicted %s: %s", pod, why)
+    return Reattachment(removed=why)
 
 
 def _cheapen(api: KubeApi, risk: Risk) -> bool:
@@ -184,8 +191,8 @@ class Undoer:
         step = moves.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
         if result.obstacle:
             return self._store(stored, step)
-        if result.orphaned:
-            step = moves.giving_back(step, Cause.POD_ENDED, "the pod was evicted, because its ReplicaSet is gone")
+        if result.removed:
+            step = moves.giving_back(step, Cause.POD_ENDED, f"the pod was evicted: {result.removed}")
             return self._store(stored, moves.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
         return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 

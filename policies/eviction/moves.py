@@ -229,6 +229,8 @@ def _while_blind(record: EvictionRecord, context: EvictionContext) -> EvictionRe
 def _while_giving_back(record: EvictionRecord, pod: Pod, state: MoveState) -> EvictionRecord:
     """Finish a move after all, if it could not be undone and the stop has been lifted."""
     surge = surge_of(record)
+    if surge.cause is Cause.POD_ENDED and (halt := next(_halts(state.context), None)):
+        return giving_back(record, *halt)  # or the undo would remove the old pod
     if pod.detached is None or not surge.stalled or surge.cause is not Cause.HALTED:
         return record
     step = _while_detached(in_phase(record, SurgePhase.DETACHED, cause=None, stalled=False), pod, state)
@@ -264,7 +266,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
     if waiting is None and pod.ready:
         return in_phase(record, SurgePhase.EVICTING if evicting else SurgePhase.LANDED, message="")
     if waiting is None:
-        # The ReplicaSet deletes its unready pod first, so the replacement stays.
+        # The undo then removes the unready pod, and the replacement stays.
         return giving_back(record, Cause.POD_ENDED, "the replacement is Ready, but the old pod is no longer Ready")
     # An unready pod that is given back would outrank a replacement that is still starting.
     reason = (_drain(record, context) or _hopeless(new, state) or _runaway(record, new)) if pod.ready else None

@@ -55,7 +55,8 @@ class Risk:
     """Why a pod must not simply be given back, and what would make that safe.
 
     Either remedy is enough: the lowest deletion cost on `cheapen`, or the eviction of `evict`. A `slight` risk is only
-    that the replacement becomes Ready just then. It is worth a remedy, but no wait.
+    that the pods change before the ReplicaSet chooses. It is worth a remedy, but no wait. `evict` is the detached pod
+    itself if that is the one to go.
     """
 
     message: str
@@ -66,34 +67,42 @@ class Risk:
 
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
-    old, members = state.old, state.members
-    new = _find_replacement(state, record)
+    old, new = state.old, _find_replacement(state, record)
     # Without a replacement the ReplicaSet has room, or its owner has scaled it down and so asked for a deletion.
-    if new is None or state.wanted == 0 or len(members) < (state.wanted or 0):
+    if new is None or state.wanted == 0 or len(state.members) < (state.wanted or 0):
         return None
     if new.pod.ready and not old.pod.ready:
-        if _old_pod_may_go(state, record) and _find_rival([old], state) is None:
-            return None
-        return Risk(message=f"it is not Ready, and {new.pod.name} serves in its place")
-    spare = [one for one in members if one is not new and _is_spare(one.pod, record)]
+        goes = _old_pod_may_go(state, record) and _find_rival([old], state) is None
+        message = f"it is not Ready, and {new.pod.name} serves in its place"
+        return Risk(message=message, evict=old.pod if goes else None, slight=goes)
+    spare = [one for one in state.members if one is not new and _is_spare(one.pod, record)]
+    others = [one for one in (old, *state.members) if one is not new and one not in spare]
     rival = _find_rival([new, *spare], state)
-    if slight := rival is None and old.pod.ready and _may_turn_ready(new, record):
-        new = replace(new, pod=replace(new.pod, phase=Phase.RUNNING, ready=True), ready_at=state.now)
-        rival = _find_rival([new, *spare], state)
-    if rival is None:
-        return None
-    message = f"its ReplicaSet might delete {rival.pod.name} instead of {new.pod.name}"
+    message = f"its ReplicaSet might delete {rival.pod.name if rival else 'another pod'} instead of {new.pod.name}"
     if record is None and (state.wanted is None or _has_veto(new.pod)):
-        return Risk(message=message, slight=slight)  # too little is known to act on a guess
+        return None if rival is None else Risk(message=message)  # too little is known to act on a guess
+    doubtful = rival is not None or _may_lose_its_lead(new, spare, state, record)
+    # A deletion cost harms nothing, so it is always set where the fence is known to admit it.
+    if not doubtful and not (old.pod.detached and old.pod.detached.controlled):
+        return None
     cheapens = _find_rival([replace(new, cost=LOWEST_COST), *spare], state) is None
     # After an eviction the ReplicaSet may start one more pod, which it deletes before any that runs.
-    others_run = all(
-        one.pod.phase in _PHASES for one in (old, *members) if one.pod.uid != new.pod.uid and one not in spare
-    )
-    evicts = others_run and not _may_be_under_eviction(state, record)
+    evicts = doubtful and all(one.pod.phase in _PHASES for one in others) and not _may_be_under_eviction(state, record)
     return Risk(
-        message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None, slight=slight
+        message=message, cheapen=new.pod if cheapens else None, evict=new.pod if evicts else None, slight=rival is None
     )
+
+
+def _may_lose_its_lead(
+    new: Replica, spare: Sequence[Replica], state: ReplicaSetState, record: EvictionRecord | None
+) -> bool:
+    """Return whether a replacement that would be deleted now may be spared in a moment."""
+    if not state.old.pod.ready or not (new.pod.ready or _may_turn_ready(new, record)):
+        return False
+    if any(one.pod.node is None and one.pod.owner != new.pod.owner for one in state.related):
+        return True  # a rollout's pod is about to share a node with one of them
+    ready = replace(new, pod=replace(new.pod, phase=Phase.RUNNING, ready=True), ready_at=new.ready_at or state.now)
+    return _find_rival([ready, *spare], state) is not None
 
 
 def is_orphan(pod: Pod) -> bool:
@@ -146,7 +155,7 @@ def _has_veto(pod: Pod) -> bool:
 
 
 def _old_pod_may_go(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
-    """Return whether the ReplicaSet may finish the move by deleting the old pod, which is unready."""
+    """Return whether the move may end with the removal of the old pod, which is unready."""
     surge = None if record is None else record.surge
     if surge is None or surge.cause is Cause.HALTED or _has_veto(state.old.pod):
         return False

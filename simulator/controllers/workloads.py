@@ -96,6 +96,7 @@ def _has_owner(raw: Raw, store: Store) -> bool:
 REPLICA_SETS = kind_named("replicasets")
 DEPLOYMENTS = kind_named("deployments")
 _FAILURE = "ReplicaFailure"
+_ROUNDING = 1e-3  # seconds by which a timer can seem to fire early
 _RETRY_AFTER = 5.0  # seconds until a ReplicaSet tries again to create a pod that was refused
 
 
@@ -155,7 +156,7 @@ class ReplicaSets:
             first = with_condition({}, _FAILURE, "True", at=now, reason="FailedCreate", message=refusal)
             status["conditions"] = _failures(replica_set) or first["conditions"]
         changed = writer.store.replace(REPLICA_SETS, replica_set | {"status": status}) is not replica_set
-        if waits and changed:
+        if waits and (changed or min(waits) < _ROUNDING):
             writer.later(math.ceil(min(waits)), lambda: self._reconcile(replica_set, writer))
         if refusal is not None and not _failures(replica_set):
             self._retry(replica_set, writer)

@@ -134,6 +134,7 @@ def test_pause_removes_neither_an_unready_pod_nor_the_replacement_that_serves_fo
     process.run(after=5)
 
     assert (paused, layout(site)) == (["n1 detached unready", "n2"], ["n2"])
+    assert surge(site)["message"].startswith("the pod was evicted: it is not Ready, and web-")
 
 
 @pytest.mark.usefixtures("basic_fence")
@@ -263,3 +264,15 @@ def test_pod_that_lost_its_reference_goes_back_to_the_replica_set_of_its_hash():
     process.run(after=1)
 
     assert (layout(site), is_controlled(pods(site)[0]), site.evictions()) == (["n1"], True, [])
+
+
+@pytest.mark.usefixtures("basic_fence")
+def test_replacement_is_evicted_if_a_rollout_is_about_to_place_a_pod():
+    site, process, before, new = landed(replicas=2)
+    site.place = lambda _: None
+
+    site.edit("deployments", "web", {"spec": {"template": {"metadata": {"annotations": {"release": "2"}}}}})
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert (before <= names(site), site.evictions()) == (True, [new])

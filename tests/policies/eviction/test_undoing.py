@@ -56,7 +56,7 @@ def test_whatever_is_called_safe_costs_only_the_replacement(old, new, siblings, 
 
     risk = find_risk(state, make_record("old", state=RecordState.INTENT, surge=surge))
 
-    if risk is None:
+    if risk is None or risk.slight:
         assert victim(new) == "new"
     if risk and risk.cheapen:
         assert victim(merged(new, {"metadata": {"annotations": {DELETION_COST: str(LOWEST_COST)}}})) == "new"
