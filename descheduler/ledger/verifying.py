@@ -179,7 +179,8 @@ def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, bool, float, s
     the oldest pod created since the eviction.
     """
     elsewhere = record.reserved_for is not None and pod.node != record.destination
-    return pod.name != record.pod, elsewhere, pod.created_at < record.at, pod.created_at, pod.name
+    earlier = pod.created_at < int(record.at)  # a pod's time is cut to the second
+    return pod.name != record.pod, elsewhere, earlier, pod.created_at, pod.name
 
 
 def _owner(record: EvictionRecord) -> WorkloadRef | None:

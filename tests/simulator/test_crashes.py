@@ -8,7 +8,7 @@ from policies.eviction import moves
 
 
 def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
-    runs = [run(seed) for seed in range(3, 9)]
+    runs = [run(seed) for seed in range(1, 11)]
 
     counts = sum((one.counts for one in runs), Counter())
     assert [finding for one in runs for finding in one.findings] == []

@@ -53,6 +53,12 @@ def test_a_replacement_on_the_source_has_returned_even_before_it_is_ready() -> N
     assert (seen.landing, seen.node) == (Landing.RETURNED, "n1")
 
 
+def test_a_pod_created_in_the_second_of_the_eviction_is_preferred_to_a_later_one() -> None:
+    pods = [young("web-8", created_at=NOW - 32), young("web-9")]
+
+    assert look(make_record(at=NOW - 39.9), make_cluster(pods=pods)).replacement == "web-9"
+
+
 def test_a_broken_replacement_is_given_up_after_two_minutes() -> None:
     def landing(bound_for: float, **container: Any) -> Landing:
         health = PodHealth(containers=(ContainerHealth(**container),))
