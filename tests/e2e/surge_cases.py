@@ -127,8 +127,12 @@ def drain_takes_the_spare_disruption(case):
     case.wait(lambda: case.records()[0]["status"].get("replacement"), "the record to name the replacement")
     case.probe(new)
     case.wait(lambda: case.scene.evict(sibling, uid=uid) == 201, "the drain's eviction")
+    # The ReplicaSet would delete the sibling's unready successor, and the budget keeps both Ready pods.
+    case.wait(lambda: case.records()[0]["status"]["surge"]["stalled"], "the undo to wait")
+    waiting = {*map(name_of, case.make_ready())}
 
     _, seconds = is_given_back(case, "refused")
+    assert {*map(name_of, case.pods())} == waiting - {name_of(new)}
     assert seconds > LANDING_TIMEOUT - READY_FOR
 
 

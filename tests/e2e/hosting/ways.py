@@ -62,7 +62,7 @@ class PrometheusByKustomize(Way):
 
     def _apply(self):
         (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
-        for line in ("components:", "- deploy/components/page"):
+        for line in ("components:", "- deploy/components/surge-extended", "- deploy/components/page"):
             self.checkout.edit("kustomization.yaml", f"\n# {line}", f"\n{line}")
         self.checkout.run(guide.command("4.", "kubectl apply"))
 
