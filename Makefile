@@ -15,7 +15,7 @@ NEWEST_PYTHON ?= build/python/bin/python3
 BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
-PACKAGES := bayplan descheduler extender policies simulator sources
+PACKAGES := bayplan descheduler extender policies simulator sources webhook
 CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching)
 # pytest, with one retry for tests in which only a wait timed out.
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying

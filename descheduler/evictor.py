@@ -12,6 +12,7 @@ from typing import Any, Final, Protocol
 
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.pod import veto_since_decision
+from policies.values.drains import HOLD
 from policies.values.evictions import EvictionRecord, RecordState, Refusal
 from policies.values.pods import Phase, Pod
 from policies.values.workload_kinds import find_mark
@@ -233,7 +234,7 @@ class ApiEvictor:
         body = {
             "apiVersion": "policy/v1",
             "kind": "Eviction",
-            "metadata": {"name": pod.name, "namespace": pod.namespace},
+            "metadata": {"name": pod.name, "namespace": pod.namespace, "annotations": {HOLD: "false"}},
             "deleteOptions": {"preconditions": {"uid": pod.uid, **preconditions}},
         }
         try:

@@ -12,6 +12,7 @@ from typing import Any, Final
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from simulator.clock import ManualClock
 from simulator.controllers.standard import Kubelets, standard_controllers, stop_kubelet
+from simulator.drains import SimulatedWebhook
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Raw, timestamp, too_many_requests
 from simulator.kube.server import ApiServer
@@ -124,16 +125,20 @@ class SimulatedCluster:
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None
         self.descheduler: SimulatedDescheduler | None = None
+        self.admission: list[SimulatedWebhook] = []
         self._renewal_due = math.inf
 
     def install(self, policy: str) -> None:
         """Start the extender and descheduler with `policy` (YAML text), and make kube-scheduler call the extender.
 
-        If the policy sets `scope.enrolment`, the same kube-scheduler also acts as bayplan-scheduler.
+        If the policy sets `scope.enrolment`, the same kube-scheduler also acts as bayplan-scheduler. If it enables
+        drains, two replicas of the admission webhook start too.
         """
         known = policy_file(policy)
         self.install_extender(known)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
+        if known.current.policy.drains.enabled:
+            self.admission = [SimulatedWebhook(self.server, known, name=f"webhook-{index}") for index in range(2)]
 
     def install_extender(self, policy: PolicyFile) -> None:
         """Start only the extender, and restart kube-scheduler so that it calls the extender."""
@@ -180,6 +185,8 @@ class SimulatedCluster:
         if self.extender is not None:
             self.extender.step()
         self.kube_scheduler.step()
+        for replica in self.admission:
+            replica.step()
         if self.descheduler is not None:
             self.descheduler.step()
 

@@ -164,14 +164,18 @@ class SimulatedDescheduler:
 
     def step(self) -> None:
         """Poll watches and run the periodic tasks that are due; the first call starts both loops."""
-        plans = self._parts.plans
+        plans, holds = self._parts.plans, self.process.holds
         if self._trigger.any():
             self._parts.watch.step(self._turns.stop)
+            if holds and (holds.reflector.synced or self.process.setting.policy.current.policy.drains.enabled):
+                holds.reflector.step(self._turns.stop)
         self._every(_RENEW_INTERVAL, "lease", self.process.elector.step)
         self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)
         self._every(_PREPARE_INTERVAL, "plans", plans.prepare)
         self._every(_TRIGGER_INTERVAL, "triggers", plans.triggers.look)
         self.process.handover.look()
+        if holds is not None:
+            holds.look()
         if not self._begun:
             self._begun = True
             self._turns.start("cycles", self._parts.runner.loop)

@@ -9,12 +9,13 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
-from policies.values.pods import Pod
+from policies.values.drains import OWN_DURATION
+from policies.values.pods import DO_NOT_DISRUPT, Pod
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
-from sources.kube.decode_fields import rfc3339
+from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
 from sources.kube.fence import has_extended_fence
 
 RawPod = Mapping[str, Any]
@@ -82,12 +83,20 @@ def read_stand_in(api: KubeApi, pod: Pod) -> Reference | None:
     )
 
 
-def detach(  # the marks
-    api: KubeApi, raw: RawPod, *, move: str, deadline: float, stand_in: Reference | None = None, dry_run: bool = False
+def detach(  # noqa: PLR0913  # the marks
+    api: KubeApi,
+    raw: RawPod,
+    *,
+    move: str,
+    deadline: float,
+    stand_in: Reference | None = None,
+    dry_run: bool = False,
+    uncounted_until: float | None = None,
 ) -> None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
     The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
+    Until `uncounted_until`, Karpenter buys no room for the pod, which it would otherwise count beside its replacement.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -98,10 +107,18 @@ def detach(  # the marks
     owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
     changes = {
         "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
-        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline)},
+        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **_uncounted(raw, uncounted_until)},
         "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
     _patch(api, raw, changes, dry_run=dry_run)
+
+
+def _uncounted(raw: RawPod, until: float | None) -> dict[str, str]:
+    """Return Karpenter's veto as a duration from the pod's start, so that it ends even if Bayplan dies."""
+    started_at = unix_seconds_or_none((raw.get("status") or {}).get("startTime"))
+    if until is None or started_at is None or DO_NOT_DISRUPT in (raw["metadata"].get("annotations") or ()):
+        return {}
+    return {DO_NOT_DISRUPT: f"{max(1.0, until - started_at):.0f}{OWN_DURATION}"}
 
 
 def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
@@ -116,6 +133,8 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
         "labels": {MARKS[mark]: labels[mark], mark: None},
         "annotations": {MOVE: None, MOVE_DEADLINE: None},
     }
+    if (raw["metadata"].get("annotations") or {}).get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
+        changes["annotations"][DO_NOT_DISRUPT] = None
     if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
         changes["ownerReferences"] = [one for one in owners if not one.get("controller")]
     _patch(api, raw, changes, dry_run=dry_run)

@@ -64,6 +64,14 @@ class ObstacleFinder:
         raw = detaching.read_pod(self._api, pod)
         if raw is None or not detaching.is_attached(raw):
             return f"{pod} has changed or is gone"
+        return self.look_around(pod, raw, patching=patching) or (self._try_patch(pod, raw) if patching else None)
+
+    def look_around(self, pod: Pod, raw: detaching.RawPod, *, patching: bool) -> str | None:
+        """Return which other object keeps a freshly read pod from surging, or None.
+
+        Raises:
+            ApiError, MalformedObject: something could not be read.
+        """
         around = read_surroundings(self._api, raw)
         why = why_selection_changes(pod, around.selectors) or why_adopted(pod, around.controllers) or around.full_quota
         if why is None and not kind_by_hash(pod.labels).native:
@@ -72,7 +80,7 @@ class ObstacleFinder:
             return why
         if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
             return _NEW_IDENTITY
-        return self._try_patch(pod, raw)
+        return None
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""

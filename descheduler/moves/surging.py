@@ -14,16 +14,20 @@ from descheduler.moves import detaching
 from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
+from policies.drains.deadlines import deadline_of
 from policies.eviction import moves
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import EVICTION_API, MoveState, surge_of
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
 from policies.model.loading import LoadedPolicy
+from policies.values.drains import mark_of
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Cause, SurgePhase
 from sources.kube.api import ApiError, Conflict, KubeApi, StatusError
+from sources.kube.decode_fields import MalformedObject
+from sources.kube.holds import HoldStore
 from sources.kube.surroundings import MoveReader
 from sources.runtime import Clock
 
@@ -201,6 +205,19 @@ class Mover(Undoer):
         # After a call without a response the phase stays, so that a pod that then ends counts as evicted.
         phase = SurgePhase.EVICTING if answer.kind is AnswerKind.UNKNOWN else SurgePhase.LANDED
         return moves.after_refusal(moves.in_phase(record, phase), Refusal(EVICTION_API, str(answer)), state)
+
+    def _is_left_to_drain(self, pod: Pod, move: str) -> bool:
+        settings, now = self._policy().policy.drains, self._server_time.now()
+        if not settings.enabled:
+            return False
+        try:
+            hold = HoldStore(self._api, self._namespace).find(pod.uid)
+        except (ApiError, MalformedObject):
+            return pod.detached is not None and now < pod.detached.deadline
+        # A hold that is long overdue has no keeper, as in a single run.
+        if hold is None or hold.ended or now >= deadline_of(hold, settings) + 2 * hold.retries_within:
+            return False
+        return hold.holding or move == mark_of(pod.uid, namespace=self._namespace)
 
     def _read(
         self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()

@@ -229,7 +229,7 @@ class Undoer:
     def _restore(self, pod: Pod, *, move: str, record: EvictionRecord | None) -> Reattachment | None:
         """Reattach a pod. Return None if a request failed, or it is too early to try again."""
         now = self._server_time.now()
-        if now < self._next_attempts.get(pod.uid, 0.0):
+        if now < self._next_attempts.get(pod.uid, 0.0) or self._is_left_to_drain(pod, move):
             return None
         self._next_attempts.pop(pod.uid, None)
         before = self.stalled.pop(pod.uid, "")
@@ -247,6 +247,10 @@ class Undoer:
             if result.obstacle != before:
                 _LOG.warning("%s stays detached: %s", pod, result.obstacle)
         return result
+
+    def _is_left_to_drain(self, _pod: Pod, _move: str) -> bool:
+        """Return whether a held eviction counts on a pod's replacement. Without a policy, none does."""
+        return False
 
     def _store(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
         """Write `step`, the updated record, unless someone else has changed the record. Return the stored record."""

@@ -20,6 +20,7 @@ from descheduler.consolidation.handover import HandoverDependencies, HandoverKee
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.steps import Cycle
+from descheduler.drains.keeper import HoldDependencies, HoldKeeper
 from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper, crd_is_missing
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ControlsReader, ListedClusters, StopTracker, WatchedClusters
@@ -275,6 +276,7 @@ class Process:
         self._cycle: Cycle | None = None
         self._plans: PlanService | None = None
         self.handover = self._keep_handovers(None)
+        self.holds: HoldKeeper | None = None
         self._consolidator: Consolidator | None = None
         self.planned: PlanningResult | None = None
         self._reader: tuple[LoadedPolicy, OpenReader] | None = None
@@ -353,6 +355,9 @@ class Process:
         self._wait_until_synced(parts)
         COLLECTOR.set_aside()
         planning = self._threads((*plans.tasks, ("handover", self.handover.run)), stop=stop)
+        if self.holds is not None:
+            planning.append(self._thread("holds", partial(self.holds.run, stop), stop=stop))
+            self._thread("watch holds", partial(self.holds.watch, stop), stop=stop).start()
         for thread in planning:
             thread.start()
         supervise("cycles", parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
@@ -367,6 +372,8 @@ class Process:
 
         No successor may come: the signal is the same for an upgrade as for an uninstall.
         """
+        if self.holds is not None:
+            self.holds.shut_down()
         if self._cycle is not None:
             self._cycle.moves.give_back_all("the descheduler is shutting down")
         self.handover.shut_down()
@@ -377,6 +384,7 @@ class Process:
         settings = WatchSettings(health=self.health, clock=clock, seed=self.setting.seed)
         watch = self._watch = ClusterWatch(api, settings=settings, on_change=self._on_change)
         self.handover = self._keep_handovers(watch)
+        self.holds = self._keep_holds(watch)
         plans = self._plans = self._planning(watch)
         runner = self._runner(WatchedClusters(watch), plans.queue)
         plans.attempts.awaits_cycle = runner.is_taking_over
@@ -520,10 +528,8 @@ class Process:
             namespace=namespace,
             holder=setting.holder,
             watch=watch,
-            controls=ControlsReader(
-                api=api, namespace=namespace, clock=clock, rejection=lambda: setting.policy.trouble, stops=self._stops
-            ),
-            events=EventWriter(api, instance=setting.holder, clock=clock, on_failure=self.metrics.events_failed.inc),
+            controls=self._controls(),
+            events=self._events(),
             reporter=Reporter(api, namespace=namespace, clock=clock),
             metrics=self.metrics,
             clock=clock,
@@ -533,7 +539,37 @@ class Process:
         )
         return HandoverKeeper(deps)
 
+    def _keep_holds(self, watch: ClusterWatch) -> HoldKeeper:
+        setting = self.setting
+        deps = HoldDependencies(
+            api=setting.api,
+            watch=watch,
+            controls=self._controls(),
+            events=self._events(),
+            metrics=self.metrics,
+            clock=setting.clock,
+            leads=self.elector.leads,
+            policy=lambda: setting.policy.current.policy,
+        )
+        return HoldKeeper(deps)
+
+    def _controls(self) -> ControlsReader:
+        setting = self.setting
+        return ControlsReader(
+            api=setting.api,
+            namespace=setting.namespace,
+            clock=setting.clock,
+            rejection=lambda: setting.policy.trouble,
+            stops=self._stops,
+        )
+
+    def _events(self) -> EventWriter:
+        setting, on_failure = self.setting, self.metrics.events_failed.inc
+        return EventWriter(setting.api, instance=setting.holder, clock=setting.clock, on_failure=on_failure)
+
     def _on_change(self, change: ObjectChange) -> None:
+        if self.holds is not None:
+            self.holds.heard(change)
         self.handover.heard(change)
         if self._plans is not None:
             self._plans.heard(change)

@@ -11,6 +11,7 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 from prometheus_client.exposition import generate_latest
 
 from policies.values.cluster import WorkloadRef
+from policies.values.drains import EvictionHold, HoldPhase
 from policies.values.handover import ClosedNode
 from policies.values.signals import Freshness
 from policies.values.status import State
@@ -51,6 +52,8 @@ class Metrics:
         self.workload_evictions = counter("workload_evictions", "Evictions by workload.", "namespace", "workload")
         self.surges = counter("surges", "Finished surges, by rule and outcome.", "rule", "outcome")
         self.strays = counter("stray_pods", "Detached pods that were reattached because no surge was tracking them.")
+        self.ended_holds = counter("ended_holds", "Held evictions, by drainer and outcome.", "drainer", "outcome")
+        self.drain_gaps = counter("drain_gap_seconds", "Time without a Ready pod after such evictions.", "outcome")
         self.handovers = counter("consolidation_nodes", "Nodes that were closed, emptied and removed.", "step")
         self.openings = counter("consolidation_openings", "Closed nodes that were opened again, by cause.", "cause")
         self.errors = counter("errors", "Errors that prevented evictions, by step.", "step")
@@ -79,6 +82,7 @@ class Metrics:
         self.budget_max = gauge("budget_max", "Evictions that the limit allows per window.", "scope", "window")
         self.task_restarts = gauge("task_restarts", "Restarts of a background task.", "task")
         self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
+        self.holds = gauge("holds", "EvictionHolds, by phase.", "phase")
         self.closed = gauge("consolidation_closed_nodes", "Nodes that are closed, by state.", "state")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
@@ -102,6 +106,17 @@ class Metrics:
         emptying = sum(node.pods > 0 for node in nodes)
         for state, count in (("emptying", emptying), ("empty", len(nodes) - emptying), ("overdue", overdue)):
             self.closed.labels(state).set(count)
+
+    def show_holds(self, counts: Mapping[HoldPhase, int]) -> None:
+        """Set the gauge of holds."""
+        for phase in HoldPhase:
+            self.holds.labels(phase).set(counts.get(phase, 0))
+
+    def hold_ended(self, hold: EvictionHold) -> None:
+        """Count a hold that has ended, and its gap if that is known."""
+        self.ended_holds.labels(hold.drainer, hold.outcome).inc()
+        if hold.gap is not None:
+            self.drain_gaps.labels(hold.outcome).inc(hold.gap)
 
     def workload_evicted(self, ref: WorkloadRef | None) -> None:
         """Count an eviction for a workload. Workloads beyond the first thousand are counted as `other`."""

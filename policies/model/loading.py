@@ -28,6 +28,7 @@ from policies.model.document import (
     use_core_schema,
     value_at,
 )
+from policies.model.drains import Drains
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
 from policies.model.merging import PRESET, MergedPolicy
 from policies.model.policy import Policy
@@ -409,6 +410,8 @@ def content_hash(policy: Policy) -> str:
     }
     if not policy.rules:
         del settings["rules"]
+    if policy.drains == Drains():
+        del settings["drains"]
     if not policy.scheduler.profiles:
         del settings["scheduler"]["profiles"]
     if not policy.scope.exclude_nodes:

@@ -11,6 +11,7 @@ from pydantic.alias_generators import to_camel
 
 from policies.model.buoyancy import Buoyancy
 from policies.model.document import path_text
+from policies.model.drains import Drains
 from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Location, Remark, Section, duration_text, seconds
 from policies.model.plan import Plan
@@ -71,6 +72,7 @@ class Policy(Section):
         default_factory=Steering, description="Keeps replacement pods off the node they were evicted from."
     )
     plan: Plan = Field(default_factory=Plan, description="Plans that move several pods together.")
+    drains: Drains = Field(default_factory=Drains, description="Starts replacements first for everybody's evictions.")
 
     @property
     def history_span(self) -> float:
@@ -172,6 +174,9 @@ class Policy(Section):
         yield from self._hard_limits()
         yield from self._no_history()
         yield from self._without_effect()
+        if self.drains.enabled:
+            message = "a single run starts no replacements for drains: run the descheduler as a Deployment"
+            yield Remark(at=("drains", "enabled"), message=message, only_with="single-run")
         if self.signals.source == "prometheus":
             yield from self._placeholders()
         if self.plan.active:
@@ -267,7 +272,7 @@ class Policy(Section):
             if rule.type == "memory" and rule.enabled and memory is not None and memory.pod_per != "allocatable":
                 message = "has no effect: signals.resources.memory is not the working set; see the preset recommended"
                 yield Remark(at=("rules", name), message=message)
-        if not self.needs_extender and not self.unsteered_rules:
+        if not self.needs_extender and not self.unsteered_rules and not self.drains.enabled:
             message = "with none, no pod is evicted unless `rules` lists a rule that needs no signals"
             yield Remark(at=("signals", "source"), message=message)
         if self.buoyancy.include_slack == "filter" and not self.slos:

@@ -219,6 +219,7 @@ deschedulerreports DeschedulerReport
 placementplans PlacementPlan
 planslots PlanSlot
 enrolments Enrolment
+evictionholds EvictionHold
 """
 
 KINDS: tuple[ServedKind, ...] = (

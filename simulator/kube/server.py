@@ -7,7 +7,7 @@ import threading
 from collections import deque
 from collections.abc import Callable, Container, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Protocol
 
 import orjson
@@ -42,6 +42,7 @@ class RequestRouter:
 
     lister: Lister
     writer: Writer
+    webhooks: deque[Callable[[Raw], Raw]] = field(default_factory=deque)
 
     def handle(self, call: RecordedCall, target: Target, content_type: str) -> tuple[int, Raw]:
         """Return the status code and body of the response.
@@ -85,11 +86,24 @@ class RequestRouter:
             case _:
                 raise _not_allowed(call)
 
+    def _admit_eviction(self, call: RecordedCall, target: Target) -> None:
+        """Ask the next replica of the webhook. Without one, the eviction goes on, as under `failurePolicy: Ignore`."""
+        if not self.webhooks:
+            return
+        self.webhooks.rotate()
+        request = {"namespace": target.namespace, "name": target.name, "userInfo": {"username": call.user}}
+        response = self.webhooks[0]({**request, "object": call.body, "dryRun": "dryRun" in call.query})
+        if not response["allowed"]:
+            status = response["status"]
+            denied = 'admission webhook "evictions.bayplan.dev" denied the request'
+            raise Failure(status["code"], status["reason"], f"{denied}: {status['message']}")
+
     def _pod_verb(self, call: RecordedCall, target: Target) -> tuple[int, Raw]:
         if call.method != "POST" or target.kind is not PODS:
             raise _not_allowed(call)
         match target.subresource:
             case "eviction":
+                self._admit_eviction(call, target)
                 return 201, evict(self.writer, _key(target), call.body, dict(call.query))
             case "binding":
                 self.writer.bind(_key(target), call.body["target"]["name"])
@@ -157,6 +171,7 @@ class ApiServer:
         self._lister = Lister(self._store)
         self._writer = Writer(store=self._store, clock=self, later=self._later)
         self._router = RequestRouter(lister=self._lister, writer=self._writer)
+        self.eviction_webhooks = self._router.webhooks
         self.watches = Watches(store=self._store, clock=self.clock, changed=self._changed)
         self._controllers = controllers
         self._reaction_time = reaction_time

@@ -8,6 +8,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope
 from policies.values import pods
+from policies.values.drains import OWN_DURATION
 from policies.values.evictions import Action, Candidate, Refusal, Scope
 from policies.values.formatting import format_duration
 from policies.values.pods import (
@@ -263,6 +264,8 @@ def _veto(key: str, value: str, age: float | None) -> str | None:
     """Return None if an annotation is no veto, otherwise the text to append to the refusal (possibly empty)."""
     if key == SAFE_VOLUMES:
         return None if volume_names(value) else ": not a list of volume names, so treated as a veto"
+    if key == DO_NOT_DISRUPT and value.endswith(OWN_DURATION):
+        return None
     if value in {"true", "false"}:
         permitting = "true" if key in {EVICT, SAFE_TO_EVICT} else "false"
         return None if value == permitting else ""

@@ -10,7 +10,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import find_second_writer
 from policies.eviction.surge_history import why_never_finished, why_not_again
-from policies.values.cluster import Workload
+from policies.values.cluster import Pdb, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
@@ -51,7 +51,7 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
         return SurgeObstacle(ObstacleKind.UNSUITED, why or "its ReplicaSet is not known")
     if not template.probed and not context.policy.eviction.surge.without_probe:
         return _NO_PROBE
-    why = next(_pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None)
+    why = next(pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None)
     if why := why or why_not_again(workload, context.view):
         return SurgeObstacle(ObstacleKind.UNSUITED, why)
     why = next(_state_objections(workload, context.view), None)
@@ -78,17 +78,17 @@ def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:
 def ask_for_obstacle(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return what keeps a pod from surging that only the API shows. No optional move is worth a replica."""
     why, optional = context.surge_obstacle(candidate.pod), context.urgency(candidate) is Urgency.OPTIONAL
-    return _why_replica_is_added(candidate, context) if why is None and optional else why
+    return why_replica_is_added(candidate, context) if why is None and optional else why
 
 
 def why_evict_instead(candidate: Candidate, context: EvictionContext) -> str | None:
     """Return why a pod that can surge is better evicted outright, where the rails allow that. This may ask the API."""
     workload = context.workload(candidate)
     why = None if workload is None else why_never_finished(workload, context.view)
-    return why or _why_replica_is_added(candidate, context)
+    return why or why_replica_is_added(candidate, context)
 
 
-def _why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
+def why_replica_is_added(candidate: Candidate, context: EvictionContext) -> str | None:
     """Name the autoscaler that would keep a replica for a surge's extra pod. This may ask the API."""
     workload = context.workload(candidate)
     autoscaler = None if workload is None else context.autoscaler_of(workload.ref)
@@ -150,7 +150,8 @@ def strategy_objections(workload: Workload, strategy: Strategy) -> Iterator[str]
         yield f"{workload.ref} is paused"
 
 
-def _pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
+def pod_objections(pod: Pod, context: EvictionContext) -> Iterator[str]:
+    """Yield the groups and volumes that rule out a second copy of a pod."""
     yield from (f"it belongs to {group}" for group in pod.groups)
     yield from (f"its volume {disk.volume} can only be attached to one node" for disk in pod.disks)
     for name in pod.claims:
@@ -169,15 +170,27 @@ def _selectors_on_hash(view: ClusterIndex) -> Mapping[str, Mapping[str, LabelSel
     return found
 
 
-def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
+def why_budgets_change(pod: Pod, view: ClusterIndex) -> str | None:
+    """Name a PDB that would start or stop selecting a pod once it is detached."""
     selectors = view.memo(_selectors_on_hash, lambda: _selectors_on_hash(view))
-    if why := why_selection_changes(pod, selectors.get(pod.namespace, {})):
+    return why_selection_changes(pod, selectors.get(pod.namespace, {}))
+
+
+def why_unhealthy(pdb: Pdb) -> str | None:
+    """Return a message if a PDB would allow no eviction even with one more healthy pod."""
+    if pdb.healthy >= pdb.desired_healthy:
+        return None
+    return f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
+
+
+def _budget_objections(pod: Pod, view: ClusterIndex) -> Iterator[str]:
+    if why := why_budgets_change(pod, view):
         yield why
     for pdb in view.pdbs_of(pod):
         if pdb.never_allows:
             yield f"PDB {pdb} never allows an eviction"
-        if pdb.healthy < pdb.desired_healthy:
-            yield f"PDB {pdb} requires {pdb.desired_healthy} healthy pods but has only {pdb.healthy}"
+        if why := why_unhealthy(pdb):
+            yield why
 
 
 def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:

@@ -1,5 +1,6 @@
 # Admits what the basic fence does, and three things more: a mark that Cilium ignores, the Deployment as the controller of
 # a detached pod, and the lowest deletion cost on a ReplicaSet's pod. It treats an Argo Rollout like a Deployment.
+# A pod that is detached for Karpenter's drain also bears a veto that expires, so that no node is bought for it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -48,6 +49,12 @@ spec:
     expression: >-
       variables.labels == variables.oldLabels && size(variables.replicaSets) == 1
       && variables.annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
+  - name: ownVeto  # an owner's veto has another form, and cannot be changed
+    expression: >-
+      (variables.detaches || variables.givesBack)
+      && !('karpenter.sh/do-not-disrupt' in (variables.detaches ? variables.oldAnnotations : variables.annotations))
+      && (variables.detaches ? variables.annotations : variables.oldAnnotations)[?'karpenter.sh/do-not-disrupt']
+        .orValue('').matches('^[0-9]+s0ns$')
   - name: standIns  # a Deployment names its ReplicaSets after itself and the hash
     expression: >-
       variables.owners.filter(new, new.?controller.orValue(false) && [new.apiVersion, new.kind] == variables.workload
@@ -71,6 +78,7 @@ spec:
   - expression: >-
       [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
         key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
+        || key == 'karpenter.sh/do-not-disrupt' && variables.ownVeto
         || variables.annotations[?key] == variables.oldAnnotations[?key]))
     message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
     reason: Forbidden

@@ -1,0 +1,132 @@
+"""Decides whether a pod that somebody else evicts gets its replacement first.
+
+The pod leaves either way, so no limit, veto or destination is asked: only whether two copies of it are safe.
+"""
+
+from collections.abc import Container, Iterator
+from dataclasses import replace
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.halting import Halt, find_halt
+from policies.eviction.rails import surge
+from policies.eviction.rails.pod import check_protected
+from policies.eviction.rails.state import find_second_writer
+from policies.model.policy import Policy
+from policies.scope import PodScope
+from policies.values.controls import Controls
+from policies.values.evictions import Candidate
+from policies.values.pods import Pod
+from policies.values.status import State
+from policies.values.workload_kinds import ROLLOUT, kind_by_hash, traits_of
+
+_HOSTNAME: Final = "kubernetes.io/hostname"
+
+
+def find_drain_halt(policy: Policy, controls: Controls) -> Halt | None:
+    """Return why no eviction is held at all, or None. Many cordoned nodes are no reason: that is an upgrade."""
+    if not policy.drains.enabled:
+        return Halt(State.STOPPED, "drains.enabled is false")
+    return find_halt(policy, replace(controls, lasting_stops=()))
+
+
+def why_out_of_scope(pod: Pod, context: EvictionContext) -> str | None:
+    """Return why the policy leaves a pod's drains alone, or None."""
+    policy = context.policy
+    if (refusal := check_protected(_candidate(pod), context)) is not None:
+        return refusal.message
+    labels = context.cluster.namespace_labels.get(pod.namespace, {})
+    if not policy.drains.namespace_selector.compiled().matches(labels):
+        return f"namespace {pod.namespace} does not match drains.namespaceSelector"
+    return PodScope.of(policy.scope, context.own_namespace).explained(pod, any_scheduler=True)
+
+
+def why_not_serving(pod: Pod, context: EvictionContext) -> str | None:
+    """Return why nothing is lost if a pod goes at once, or None."""
+    if not pod.ready or pod.terminating or pod.ended:
+        return "the pod is not Ready"
+    node = context.cluster.nodes.get(pod.node or "")
+    return None if node is not None and node.ready else f"node {pod.node} is not Ready"
+
+
+def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
+    """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot shows, or None.
+
+    A Rollout that has not been read gets the benefit of the doubt. The leader reads it before it acts.
+    """
+    candidate = _candidate(pod)
+    ref, workload = context.ref(candidate), context.workload(candidate)
+    if not traits_of(ref).surges:
+        return f"{ref or pod} is not a Deployment"
+    if traits_of(ref) is ROLLOUT and not context.policy.eviction.surge.argo_rollouts:
+        return f"{ref} is not a Deployment, and eviction.surge.argoRollouts is false"
+    if workload is None or kind_by_hash(pod.labels) is not traits_of(ref):
+        return f"{ref} was not read"
+    # The ReplicaSets of a paused workload still replace its pods.
+    settings = (
+        surge.strategy_objections(workload, replace(workload.strategy, paused=False)) if workload.strategy else ()
+    )
+    writer = find_second_writer(pod, workload, context.cluster)
+    return (
+        surge.why_opted_out(pod, workload)
+        or next(iter(settings), None)
+        or next(surge.pod_objections(pod, context), None)
+        or (writer.message if writer else None)
+        or why_never_evicted(pod, context)
+        or surge.why_budgets_change(pod, context.view)
+    )
+
+
+def why_never_evicted(pod: Pod, context: EvictionContext) -> str | None:
+    """Name the PDBs under which a pod must stay, however many copies of it run."""
+    pdbs = context.view.pdbs_of(pod)
+    if len(pdbs) > 1:
+        return f"several PDBs select the pod: {', '.join(sorted(map(str, pdbs)))}"
+    return next((f"PDB {pdb} never allows an eviction" for pdb in pdbs if pdb.never_allows), None)
+
+
+def why_budget_is_short(pod: Pod, context: EvictionContext) -> str | None:
+    """Name a PDB that would refuse the eviction even with the replacement, until other pods recover."""
+    return next(filter(None, map(surge.why_unhealthy, context.view.pdbs_of(pod))), None)
+
+
+def why_not_held(pod: Pod, context: EvictionContext) -> str | None:
+    """Return why a first request to evict a pod is left to the API server, or None if it is held."""
+    checks = (why_out_of_scope, why_not_serving, why_cannot_surge, why_budget_is_short)
+    return next(filter(None, (check(pod, context) for check in checks)), None)
+
+
+def why_not_needed(pod: Pod, context: EvictionContext, *, leaving: Container[str]) -> str | None:
+    """Return why a surge would cost more than it gains, or None. This may ask the API.
+
+    That takes another replica that keeps serving, and a PDB that can spare a pod. `leaving` has the UIDs of all pods
+    whose eviction is asked for.
+    """
+    view = context.view
+    others = (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving and one.detached is None)
+    if not any(one.ready and not one.terminating and one.node not in view.unusable for one in others):
+        return None
+    if any(not pdb.disruptions_allowed for pdb in view.pdbs_of(pod)):
+        return None
+    why = why_in_the_way(pod) or next(_skews(pod), None) or surge.why_replica_is_added(_candidate(pod), context)
+    return None if why is None else f"other replicas serve, and {why}"
+
+
+def why_in_the_way(pod: Pod) -> str | None:
+    """Return how a detached pod would keep its replacement off nodes other than its own, or None."""
+    labels = surge.detached_labels(pod)
+    for term in pod.constraints.anti_affinity:
+        if term.topology_key != _HOSTNAME and term.selector is not None and term.selector.matches(labels):
+            return f"the pod's anti-affinity keeps its replacement out of its {term.topology_key}"
+    return None
+
+
+def _skews(pod: Pod) -> Iterator[str]:
+    labels = surge.detached_labels(pod)
+    for spread in pod.constraints.spread:
+        if spread.counting is not None and spread.counting.matches(labels):
+            yield f"a replacement that is placed beside the pod might break its spread over {spread.topology_key}"
+
+
+def _candidate(pod: Pod) -> Candidate:
+    return Candidate(pod=pod, node=pod.node or "", rule="", reason="")

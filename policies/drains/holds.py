@@ -1,0 +1,258 @@
+"""The state machine of a hold: given the hold and its workload, it computes the updated hold.
+
+`descheduler/drains/` stores the result and acts on its phase: in Surging it detaches the pod, and in GivingBack it
+returns the pod to its ReplicaSet. Only the caller evicts.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final, TypeAlias
+
+from policies.drains import eligibility
+from policies.drains.deadlines import deadline_of, longest_hold
+from policies.eviction.context import EvictionContext
+from policies.eviction.moves import UNSCHEDULABLE_FOR
+from policies.eviction.rails.failed_starts import why_broken
+from policies.eviction.undoing import choose_replacement
+from policies.values.cluster import Workload
+from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
+from policies.values.evictions import EvictionRecord, Verification
+from policies.values.formatting import format_duration
+from policies.values.pods import Pod
+from policies.values.surges import Cause, Surge, SurgePhase
+
+_Reason: TypeAlias = tuple[PassCause, str]
+_SILENT: Final = "the caller has stopped retrying"
+_MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
+_KEEP_ENDED: Final = 8 * 86_400.0  # seconds; until after a weekly run of the same caller
+_KEEP_CANCELLED: Final = 900.0  # seconds; arbitrary: long enough to count the attempts of a script
+_MOST_ENDED: Final = 1000
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HoldState:
+    """The inputs needed to advance a hold by one step.
+
+    The context's cluster contains only the workload and what its pods refer to. `others` are the workload's other
+    holds. `surges` counts all pods that surge for drains. `failure` is why the ReplicaSet cannot create a pod.
+    """
+
+    context: EvictionContext
+    others: Sequence[EvictionHold] = ()
+    surges: int = 0
+    failure: str | None = None
+
+
+def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
+    """Return an open hold, updated to match the cluster's current state."""
+    context = state.context
+    pod = context.cluster.pods.get(hold.pod_uid)
+    if pod is None or pod.terminating or pod.ended:
+        return _after_leaving(hold, state)
+    longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
+    hold = replace(hold, deadline=hold.requested_at + longest)
+    if pod.detached is not None and hold.started_at:
+        hold = _with_replacement(hold, state)
+    reason = next(_reasons_to_pass(hold, pod, state), None)
+    ours = is_detached_for_drain(pod, context.own_namespace)
+    if hold.is_silent(context.now):
+        cause, message = reason if reason and hold.cause else (None, _SILENT)
+        return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
+    if reason is None:
+        return _while_held(hold, pod, state)
+    phase = HoldPhase.GIVING_BACK if ours and _is_undone(hold, reason[0], context.now) else HoldPhase.PASSING
+    return in_phase(hold, phase, context.now, reason[1], reason[0])
+
+
+def in_phase(
+    hold: EvictionHold, phase: HoldPhase, now: float, message: str, cause: PassCause | None = None
+) -> EvictionHold:
+    """Return a copy of a hold in a phase, with the time at which it entered that."""
+    changed_at = hold.changed_at if phase is hold.phase and hold.changed_at else now
+    return replace(hold, phase=phase, changed_at=changed_at, message=message, cause=cause)
+
+
+def is_detached_for_drain(pod: Pod, namespace: str) -> bool:
+    """Return whether a hold of this installation has detached a pod, rather than a rule or a plan."""
+    return pod.detached is not None and pod.detached.move == mark_of(pod.uid, namespace=namespace)
+
+
+def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str | None:
+    """Return what the eviction of a detached pod waits for, or None if it may go."""
+    workload = _workload(hold, context)
+    if workload is None:
+        return None
+    # An autoscaler that counts the old pod adds replicas until it is gone.
+    ready_for = 0.0 if 0 < hold.replicas < (workload.wanted or 0) else context.policy.eviction.ready_for
+    ready_for = max(ready_for, workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+
+    def is_steady(one: Pod) -> bool:
+        return one.ready and not one.terminating and max(0.0, context.now - (one.ready_since or 0.0)) >= ready_for
+
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    if new is not None and is_steady(new):
+        return None
+    # A rollout or a scale-down can make the replacement needless, and no leader may have named it.
+    attached = (one for one in context.view.pods_in(hold.workload) if one.detached is None and one is not pod)
+    if sum(map(is_steady, attached)) >= (workload.wanted or 0):
+        return None
+    if new is None or new.terminating:
+        return "its replacement is not Ready"
+    if not new.ready:
+        return f"its replacement {new.name} is not {'Ready' if new.node else 'scheduled'}"
+    return f"its replacement {new.name} has been Ready for less than {format_duration(ready_for)}"
+
+
+def as_record(hold: EvictionHold) -> EvictionRecord:
+    """Return a hold's surge in the form that an undo reads."""
+    causes = {PassCause.FAILED: Cause.NOT_READY, PassCause.HALTED: Cause.HALTED}
+    cause = causes.get(hold.cause, Cause.DRAIN) if hold.cause else Cause.DRAIN
+    return EvictionRecord(
+        name=hold.pod_uid,
+        pod_uid=hold.pod_uid,
+        pod=hold.pod,
+        namespace=hold.namespace,
+        node=hold.node,
+        rule="",
+        reason="",
+        at=hold.started_at,
+        verification=Verification(replacement_uid=hold.replacement_uid),
+        surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=hold.started_at, deadline=hold.deadline, cause=cause),
+    )
+
+
+def expired_holds(holds: Collection[EvictionHold], *, now: float) -> list[EvictionHold]:
+    """Return the ended holds that are no longer kept. Those that remember an impatient caller go last."""
+
+    def remembers(hold: EvictionHold) -> bool:
+        return hold.phase is HoldPhase.CANCELLED and hold.drainer is Drainer.UNKNOWN and not hold.observed
+
+    def kept_for(hold: EvictionHold) -> float:
+        return _KEEP_ENDED if hold.phase is HoldPhase.DONE or hold.observed or remembers(hold) else _KEEP_CANCELLED
+
+    ended = sorted((one for one in holds if one.ended), key=lambda one: (not remembers(one), -one.changed_at))
+    return [one for rank, one in enumerate(ended) if rank >= _MOST_ENDED or now - one.changed_at >= kept_for(one)]
+
+
+def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
+    return None if hold.workload is None else context.cluster.workloads.get(hold.workload)
+
+
+def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[_Reason]:
+    context = state.context
+    if hold.observed:
+        yield PassCause.OBSERVING, "it would have been held, but eviction.mode is observe"
+    if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_cannot_surge(pod, context):
+        yield PassCause.CANNOT_SURGE, why
+    if hold.cause is not None and hold.cause is not PassCause.HALTED:
+        yield hold.cause, hold.message
+    if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
+        yield PassCause.HALTED, halt.message
+    if context.now >= deadline_of(hold, context.policy.drains):
+        yield PassCause.DEADLINE, f"timed out: {hold.message or 'no leader started a replacement'}"
+    if pod.detached is not None:
+        yield from ((PassCause.FAILED, why) for why in _failures(hold, pod, state))
+    elif hold.phase is not HoldPhase.SURGING:
+        leaving = {one.pod_uid for one in state.others if not one.ended}
+        if why := eligibility.why_not_needed(pod, context, leaving=leaving):
+            yield PassCause.NOT_NEEDED, why
+
+
+def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
+    """Yield why waiting for the replacement is in vain. Being Pending is no reason: a node may be bought for it."""
+    context = state.context
+    new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
+    if new is None:
+        yield from [f"the ReplicaSet cannot create a pod: {state.failure}"] if state.failure else ()
+        return
+    if why := why_broken(new, context.now):
+        yield why
+    stuck = new.node is None and context.now - (new.unschedulable_since or context.now) >= UNSCHEDULABLE_FOR
+    if stuck and len(context.view.ready_in(hold.workload)) > 0 and (why := eligibility.why_in_the_way(pod)):
+        yield why
+    if workload is not None and not new.ready and (workload.wanted or 0) > hold.replicas + _MOST_ADDED:
+        autoscaler = context.autoscaler_of(workload.ref)
+        if autoscaler is not None and autoscaler.memory_ratio:
+            yield f"HorizontalPodAutoscaler {autoscaler.name} keeps adding replicas for the extra pod's memory"
+
+
+def _is_undone(hold: EvictionHold, cause: PassCause, now: float) -> bool:
+    """Return whether a pod whose eviction may pass goes back to its ReplicaSet.
+
+    The caller first gets time for a retry, so that the replacement keeps its head start.
+    """
+    waited = hold.phase is HoldPhase.PASSING and now - hold.changed_at >= hold.retries_within
+    return waited or cause is PassCause.CANNOT_SURGE or hold.phase is HoldPhase.GIVING_BACK
+
+
+def _while_held(hold: EvictionHold, pod: Pod, state: HoldState) -> EvictionHold:
+    context = state.context
+    if pod.detached is not None:
+        why = why_waiting(hold, pod, context)
+        phase = HoldPhase.SURGING if why else HoldPhase.LANDED
+        return in_phase(hold, phase, context.now, why or "its replacement is Ready")
+    if hold.phase is HoldPhase.SURGING and hold.started_at and hold.replacement_uid is None:
+        return hold  # the patch is yet to be made, or to be seen
+    hold, workload = replace(hold, replacement=None, replacement_uid=None, started_at=0.0), _workload(hold, context)
+    if why := next(_reasons_not_to_start(pod, workload, state), None):
+        return in_phase(hold, HoldPhase.WAITING, context.now, why)
+    hold = replace(hold, started_at=context.now, replicas=(workload.wanted or 0) if workload else 0)
+    return in_phase(hold, HoldPhase.SURGING, context.now, "its replacement is not Ready")
+
+
+def _reasons_not_to_start(pod: Pod, workload: Workload | None, state: HoldState) -> Iterator[str]:
+    context = state.context
+    if context.controls.unreadable is not None:
+        yield f"leases could not be read: {context.controls.unreadable}"
+    yield from (f"{kind} could not be read" for kind in context.cluster.unreadable)
+    if workload is None or workload.strategy is None:
+        yield "its workload could not be read"
+    yield from filter(None, (eligibility.why_not_serving(pod, context), eligibility.why_budget_is_short(pod, context)))
+    if state.surges >= (most := context.policy.drains.max_surges):
+        yield f"it waits for its turn, as drains.maxSurges is {most}"
+
+
+def _with_replacement(hold: EvictionHold, state: HoldState) -> EvictionHold:
+    """Name a new pod of the workload that no other hold counts on."""
+    context, known = state.context, hold.replacement_uid
+    taken = {hold.pod_uid, *(one.replacement_uid for one in state.others)}
+    pods = (pod for pod in context.view.pods_in(hold.workload) if not pod.terminating)
+    free = (pod for pod in pods if pod.uid == known or (pod.uid not in taken and pod.detached is None))
+    new = choose_replacement(free, known=known, since=hold.started_at // 1)  # creation times are whole seconds
+    return hold if new is None else replace(hold, replacement=new.name, replacement_uid=new.uid)
+
+
+def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
+    """Measure for how long the workload has no Ready pod, and then end the hold."""
+    context = state.context
+    if hold.phase is not HoldPhase.EVICTED:
+        # A new leader may see this long after the fact.
+        left_at = min(context.now, hold.last_request_at + NOTE_EVERY)
+        cause, message = _cause_of_leaving(hold, context)
+        hold = in_phase(hold, HoldPhase.EVICTED, left_at, message, cause)
+    ready = [pod for pod in context.view.pods_in(hold.workload) if pod.ready and not pod.terminating]
+    workload = _workload(hold, context)
+    if ready:
+        since = min(context.now, *(pod.ready_since or 0.0 for pod in ready))
+        # Replicas that left together share one gap.
+        counted = any(one.gap and one.changed_at >= since for one in state.others)
+        hold = replace(hold, gap=0.0 if counted else round(max(0.0, since - hold.changed_at), 1))
+    elif workload and workload.wanted and context.now - hold.changed_at < context.policy.eviction.landing_timeout:
+        return hold
+    return in_phase(hold, HoldPhase.DONE, context.now, hold.message, hold.cause)
+
+
+def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[PassCause | None, str]:
+    if hold.observed:
+        return PassCause.OBSERVING, "it would have been held, but eviction.mode is observe"
+    new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
+    whole = workload is not None and len(context.view.ready_in(workload.ref)) >= (workload.wanted or 0)
+    if (new is not None and new.ready) or (whole and hold.phase in {HoldPhase.SURGING, HoldPhase.LANDED}):
+        return None, "its replacement was Ready first"
+    if hold.cause is not None:
+        return hold.cause, hold.message
+    if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
+        return PassCause.HALTED, halt.message
+    if context.now >= deadline_of(hold, context.policy.drains):
+        return PassCause.DEADLINE, f"timed out: {hold.message or 'no leader started a replacement'}"
+    return PassCause.FAILED, "the pod went early: it was unready or deleted, or the webhook did not answer"

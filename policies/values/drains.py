@@ -1,0 +1,140 @@
+"""Types for drains: somebody's request to evict a pod, and the hold that delays it until a replacement is Ready."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Final
+
+from policies.values.cluster import WorkloadRef
+
+HOLDS: Final = "evictionholds"
+HOLD: Final = "bayplan.dev/hold"  # an annotation of an Eviction; with "false", it is never held
+PROBE_POD: Final = "bayplan-probe"  # a dry run of its eviction is refused, which proves that the webhook is called
+PROBE_ANSWER: Final = "probe answered"
+NOTE_EVERY: Final = 10.0  # seconds between the writes that show a caller still retrying
+# Ends each `karpenter.sh/do-not-disrupt` duration that Bayplan sets, so that it is never taken for an owner's veto.
+OWN_DURATION: Final = "s0ns"
+
+
+class Drainer(StrEnum):
+    """Who drains a node, as far as that decides how long an eviction can wait."""
+
+    UNKNOWN = "unknown"
+    KUBECTL = "kubectl"
+    KARPENTER = "karpenter"
+    CLUSTER_AUTOSCALER = "cluster-autoscaler"
+    PATIENT = "patient-caller"
+
+
+class HoldPhase(StrEnum):
+    """The phase of a hold. docs/design/drains.md has the transitions."""
+
+    WAITING = "Waiting"
+    SURGING = "Surging"
+    LANDED = "Landed"
+    PASSING = "Passing"  # the eviction is let through without a Ready replacement
+    GIVING_BACK = "GivingBack"
+    EVICTED = "Evicted"  # the pod is gone, and its workload has no Ready pod yet
+    DONE = "Done"
+    CANCELLED = "Cancelled"
+
+
+class PassCause(StrEnum):
+    """Why an eviction is let through without a Ready replacement."""
+
+    OBSERVING = "observing"
+    HALTED = "halted"
+    DEADLINE = "deadline"
+    CANNOT_SURGE = "cannot-surge"
+    NOT_NEEDED = "not-needed"  # other replicas serve, and a surge would have a lasting cost
+    FAILED = "failed"
+
+
+_HOLDING: Final = frozenset({HoldPhase.WAITING, HoldPhase.SURGING, HoldPhase.LANDED})
+_RETRY_OFTEN: Final = frozenset({Drainer.KUBECTL, Drainer.KARPENTER, Drainer.CLUSTER_AUTOSCALER})
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EvictionRequest:
+    """A call of the Eviction API. `caller` is the user's name, and `uid` its precondition, if it has one."""
+
+    namespace: str
+    pod: str
+    caller: str
+    uid: str = ""
+    dry_run: bool = False
+    opts_out: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class EvictionHold:
+    """The eviction of one pod by one drain. Times are Unix seconds by the API server's clock.
+
+    The webhook writes the fields up to `observed`, and the leader the others. `requested_at` is the first refusal.
+    `attempt` counts the drains in a row that have asked for the pod. `deadline` is 0 until the leader has told who
+    drains. `started_at` is when the surge began, and `replicas` the workload's size then. `gap` is for how many
+    seconds the workload had no Ready pod after this one left, or None if that is not known.
+    """
+
+    pod_uid: str
+    pod: str
+    namespace: str
+    node: str
+    workload: WorkloadRef | None = None
+    caller: str = ""
+    requested_at: float = 0.0
+    retried_at: float = 0.0
+    attempt: int = 1
+    observed: bool = False
+
+    phase: HoldPhase = HoldPhase.WAITING
+    changed_at: float = 0.0
+    drainer: Drainer = Drainer.UNKNOWN
+    deadline: float = 0.0
+    cause: PassCause | None = None
+    message: str = ""
+    started_at: float = 0.0
+    replicas: int = 0
+    replacement: str | None = None
+    replacement_uid: str | None = None
+    gap: float | None = None
+    resource_version: str = ""
+
+    def __str__(self) -> str:
+        return f"{self.namespace}/{self.pod}"
+
+    @property
+    def ended(self) -> bool:
+        """Whether the hold is only a record now."""
+        return self.phase in {HoldPhase.DONE, HoldPhase.CANCELLED}
+
+    @property
+    def holding(self) -> bool:
+        """Whether the eviction depends on a replacement."""
+        return self.phase in _HOLDING and not self.observed
+
+    @property
+    def last_request_at(self) -> float:
+        """The time of the latest request that was noted. The caller's last may be `NOTE_EVERY` later."""
+        return max(self.requested_at, self.retried_at)
+
+    @property
+    def retries_within(self) -> float:
+        """The seconds of silence after which the caller is taken to have stopped.
+
+        Known drainers retry every 10 s unless their rate limit slows them; others as rarely as once a minute.
+        """
+        return 45.0 if self.drainer in _RETRY_OFTEN else 90.0
+
+    def is_silent(self, now: float) -> bool:
+        """Return whether the caller has stopped retrying."""
+        return now - self.last_request_at >= self.retries_within
+
+    @property
+    def outcome(self) -> str:
+        """How an ended hold went: `replaced`, `cancelled`, or the cause for which the eviction was let through."""
+        return self.cause or ("replaced" if self.phase is HoldPhase.DONE else "cancelled")
+
+
+def mark_of(pod_uid: str, *, namespace: str) -> str:
+    """Return the `bayplan.dev/move` of a pod that the installation in `namespace` has detached for a drain."""
+    return f"{namespace}/hold-{pod_uid}"

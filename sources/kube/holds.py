@@ -1,0 +1,138 @@
+"""Read and write EvictionHolds. A hold is named by its pod's UID; the webhook owns its spec, the leader its status."""
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from policies.values.drains import HOLDS, Drainer, EvictionHold, HoldPhase, PassCause
+from sources.kube.api import KubeApi, NotFound
+from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
+from sources.kube.decode_fields import decode_checked
+from sources.kube.listing import WatchedKind, by_name
+
+_MERGE: Final = "application/merge-patch+json"
+_SECONDS: Final = 5.0
+
+
+def holds_path(namespace: str, name: str | None = None) -> str:
+    """Return the API path of an EvictionHold, or of the collection if `name` is None."""
+    return custom_path(namespace, HOLDS, name)
+
+
+def holds_of(namespace: str) -> WatchedKind[EvictionHold]:
+    """Return the `WatchedKind` for the EvictionHolds in a namespace."""
+    return WatchedKind(name=HOLDS, path=holds_path(namespace), decode=decode_hold, key=by_name)
+
+
+def encode_hold(hold: EvictionHold, namespace: str) -> dict[str, Any]:
+    """Return the whole object."""
+    return {
+        "apiVersion": API_VERSION,
+        "kind": "EvictionHold",
+        "metadata": {"name": hold.pod_uid, "namespace": namespace},
+        "spec": {key: value for key, value in _encode_spec(hold).items() if value is not None},
+        "status": {key: value for key, value in _encode_status(hold).items() if value is not None},
+    }
+
+
+def _encode_spec(hold: EvictionHold) -> dict[str, Any]:
+    return {
+        "pod": {"namespace": hold.namespace, "name": hold.pod},
+        "node": hold.node,
+        "workload": encode_ref(hold.workload),
+        "caller": hold.caller,
+        "requestedAt": hold.requested_at,
+        "retriedAt": hold.retried_at,
+        "attempt": hold.attempt,
+        "mode": "observe" if hold.observed else "enforce",
+    }
+
+
+def _encode_status(hold: EvictionHold) -> dict[str, Any]:
+    return {
+        "phase": hold.phase.value,
+        "changedAt": hold.changed_at,
+        "drainer": hold.drainer.value,
+        "deadline": hold.deadline,
+        "cause": None if hold.cause is None else hold.cause.value,
+        "message": hold.message,
+        "startedAt": hold.started_at,
+        "replicas": hold.replicas,
+        "replacement": None if hold.replacement is None else {"name": hold.replacement, "uid": hold.replacement_uid},
+        "gapSeconds": hold.gap,
+    }
+
+
+def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
+    """Decode an EvictionHold. An unknown phase or cause lets the eviction pass.
+
+    Raises:
+        KeyError, TypeError, ValueError: the object is not a hold.
+    """
+    metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+    replacement, gap = status.get("replacement") or {}, status.get("gapSeconds")
+    return EvictionHold(
+        pod_uid=metadata["name"],
+        pod=spec["pod"]["name"],
+        namespace=spec["pod"]["namespace"],
+        node=spec["node"],
+        workload=decode_ref(spec.get("workload")),
+        caller=spec.get("caller") or "",
+        requested_at=float(spec["requestedAt"]),
+        retried_at=float(spec.get("retriedAt") or 0),
+        attempt=int(spec.get("attempt") or 1),
+        observed=spec.get("mode") == "observe",
+        phase=decode_enum(HoldPhase, status.get("phase"), HoldPhase.PASSING),
+        changed_at=float(status.get("changedAt") or 0),
+        drainer=decode_enum(Drainer, status.get("drainer"), Drainer.UNKNOWN),
+        deadline=float(status.get("deadline") or 0),
+        cause=decode_enum(PassCause, status["cause"], PassCause.FAILED) if status.get("cause") else None,
+        message=status.get("message") or "",
+        started_at=float(status.get("startedAt") or 0),
+        replicas=int(status.get("replicas") or 0),
+        replacement=replacement.get("name"),
+        replacement_uid=replacement.get("uid"),
+        gap=None if gap is None else float(gap),
+        resource_version=metadata.get("resourceVersion") or "",
+    )
+
+
+class HoldStore:
+    """The holds of one installation. Every method raises `ApiError` or `MalformedObject` if it fails."""
+
+    def __init__(self, api: KubeApi, namespace: str) -> None:
+        self._api = api
+        self._namespace = namespace
+
+    def find(self, pod_uid: str) -> EvictionHold | None:
+        """Read a pod's hold, if it has one."""
+        try:
+            return self._send("GET", pod_uid)
+        except NotFound:
+            return None
+
+    def begin(self, hold: EvictionHold, *, over: EvictionHold | None) -> EvictionHold:
+        """Store a new hold, in place of `over`. `Conflict` means that another replica or the leader wrote first."""
+        if over is None:
+            return self._send("POST", None, body=encode_hold(hold, self._namespace))
+        return self._patch(over, {"spec": _encode_spec(hold), "status": _encode_status(hold)})
+
+    def note_retry(self, hold: EvictionHold) -> EvictionHold:
+        """Store that the caller has asked again, whatever else has changed."""
+        return self._send("PATCH", hold.pod_uid, body={"spec": {"retriedAt": hold.retried_at}}, content_type=_MERGE)
+
+    def update(self, hold: EvictionHold) -> EvictionHold:
+        """Store a hold's status. `Conflict` means that the hold has changed since it was read."""
+        return self._patch(hold, {"status": _encode_status(hold)})
+
+    def delete(self, hold: EvictionHold) -> None:
+        """Delete a hold, unless it has changed."""
+        body = {"preconditions": {"resourceVersion": hold.resource_version}}
+        self._api.request("DELETE", holds_path(self._namespace, hold.pod_uid), body=body, timeout=_SECONDS)
+
+    def _patch(self, read: EvictionHold, changes: Mapping[str, Any]) -> EvictionHold:
+        body = {"metadata": {"resourceVersion": read.resource_version}, **changes}
+        return self._send("PATCH", read.pod_uid, body=body, content_type=_MERGE)
+
+    def _send(self, method: str, name: str | None, **how: Any) -> EvictionHold:  # noqa: ANN401  # those of `request`
+        response = self._api.request(method, holds_path(self._namespace, name), timeout=_SECONDS, **how)
+        return decode_checked(decode_hold, response.body)

@@ -1,0 +1,171 @@
+"""A hold only ever delays: deadlines, cancelled drains, pauses and failures."""
+
+import math
+
+import pytest
+
+from simulator.cluster import deployment
+from simulator.kube.faults import Fail
+from simulator.kube.objects import too_many_requests
+from simulator.services import OWN
+
+NEVER = 1000.0  # seconds until a pod is Ready
+SHORT = {"deadline": "20s", "longDeadline": "40s"}
+KARPENTER = {"taint": "karpenter.sh/disrupted", "user": "system:serviceaccount:kube-system:karpenter"}
+
+
+@pytest.mark.parametrize(
+    ("how", "labels", "deadline"),
+    [
+        ({}, {}, 40),
+        (KARPENTER, {}, 40),
+        (KARPENTER, {"karpenter.sh/capacity-type": "spot"}, 20),
+        ({"user": "aksService", "manager": "upgrader"}, {}, 40),
+        ({"user": "aksService", "taint": "ToBeDeletedByClusterAutoscaler"}, {}, 20),
+        ({"user": "somebody", "manager": "something"}, {}, 20),
+        ({"user": "system:serviceaccount:ops:reaper"}, {}, 20),
+    ],
+)
+def test_the_deadline_fits_the_drainer(new_site, how, labels, deadline):
+    site = new_site(start_after=NEVER, drains=SHORT).add().start()
+    site.edit("nodes", "n1", {"metadata": {"labels": labels}})
+    drain = site.drain(**how)
+    site.run(deadline + 8)
+    assert deadline <= drain.took <= deadline + 5
+    assert site.hold().cause == "deadline"
+    assert site.names() == [site.hold().replacement]  # it keeps its head start
+
+
+def test_the_deadline_outlives_every_replica_and_needs_no_leader(new_site):
+    site = new_site().add().start(leader=False)
+    drain = site.drain()
+    for _ in range(5):
+        site.run(20)
+        site.kill_webhooks()
+        site.start_webhooks()
+    assert 90 <= drain.took <= 95
+
+
+def test_after_the_deadline_a_pdb_protects_the_pod_and_no_surge_begins_again(new_site):
+    site = new_site(start_after=NEVER, drains=SHORT).add(pdb={"minAvailable": 1}).start()
+    before, drain = site.names(), site.drain()
+    site.run(95)
+    patches = len(site.server.calls.of("patch", "pods"))
+    site.run(100)
+    assert "disruption budget" in drain.refusals[-1]
+    assert (site.names(), site.detached(), site.gaps) == (before, [], {})
+    assert len(site.server.calls.of("patch", "pods")) == patches
+
+
+@pytest.mark.parametrize("how", [{}, KARPENTER], ids=["kubectl", "karpenter"])
+def test_a_cancelled_drain_leaves_nothing_behind(new_site, how):
+    site = new_site().add("a").add("b", replicas=3).start()
+
+    def marks():
+        return [[pod["metadata"].get(key) or None for key in ("uid", "labels", "annotations")] for pod in site.pods()]
+
+    before = marks()
+    site.drain(timeout=12, **how)
+    site.run(2)
+    vetoes = ["karpenter.sh/do-not-disrupt" in pod["metadata"]["annotations"] for pod in site.detached()]
+    assert vetoes == [bool(how)] * 4
+    site.run(70)
+    assert marks() == before
+    assert not site.gaps
+    assert {hold.phase for hold in site.holds()} == {"Cancelled"}
+    site.cluster.clock.advance(900)
+    site.run(35)
+    assert not site.holds()
+
+
+@pytest.mark.parametrize("after", [20, 46, 48, 70])
+def test_a_drain_that_is_started_again_has_no_gap(new_site, after):
+    site = new_site().add().start()
+    site.drain(timeout=1)
+    site.run(after)
+    drain = site.drain()
+    site.run(60)
+    assert drain.took is not None
+    assert not site.gaps
+
+
+@pytest.mark.parametrize("leader", [True, False])
+def test_a_caller_that_asks_once_in_each_run_is_refused_only_once(new_site, leader):
+    site = new_site().add().start(leader=leader)
+    drain = site.drain(manager="descheduler", retry_every=120)
+    site.run(121)
+    assert drain.took == 120
+
+
+def test_a_caller_that_retries_once_a_minute_has_no_gap(new_site):
+    site = new_site(start_after=50).add().start()
+    drain = site.drain(user="eks:node-manager", retry_every=60)
+    site.run(121)
+    assert (drain.took, site.gaps) == (120, {})
+
+
+def test_a_script_of_short_drains_gets_the_pod_in_the_end(new_site):
+    site = new_site().add().start()
+    for _ in range(3):
+        assert site.drain(timeout=1).took is None
+        site.run(55)
+    assert site.drain(timeout=1).took == 0
+
+
+def test_a_pause_lets_everything_pass_and_undoes_what_a_pdb_keeps(new_site):
+    site = new_site(start_after=NEVER).add("a").add("b", pdb={"minAvailable": 1}).start()
+    drain = site.drain()
+    site.run(2)
+    site.pause()
+    site.run(5)
+    assert [name[0] for _, name in drain.left] == ["b"]
+    site.run(50)
+    assert not site.detached()
+    assert set(site.gaps) == {"a"}
+
+
+def test_a_hold_that_cannot_be_written_soon_passes(new_site):
+    site = new_site().add().start()
+    site.server.faults.add(Fail(too_many_requests()), user="webhook-*", path="*/evictionholds", times=math.inf)
+    drain = site.drain()
+    site.run(30)
+    assert drain.took <= 25
+
+
+def test_the_webhook_lets_a_replaced_pod_go_without_a_leader(new_site):
+    site = new_site().add().start()
+    drain = site.drain()
+    site.run(1)
+    site.kill_leader()
+    site.run(50)
+    assert drain.took
+    assert not site.gaps
+
+
+@pytest.mark.parametrize("installed", [True, False])
+def test_a_leader_that_stops_leaves_its_surges_only_to_a_successor(new_site, installed):
+    site = new_site().add().start()
+    if installed:
+        site.server.put(deployment("bayplan-descheduler", namespace=OWN, replicas=2, cores=0.1))
+    site.drain()
+    site.run(3)
+    site.cluster.descheduler.process.undo_unfinished()
+    assert len(site.detached()) == installed
+
+
+@pytest.mark.parametrize("lost", ["hold", "setting"])
+def test_a_pod_that_no_hold_accounts_for_is_given_back(new_site, lost):
+    site = new_site().add().start()
+    before = site.names()
+    site.drain(timeout=1)
+    site.run(3)
+    site.kill_leader()
+    if lost == "hold":
+        site.server.request(
+            "DELETE", f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds/{site.hold().pod_uid}"
+        )
+    else:
+        site.set_policy(drains={"enabled": False})
+    site.start_leader()
+    site.run(60)
+    assert (site.names(), site.detached(), site.gaps) == (before, [], {})
