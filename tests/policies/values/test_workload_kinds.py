@@ -11,7 +11,7 @@ from sources.kube.listing import CONTROLLERS, DESCHEDULER_KINDS
 
 ROOT = Path(__file__).parents[3]
 # The rest of the simulator plays Kubernetes, and must not share Bayplan's beliefs about it.
-PACKAGES = ("bayplan", "descheduler", "extender", "policies", "simulator/replay", "sources")
+PACKAGES = ("bayplan", "descheduler", "extender", "policies", "simulator/replay", "sources", "webhook")
 MAY_NAME_KINDS = {
     "policies/values/workload_kinds.py",
     "policies/values/surges.py",
