@@ -97,6 +97,7 @@ COMMANDS: Final = {
     "descheduler": LazyCommand(
         "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
     ),
+    "webhook": LazyCommand("bayplan.webhook", "webhook", "Hold a drain's evictions until replacements are Ready."),
     "status": LazyCommand("bayplan.status.command", "status", "Show the state, hot nodes, moves and budgets."),
     "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
     "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),

@@ -20,7 +20,7 @@ from controlplane.processes import Command, Program, RunSandbox
 BAYPLAN: Final = str(Path(sys.executable).with_name("bayplan"))
 # Bypass any proxy for loopback. Some programs read only one of the two spellings.
 DIRECT: Final[Mapping[str, str]] = {"NO_PROXY": "127.0.0.1,localhost", "no_proxy": "127.0.0.1,localhost"}
-Kind = Literal["extender", "descheduler"]
+Kind = Literal["extender", "descheduler", "webhook"]
 # A policy as YAML text or as a mapping.
 Policy = str | Mapping[str, Any]
 
@@ -88,7 +88,7 @@ class Launch:
         return [
             *self.launcher,
             self.kind,
-            "run",
+            "serve" if self.kind == "webhook" else "run",
             f"--kubeconfig={self.kubeconfig}",
             f"--policy={self.write(self.policy)}",
             f"--pod-name={self.pod_name or self.name}",
@@ -103,7 +103,7 @@ class Launch:
         return written.replace(self.run.folder / f"{self.name}-policy.yaml")
 
     def _listening(self) -> list[str]:
-        if self.kind == "extender":
+        if self.kind != "descheduler":
             return [f"--port={self.run.port(self.name)}", f"--admin-port={self._admin_port}"]
         return [f"--port={self._admin_port}"]
 

@@ -1,0 +1,50 @@
+"""The webhook and the descheduler on a real control plane, under their shipped accounts and rights."""
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from launching.services import ServiceProcess
+from launching.webhook import HOLDS, Webhook, drains_installed, serving
+from tests.e2e.components import component
+from tests.e2e.placing import granted
+from tests.e2e.services import installed, preset
+
+
+def drain_policy(**drains):
+    """Return the preset `standalone`, enforcing and with drains."""
+    return preset("standalone", eviction={"mode": "enforce", "readyFor": "1s"}, drains={"enabled": True} | drains)
+
+
+@dataclass(frozen=True)
+class Draining:
+    """The running services."""
+
+    webhook: Webhook
+    descheduler: ServiceProcess
+
+    def holds(self):
+        """Return every EvictionHold."""
+        return self.webhook.plane.admin.items(HOLDS)
+
+    def drain(self, node, *options):
+        """Run `kubectl drain` to its end."""
+        return self.webhook.plane.kubectl("drain", node, "--ignore-daemonsets", "--timeout=60s", *options)
+
+
+@contextmanager
+def drain_rights(plane):
+    """Yield `Services` on a cluster that has the CRDs, and the rights of surge, surge-extended and drains."""
+    with installed(plane) as services, component(plane, "surge-extended"), drains_installed(plane):
+        yield services
+
+
+@contextmanager
+def draining(plane, policy=None, *, replicas=1):
+    """Install what drains need, and run the descheduler and so many replicas of the webhook."""
+    policy = policy or drain_policy()
+    with (
+        drain_rights(plane) as services,
+        services.descheduler(policy, kubeconfig=granted(plane, "descheduler")) as descheduler,
+        serving(plane, policy, replicas=replicas, options=["--log-level=debug"]) as webhook,
+    ):
+        yield Draining(webhook, descheduler)

@@ -1,0 +1,50 @@
+"""The metrics of the process. A reviewer adds its own to the same registry."""
+
+from collections.abc import Callable, Iterator, Mapping
+from typing import Final
+
+from prometheus_client import CollectorRegistry, Counter, Histogram, ProcessCollector
+from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
+from prometheus_client.registry import Collector
+
+from webhook.routes import Notes
+from webhook.tls import ServerTls
+
+_BUCKETS: Final = (0.0005, 0.001, 0.0025, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 2.0)
+
+
+class WebhookMetrics:
+    """What is counted as it happens."""
+
+    def __init__(self) -> None:
+        registry = self.registry = CollectorRegistry()
+        ProcessCollector(registry=registry)
+        self.seconds = Histogram(
+            "bayplan_webhook_review_seconds", "Time to answer a review.", ("path",), buckets=_BUCKETS, registry=registry
+        )
+        self.failures = Counter(
+            "bayplan_webhook_failed_reviews", "Requests allowed without a review.", ("path", "cause"), registry=registry
+        )
+
+
+class StateCollector(Collector):
+    """What is read at each scrape. `notes` are by URL path."""
+
+    def __init__(self, tls: ServerTls, notes: Mapping[str, Notes], is_ready: Callable[[], bool]) -> None:
+        self._tls = tls
+        self._notes = notes
+        self._is_ready = is_ready
+
+    def collect(self) -> Iterator[Metric]:
+        """Yield the present values."""
+        yield GaugeMetricFamily("bayplan_webhook_ready", "1 if the replica is ready.", value=self._is_ready())
+        writes = CounterMetricFamily("bayplan_webhook_failed_writes", "Failed writes of notes.", labels=("path",))
+        for path, notes in self._notes.items():
+            writes.add_metric((path,), notes.failed_writes)
+        yield writes
+        expiry = GaugeMetricFamily(
+            "bayplan_webhook_certificate_expiry_timestamp_seconds", "When the served certificate expires."
+        )
+        if self._tls.identity is not None:
+            expiry.add_metric((), self._tls.identity.expires_at)
+        yield expiry

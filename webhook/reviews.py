@@ -1,0 +1,57 @@
+"""Unwraps an AdmissionReview for its reviewer, and wraps the answer. Whatever goes wrong, the request is allowed."""
+
+import logging
+import math
+import time
+from typing import Any, Final
+
+import orjson
+
+from webhook.metrics import WebhookMetrics
+from webhook.routes import Reviewer, Route
+
+_LOG: Final = logging.getLogger("webhook.reviews")
+_LOG_EVERY: Final = 10.0  # seconds; a fault would repeat with every request
+
+
+class ReviewEndpoint:
+    """One route's request bodies in, and response bodies out."""
+
+    def __init__(self, route: Route, reviewer: Reviewer, metrics: WebhookMetrics) -> None:
+        self._route = route
+        self._reviewer = reviewer
+        self._seconds = metrics.seconds.labels(route.path)
+        self._failures = {cause: metrics.failures.labels(route.path, cause) for cause in ("malformed", "error")}
+        self._logged_at = dict.fromkeys(self._failures, -math.inf)
+
+    def answer(self, body: bytes) -> bytes:
+        """Return the AdmissionReview that answers one."""
+        with self._seconds.time():
+            uid = ""
+            try:
+                request = orjson.loads(body)["request"]
+                uid = request["uid"] if isinstance(request["uid"], str) else ""
+                self._check(request)
+            except (ValueError, KeyError, TypeError):
+                return self._allow(uid, "malformed")
+            try:
+                return _encode(uid, self._reviewer.review(request))
+            except Exception:  # noqa: BLE001  # no fault of ours may stop a request
+                return self._allow(uid, "error")
+
+    def _check(self, request: dict[str, Any]) -> None:
+        expected, got = ("CREATE", self._route.kind), (request["operation"], request["kind"]["kind"])
+        if got != expected:
+            raise ValueError(f"expected a review of {expected}, got {got!r:.100}")
+
+    def _allow(self, uid: str, cause: str) -> bytes:
+        self._failures[cause].inc()
+        if (now := time.monotonic()) - self._logged_at[cause] >= _LOG_EVERY:
+            self._logged_at[cause] = now
+            _LOG.exception("allowed a request to %s without a review (%s)", self._route.path, cause)
+        return _encode(uid, {"allowed": True})
+
+
+def _encode(uid: str, response: dict[str, Any]) -> bytes:
+    review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": {**response, "uid": uid}}
+    return orjson.dumps(review)

@@ -1,0 +1,140 @@
+"""Keeps a self-made certificate in a Secret, and its CA in the webhook configurations.
+
+Every replica does the same, and each write names the version that it read, so the first one wins. A new CA joins the
+old one in the bundle, its certificate is served once every API server must have heard of it, and the old CA goes last.
+"""
+
+import logging
+from base64 import b64decode, b64encode
+from collections.abc import Callable, Collection, Mapping
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+from sources.kube.api import Conflict, Forbidden, KubeApi, NotFound
+from webhook.certificates import Identity, issue_identity, read_identity, split_bundle
+from webhook.tls import ServerTls
+
+_LOG: Final = logging.getLogger("webhook.rotation")
+SECRET: Final = "bayplan-webhook-tls"  # noqa: S105  # its name
+LIFETIME: Final = 365 * 86400.0
+_KEYS: Final = ("tls.crt", "tls.key", "ca.crt")
+_POLL_EVERY: Final = 5.0
+_SERVE_AFTER: Final = 6  # polls with the new CA in the bundle
+_RETIRE_AFTER: Final = 60  # the same; long enough for a replica that lags
+_MOST_FORMER: Final = 8  # CAs, if something empties the Secret again and again
+_SOON: Final = 0.2
+_Raw = Mapping[str, Any]
+
+
+class OwnCertificates:
+    """One replica's part in the rotation. `configurations` are API paths, and `now` is the API server's time."""
+
+    def __init__(  # collaborators, by keyword
+        self,
+        api: KubeApi,
+        tls: ServerTls,
+        *,
+        namespace: str,
+        configurations: Collection[str],
+        now: Callable[[], float],
+        lifetime: float = LIFETIME,
+    ) -> None:
+        self.trusted = False
+        self._api = api
+        self._tls = tls
+        self._secret = f"/api/v1/namespaces/{namespace}/secrets/{SECRET}"
+        self._configurations = configurations
+        self._now = now
+        self._lifetime = lifetime
+        self._every = min(_POLL_EVERY, lifetime / 50)
+        self._newest: Identity | None = None
+        self._polls = 0  # in a row that found the newest CA in every bundle
+
+    def refresh(self) -> float:
+        """Take the next step of a rotation or repair, and return the seconds until the next call."""
+        try:
+            self._step()
+        except Conflict:  # another replica was first
+            return _SOON
+        return self._every if self.trusted else _SOON
+
+    def _step(self) -> None:
+        # Read before the Secret, so that a bundle cannot have a newer CA than we know, which we would retire.
+        found = self._read_configurations()
+        clients = [hook["clientConfig"] for raw in found.values() for hook in raw.get("webhooks", ())]
+        hosts = {_host_of(client) for client in clients}
+        if not hosts:
+            raise ValueError(f"expected a webhook in {', '.join(found)}, got none")
+        newest = self._renew(hosts)
+
+        def is_known(identity: Identity) -> bool:
+            return all(identity.authority in _bundle_of(client) for client in clients)
+
+        self._polls = self._polls + 1 if newest == self._newest and is_known(newest) else 0
+        self._newest = newest
+        served = self._tls.identity
+        if served is None or not served.is_valid(hosts, self._now()) or self._polls >= _SERVE_AFTER:
+            self._tls.present(served := newest)
+        was_trusted, self.trusted = self.trusted, is_known(served)
+        for path, raw in found.items():
+            self._publish(path, raw, (served.authority, newest.authority))
+        self.trusted |= was_trusted  # a bundle that was repaired at once is no reason to leave the Service
+
+    def _read_configurations(self) -> dict[str, _Raw]:
+        """Return those that are installed. Each comes with a feature, as does the right to read it."""
+        found: dict[str, _Raw] = {}
+        errors = []
+        for path in self._configurations:
+            try:
+                found[path] = self._api.request("GET", path).body
+            except (NotFound, Forbidden) as error:
+                errors.append(error)
+        if not found:
+            raise errors[0]
+        return found
+
+    def _renew(self, hosts: Collection[str]) -> Identity:
+        """Return the Secret's certificate, after replacing it if it is unusable or in the last third of its life."""
+        raw = self._api.request("GET", self._secret).body
+        stored, now = _decode_secret(raw), self._now()
+        if stored is not None and stored.is_valid(hosts, now) and stored.expires_at - now > self._lifetime / 3:
+            return stored
+        new = issue_identity(hosts, now=now, lifetime=self._lifetime)
+        parts = zip(_KEYS, (new.certificate, new.key, new.authority), strict=True)
+        self._patch(self._secret, raw, "merge", data={key: b64encode(pem).decode() for key, pem in parts})
+        _LOG.info("stored a new certificate in the Secret %s", SECRET)
+        return new
+
+    def _publish(self, path: str, raw: _Raw, needed: Collection[bytes]) -> None:
+        changes = []
+        for hook in raw.get("webhooks", ()):
+            present = _bundle_of(hook["clientConfig"])
+            former = [] if self._polls >= _RETIRE_AFTER else [one for one in present if one not in needed]
+            wanted = dict.fromkeys([*former[-_MOST_FORMER:], *needed])
+            if wanted.keys() != set(present):
+                bundle = b64encode(b"".join(wanted)).decode()
+                changes.append({"name": hook["name"], "clientConfig": {"caBundle": bundle}})
+        if changes:
+            self._patch(path, raw, "strategic-merge", webhooks=changes)
+            _LOG.info("updated the caBundle of %s", raw["metadata"]["name"])
+
+    def _patch(self, path: str, read: _Raw, manner: str, **fields: object) -> None:
+        body = {"metadata": {"resourceVersion": read["metadata"]["resourceVersion"]}, **fields}
+        self._api.request("PATCH", path, body=body, content_type=f"application/{manner}-patch+json")
+
+
+def _decode_secret(raw: _Raw) -> Identity | None:
+    try:
+        return read_identity(*(b64decode((raw.get("data") or {}).get(key) or "") for key in _KEYS))
+    except ValueError:
+        return None
+
+
+def _host_of(client: _Raw) -> str:
+    if service := client.get("service"):
+        return f"{service['name']}.{service['namespace']}.svc"
+    return urlsplit(client["url"]).hostname or ""
+
+
+def _bundle_of(client: _Raw) -> list[bytes]:
+    return split_bundle(b64decode(client.get("caBundle") or ""))

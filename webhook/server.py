@@ -1,0 +1,102 @@
+"""The two listeners, on one event loop, where a slow client or handshake takes up no thread."""
+
+import asyncio
+import logging
+import signal
+import ssl
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from functools import partial
+from http import HTTPStatus
+from typing import Final
+
+from aiohttp import web
+from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
+
+from webhook.service import WebhookService
+
+_LOG: Final = logging.getLogger("webhook.server")
+_JSON: Final = "application/json"
+_IDLE_FOR: Final = 120.0  # the API server closes after 90 s; if we were first, a call could meet the closing
+_FINISH_WITHIN: Final = 2.0
+_Handler = Callable[[web.BaseRequest], Awaitable[web.StreamResponse]]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Listeners:
+    """Where to listen. `linger` is how many seconds it goes on answering once it is told to stop."""
+
+    host: str
+    port: int
+    admin_port: int
+    linger: float
+    read_within: float = 10.0
+
+
+async def serve_until_signalled(service: WebhookService, listeners: Listeners) -> None:
+    """Serve until SIGTERM or SIGINT."""
+    stop = asyncio.Event()
+    for number in (signal.SIGTERM, signal.SIGINT):
+        asyncio.get_running_loop().add_signal_handler(number, stop.set)
+    await serve(service, listeners, stop)
+
+
+async def serve(service: WebhookService, listeners: Listeners, stop: asyncio.Event) -> None:
+    """Run the service until `stop` is set and the Service's endpoints have had time to drop this replica."""
+    review = partial(_review, service, listeners)
+    async with (
+        _listening(partial(_report, service), listeners, listeners.admin_port, None),
+        _listening(review, listeners, listeners.port, service.tls.context),
+    ):
+        service.start()
+        _LOG.info("listening on port %d of %s", listeners.port, listeners.host)
+        await stop.wait()
+        service.leaving = True
+        await asyncio.sleep(listeners.linger)
+    service.close()
+
+
+@asynccontextmanager
+async def _listening(
+    handler: _Handler, listeners: Listeners, port: int, tls: ssl.SSLContext | None
+) -> AsyncIterator[None]:
+    server = web.Server(handler, access_log=None, keepalive_timeout=_IDLE_FOR, auto_decompress=False)
+    listener = await asyncio.get_running_loop().create_server(
+        server, listeners.host, port, ssl=tls, backlog=1024, ssl_handshake_timeout=tls and listeners.read_within
+    )
+    try:
+        yield
+    finally:
+        listener.close()
+        server.pre_shutdown()
+        await server.shutdown(_FINISH_WITHIN)
+
+
+async def _review(service: WebhookService, listeners: Listeners, request: web.BaseRequest) -> web.Response:
+    """Answer a call. The API server takes any status but 200 for a failure, which its `failurePolicy` ignores."""
+    endpoint = service.endpoints.get(request.path)
+    if endpoint is None or request.method != "POST":
+        raise web.HTTPNotFound
+    if request.content_type != _JSON:
+        raise web.HTTPUnsupportedMediaType
+    async with asyncio.timeout(listeners.read_within):
+        body = await request.read()
+    response = web.Response(body=endpoint.answer(body), content_type=_JSON)
+    if service.leaving:
+        response.force_close()
+    return response
+
+
+async def _report(service: WebhookService, request: web.BaseRequest) -> web.Response:
+    match request.path:
+        case "/healthz":
+            return web.Response(text="ok\n")
+        case "/readyz":
+            why = service.why_unready()
+            state = {"ready": why is None, "reason": why or "", "troubles": service.troubles()}
+            return web.json_response(state, status=HTTPStatus.SERVICE_UNAVAILABLE if why else HTTPStatus.OK)
+        case "/metrics":
+            headers = {"Content-Type": CONTENT_TYPE_LATEST}
+            return web.Response(body=generate_latest(service.metrics.registry), headers=headers)
+    raise web.HTTPNotFound
