@@ -33,6 +33,7 @@ class HoldNotes:
 
     def __init__(self, store: HoldStore, watched: Callable[[str], EvictionHold | None], clock: Clock) -> None:
         self.failed_writes = 0
+        self._failing = False
         self._store = store
         self._watched = watched
         self._clock = clock
@@ -72,7 +73,7 @@ class HoldNotes:
                 stop.wait(_IDLE)
 
     def flush(self) -> bool:
-        """Write the queued notes, new holds first. Return False if a write failed."""
+        """Write the queued notes, new holds first. Return False if a write failed; a new hold is tried again."""
         while (note := self._take()) is not None:
             try:
                 if isinstance(note, _NewHold):
@@ -81,11 +82,13 @@ class HoldNotes:
                     self._store.note_retry(note)
             except (ApiError, MalformedObject) as error:
                 self.failed_writes += 1
-                _LOG.warning("failed to write an EvictionHold: %s", error)
-                if isinstance(note, _NewHold) and not self.is_lost(note.hold.pod_uid):
+                _LOG.log(logging.DEBUG if self._failing else logging.WARNING, "failed to write a hold: %s", error)
+                self._failing = True
+                if isinstance(note, _NewHold):
                     with self._lock:
                         self._unwritten[note.hold.pod_uid] = None
                 return False
+            self._failing = False
         with self._lock:
             since = self._clock.monotonic() - _FORGET_AFTER
             self._new = {uid: new for uid, new in self._new.items() if new.at > since and self._unseen(uid)}
@@ -93,7 +96,7 @@ class HoldNotes:
 
     def _take(self) -> _NewHold | EvictionHold | None:
         with self._lock:
-            while self._unwritten:
+            while self._unwritten and not (self._failing and self._retries):
                 uid = next(iter(self._unwritten))
                 del self._unwritten[uid]
                 if (new := self._unseen(uid)) is not None:

@@ -61,10 +61,7 @@ def _answer_first(request: EvictionRequest, pod: Pod, last: EvictionHold | None,
         return Answer("not-held", why)
     if last is not None and (last.observed or last.cause is PassCause.HALTED or last.caller != request.caller):
         last = None
-    # Such a caller asks once in each of its runs, and would be refused in all of them.
-    if last is not None and (
-        last.attempt >= _MOST_ATTEMPTS or (last.drainer is Drainer.UNKNOWN and not last.retried_at)
-    ):
+    if last is not None and _never_waits(last, pod, context):
         return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
     hold = EvictionHold(
         pod_uid=pod.uid,
@@ -80,6 +77,13 @@ def _answer_first(request: EvictionRequest, pod: Pod, last: EvictionHold | None,
     if context.observing:
         return Answer("observing", "eviction.mode is observe", note=hold)
     return Answer("waiting", "a replacement starts first; retry until it is Ready", held=True, note=hold)
+
+
+def _never_waits(last: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a caller would be refused in each of its runs. That costs it nothing if a PDB refuses it too."""
+    asked_once = last.drainer is Drainer.UNKNOWN and not last.retried_at
+    evictable = all(pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod))
+    return last.attempt >= _MOST_ATTEMPTS or (asked_once and evictable)
 
 
 def _answer_retry(request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext) -> Answer:

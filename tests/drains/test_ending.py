@@ -169,3 +169,23 @@ def test_a_pod_that_no_hold_accounts_for_is_given_back(new_site, lost):
     site.start_leader()
     site.run(60)
     assert (site.names(), site.detached(), site.gaps) == (before, [], {})
+
+
+def test_a_drain_that_hangs_is_freed_once_its_hold_can_be_written(new_site):
+    site = new_site().add(pdb={"minAvailable": 1}).start()
+    site.server.faults.add(Fail(too_many_requests()), user="webhook-*", path="*/evictionholds", times=math.inf)
+    drain = site.drain()
+    site.run(60)
+    site.server.faults.clear()
+    site.run(60)
+    assert drain.took
+    assert not site.gaps
+
+
+def test_one_stray_eviction_does_not_make_a_later_drain_hang(new_site):
+    site = new_site().add(pdb={"minAvailable": 1}).start()
+    site.drain(manager="script", timeout=1)
+    site.run(100)
+    drain = site.drain()
+    site.run(50)
+    assert drain.took
