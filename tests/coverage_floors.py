@@ -14,6 +14,7 @@ FLOORS = {
     "policies": 100.0,
     "simulator": 90.0,
     "sources": 90.0,
+    "webhook": 90.0,
 }
 _PARTS = ("covered_lines", "num_statements", "covered_branches", "num_branches")
 
