@@ -16,6 +16,7 @@ from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
 from policies.drains.holds import HoldState
+from policies.drains.karpenter import shorter_veto
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.cluster import PODS, REPLICA_SETS, WorkloadRef
@@ -203,6 +204,8 @@ class HoldKeeper:
                 self._write(hold, replace(step, started_at=0.0))
         elif hold.phase is HoldPhase.GIVING_BACK and context.now - hold.changed_at >= _UNDO_AFTER:
             self._give_back(hold)
+        elif pod is not None and not pod.terminating and (veto := shorter_veto(pod, until=hold.veto_until)):
+            detaching.shorten_veto(self._deps.api, pod, veto)
 
     def _give_back(self, hold: EvictionHold) -> None:
         """Give back one pod of a workload at a time, so that its ReplicaSet's choice can be predicted."""

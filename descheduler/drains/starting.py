@@ -7,6 +7,7 @@ from typing import Any, Final
 from descheduler.moves import detaching
 from descheduler.moves.obstacles import ObstacleFinder
 from policies.drains.deadlines import identify_drainer
+from policies.drains.karpenter import format_veto
 from policies.model.drains import Drains
 from policies.values.drains import Drainer, EvictionHold, mark_of
 from policies.values.pods import Pod
@@ -81,7 +82,7 @@ class SurgeStarter:
                     move=mark_of(pod.uid, namespace=self._namespace),
                     deadline=hold.deadline + hold.retries_within,
                     stand_in=stand_in,
-                    uncounted_until=hold.deadline if stand_in and hold.drainer is Drainer.KARPENTER else None,
+                    veto=format_veto(pod, until=hold.veto_until) if stand_in else None,
                 )
         except Forbidden as error:
             return f"the patch was refused: {error}"

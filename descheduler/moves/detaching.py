@@ -15,7 +15,7 @@ from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, M
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube import listing
 from sources.kube.api import KubeApi, NotFound
-from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
+from sources.kube.decode_fields import rfc3339
 from sources.kube.fence import has_extended_fence
 
 RawPod = Mapping[str, Any]
@@ -91,12 +91,12 @@ def detach(  # noqa: PLR0913  # the marks
     deadline: float,
     stand_in: Reference | None = None,
     dry_run: bool = False,
-    uncounted_until: float | None = None,
+    veto: str | None = None,
 ) -> None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
     The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
-    Until `uncounted_until`, Karpenter buys no room for the pod, which it would otherwise count beside its replacement.
+    While `veto` lasts, Karpenter buys no room for the pod, which it would otherwise count beside its replacement.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -105,20 +105,22 @@ def detach(  # noqa: PLR0913  # the marks
     kind = kind_by_hash(metadata["labels"])
     mark = DETACHED if kind.native and not stand_in else kind.mark
     owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
+    vetoes = {DO_NOT_DISRUPT: veto} if veto and DO_NOT_DISRUPT not in (metadata.get("annotations") or ()) else {}
     changes = {
         "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
-        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **_uncounted(raw, uncounted_until)},
+        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **vetoes},
         "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
     _patch(api, raw, changes, dry_run=dry_run)
 
 
-def _uncounted(raw: RawPod, until: float | None) -> dict[str, str]:
-    """Return Karpenter's veto as a duration from the pod's start, so that it ends even if Bayplan dies."""
-    started_at = unix_seconds_or_none((raw.get("status") or {}).get("startTime"))
-    if until is None or started_at is None or DO_NOT_DISRUPT in (raw["metadata"].get("annotations") or ()):
-        return {}
-    return {DO_NOT_DISRUPT: f"{max(1.0, until - started_at):.0f}{OWN_DURATION}"}
+def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
+    """Let a detached pod's veto end sooner. The extended fence admits this only for one that `detach` has set.
+
+    Raises:
+        ApiError: the patch failed or got no response.
+    """
+    _annotate(api, pod, {DO_NOT_DISRUPT: veto})
 
 
 def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
@@ -146,7 +148,11 @@ def cheapen(api: KubeApi, pod: Pod) -> None:
     Raises:
         ApiError: the patch failed or got no response.
     """
-    body = {"metadata": {"uid": pod.uid, "annotations": {DELETION_COST: str(LOWEST_COST)}}}
+    _annotate(api, pod, {DELETION_COST: str(LOWEST_COST)})
+
+
+def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
+    body = {"metadata": {"uid": pod.uid, "annotations": annotations}}
     api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 

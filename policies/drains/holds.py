@@ -10,6 +10,7 @@ from typing import Final, TypeAlias
 
 from policies.drains import eligibility
 from policies.drains.deadlines import deadline_of, longest_hold
+from policies.drains.karpenter import end_of_veto
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.failed_starts import why_broken
@@ -51,6 +52,7 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
         return _after_leaving(hold, state)
     longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
     hold = replace(hold, deadline=hold.requested_at + longest)
+    hold = replace(hold, veto_until=end_of_veto(hold, context.now))
     if pod.detached is not None and hold.started_at:
         hold = _with_replacement(hold, state)
     reason = next(_reasons_to_pass(hold, pod, state), None)
@@ -197,6 +199,8 @@ def _while_held(hold: EvictionHold, pod: Pod, state: HoldState) -> EvictionHold:
     if why := next(_reasons_not_to_start(pod, workload, state), None):
         return in_phase(hold, HoldPhase.WAITING, context.now, why)
     hold = replace(hold, started_at=context.now, replicas=(workload.wanted or 0) if workload else 0)
+    if hold.drainer is Drainer.KARPENTER:
+        hold = replace(hold, veto_until=hold.deadline)
     return in_phase(hold, HoldPhase.SURGING, context.now, "its replacement is not Ready")
 
 
@@ -227,7 +231,7 @@ def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
     context = state.context
     if hold.phase is not HoldPhase.EVICTED:
         # A new leader may see this long after the fact.
-        left_at = min(context.now, hold.last_request_at + NOTE_EVERY)
+        left_at = min(context.now, max(hold.last_request_at, hold.veto_until) + NOTE_EVERY)
         cause, message = _cause_of_leaving(hold, context)
         hold = in_phase(hold, HoldPhase.EVICTED, left_at, message, cause)
     ready = [pod for pod in context.view.pods_in(hold.workload) if pod.ready and not pod.terminating]

@@ -72,7 +72,8 @@ class EvictionHold:
     The webhook writes the fields up to `observed`, and the leader the others. `requested_at` is the first refusal.
     `attempt` counts the drains in a row that have asked for the pod. `deadline` is 0 until the leader has told who
     drains. `started_at` is when the surge began, and `replicas` the workload's size then. `gap` is for how many
-    seconds the workload had no Ready pod after this one left, or None if that is not known.
+    seconds the workload had no Ready pod after this one left, or None if that is not known. Until `veto_until`,
+    Karpenter buys no room for the pod, and may not ask for it either.
     """
 
     pod_uid: str
@@ -93,6 +94,7 @@ class EvictionHold:
     cause: PassCause | None = None
     message: str = ""
     started_at: float = 0.0
+    veto_until: float = 0.0
     replicas: int = 0
     replacement: str | None = None
     replacement_uid: str | None = None
@@ -126,8 +128,8 @@ class EvictionHold:
         return 45.0 if self.drainer in _RETRY_OFTEN else 90.0
 
     def is_silent(self, now: float) -> bool:
-        """Return whether the caller has stopped retrying."""
-        return now - self.last_request_at >= self.retries_within
+        """Return whether the caller has stopped retrying, although no veto keeps it from that."""
+        return now - max(self.last_request_at, self.veto_until) >= self.retries_within
 
     @property
     def outcome(self) -> str:

@@ -69,7 +69,7 @@ def test_a_cancelled_drain_leaves_nothing_behind(new_site, how):
     site.run(2)
     vetoes = ["karpenter.sh/do-not-disrupt" in pod["metadata"]["annotations"] for pod in site.detached()]
     assert vetoes == [bool(how)] * 4
-    site.run(70)
+    site.run(110 if how else 70)  # under the veto, silence means nothing
     assert marks() == before
     assert not site.gaps
     assert {hold.phase for hold in site.holds()} == {"Cancelled"}

@@ -57,6 +57,10 @@ def cluster(binaries):
         yield plane
 
 
+def veto(value):
+    return {"annotations": {"karpenter.sh/do-not-disrupt": value}}
+
+
 def refusal(api, path, patch):
     try:
         api.call("PATCH", path, patch, content_type="application/merge-patch+json", dryRun="All")
@@ -173,7 +177,11 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             assert expected in refusal(api, path, {"metadata": change})
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
-        api.patch(path, {"metadata": detach})
+        api.patch(path, {"metadata": detach | veto("600s0ns")})
+        for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
+            admin.patch(path, {"metadata": veto(old)})
+            assert "only the annotations" in refusal(api, path, {"metadata": veto(new)})
+        api.patch(path, {"metadata": veto("99s0ns")})
     wait_until(lambda: len(ready()) == 3, "the replacement")
 
     helm("upgrade", "bayplan", CHART, "--no-hooks", values=ON, kubeconfig=config)

@@ -55,6 +55,13 @@ spec:
       && !('karpenter.sh/do-not-disrupt' in (variables.detaches ? variables.oldAnnotations : variables.annotations))
       && (variables.detaches ? variables.annotations : variables.oldAnnotations)[?'karpenter.sh/do-not-disrupt']
         .orValue('').matches('^[0-9]+s0ns$')
+  - name: vetoes  # the new one and the old one
+    expression: "[variables.annotations, variables.oldAnnotations].map(side, side[?'karpenter.sh/do-not-disrupt'].orValue(''))"
+  - name: shortensVeto
+    expression: >-
+      variables.labels == variables.oldLabels && variables.marks[0] in variables.labels
+      && variables.vetoes.all(veto, veto.matches('^[0-9]+s0ns$'))
+      && duration(variables.vetoes[0]) <= duration(variables.vetoes[1])
   - name: standIns  # a Deployment names its ReplicaSets after itself and the hash
     expression: >-
       variables.owners.filter(new, new.?controller.orValue(false) && [new.apiVersion, new.kind] == variables.workload
@@ -78,11 +85,11 @@ spec:
   - expression: >-
       [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
         key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
-        || key == 'karpenter.sh/do-not-disrupt' && variables.ownVeto
+        || key == 'karpenter.sh/do-not-disrupt' && (variables.ownVeto || variables.shortensVeto)
         || variables.annotations[?key] == variables.oldAnnotations[?key]))
     message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
     reason: Forbidden
-  - expression: variables.detaches || variables.givesBack || variables.cheapens
+  - expression: variables.detaches || variables.givesBack || variables.cheapens || variables.shortensVeto
     message: Bayplan may only move the hash of a ReplicaSet's pod to its own mark, and back
     reason: Forbidden
   - expression: >-

@@ -1,0 +1,41 @@
+"""When the veto ends that keeps Karpenter from buying room for a held pod. docs/design/drains.md has the reasons."""
+
+import math
+from typing import Final
+
+from policies.values.drains import NOTE_EVERY, OWN_DURATION, EvictionHold, HoldPhase
+from policies.values.pods import DO_NOT_DISRUPT, Pod
+
+# Karpenter's waits double from 0.1 s to 6.4 s, which takes 12.7 s, and then stay at 10 s.
+_BACKED_OFF_AFTER: Final = 12.7
+_RETRIES_EVERY: Final = 10.0
+_PATCH_TAKES: Final = 2.0  # seconds; arbitrary
+
+
+def end_of_veto(hold: EvictionHold, now: float) -> float:
+    """Return when a hold's veto should end: early if the pod may go, and Karpenter does not ask for it.
+
+    Karpenter counts the pod from then until its eviction, so that is just before a retry is due.
+    """
+    until = min(hold.veto_until, hold.deadline)
+    asks = now - hold.last_request_at <= NOTE_EVERY + _RETRIES_EVERY
+    if asks or hold.phase not in {HoldPhase.LANDED, HoldPhase.PASSING}:
+        return until
+    first = hold.requested_at + _BACKED_OFF_AFTER
+    return min(until, first + math.ceil((now + _PATCH_TAKES - first) / _RETRIES_EVERY) * _RETRIES_EVERY)
+
+
+def format_veto(pod: Pod, *, until: float) -> str | None:
+    """Return a veto as a duration from the pod's start, so that it ends even if Bayplan dies."""
+    if not until or pod.started_at is None:
+        return None
+    return f"{max(1, math.floor(until - pod.started_at))}{OWN_DURATION}"
+
+
+def shorter_veto(pod: Pod, *, until: float) -> str | None:
+    """Return the new value for Bayplan's own veto on a pod, if that lasts beyond `until`."""
+    old, new = pod.annotations.get(DO_NOT_DISRUPT, ""), format_veto(pod, until=until)
+    seconds = old.removesuffix(OWN_DURATION)
+    if new is None or pod.detached is None or seconds == old or not seconds.isdecimal():
+        return None
+    return new if float(new.removesuffix(OWN_DURATION)) < float(seconds) else None

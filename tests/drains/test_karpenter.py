@@ -1,0 +1,67 @@
+"""The veto that keeps Karpenter from counting a held pod must not keep it from evicting the pod."""
+
+import pytest
+
+from policies.values.pods import DO_NOT_DISRUPT
+from simulator.drains import SimulatedDrain
+from sources.kube.decode_fields import unix_seconds_or_none
+
+TAINT = "karpenter.sh/disrupted"
+
+
+class Karpenter(SimulatedDrain):
+    """Backs off as version 1.15 does, and does not ask for a pod while its veto lasts."""
+
+    veto_ends = 0.0
+
+    def _evict(self):
+        super()._evict()
+        self.retry_every = min(10.0, 2 * self.retry_every)
+
+    def _call(self, namespace, name):
+        (pod,) = (one for one in self.server.all("pods") if one["metadata"]["name"] == name)
+        if veto := (pod["metadata"].get("annotations") or {}).get(DO_NOT_DISRUPT):
+            self.veto_ends = unix_seconds_or_none(pod["status"]["startTime"]) + int(veto.removesuffix("s0ns"))
+        self.counted_for = self.server.clock.now() - self.veto_ends
+        return self.counted_for >= 0 and super()._call(namespace, name)
+
+
+def begin(site):
+    return Karpenter(server=site.server, node="n1", taint=TAINT, retry_every=0.1)
+
+
+@pytest.mark.parametrize("start", [5, 58])
+def test_the_veto_ends_just_before_the_first_retry_after_the_landing(new_site, start):
+    site = new_site(start_after=start).add().start()
+    drain = begin(site)
+    site.run(start + 50)
+    assert start + 30 <= drain.took <= start + 45
+    assert drain.counted_for < 2
+    assert not site.gaps
+    assert (site.hold().outcome, site.hold().attempt, site.hold().gap) == ("replaced", 1, 0)
+
+
+def test_the_veto_stays_while_karpenter_retries(new_site):
+    site = new_site().add().start()
+    drain = site.drain(taint=TAINT, retry_every=10)
+    site.run(55)
+    assert drain.took is not None
+    assert site.hold().veto_until == site.hold().deadline
+
+
+def test_a_pause_ends_the_veto(new_site):
+    site = new_site(start_after=1000).add().start()
+    drain = begin(site)
+    site.run(25)
+    site.pause()
+    site.run(15)
+    assert drain.took is not None
+
+
+def test_without_a_leader_the_veto_ends_at_the_deadline_and_no_second_hold_begins(new_site):
+    site = new_site(drains={"deadline": "60s", "longDeadline": "60s"}).add().start()
+    drain = begin(site)
+    site.run(2)
+    site.kill_leader()
+    site.run(70)
+    assert 60 <= drain.took <= 70
