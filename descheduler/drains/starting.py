@@ -20,7 +20,7 @@ from sources.runtime import Clock
 _SHARED_FOR: Final = 2.0  # seconds
 
 
-class _SharedReads:
+class SharedReads:
     """Lets the pods of one drain share what is read about their node and namespace. A pod is always read anew."""
 
     def __init__(self, api: KubeApi, clock: Clock) -> None:
@@ -30,6 +30,7 @@ class _SharedReads:
         self._since = 0.0
 
     def request(self, method: str, path: str, **how: Any) -> ApiResponse:  # noqa: ANN401  # those of `KubeApi`
+        """Send a request, unless its answer is shared."""
         if "/pods/" in path or (method != "GET" and path != ACCESS_PATH):
             return self._api.request(method, path, **how)
         if self._clock.monotonic() - self._since > _SHARED_FOR:
@@ -40,6 +41,7 @@ class _SharedReads:
         return self._responses[key]
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
+        """Open a watch, which is never shared."""
         return self._api.stream(path, query=query, timeout=timeout)
 
 
@@ -47,7 +49,7 @@ class SurgeStarter:
     """Starts the surges of one pass over the holds. Its methods raise `ApiError` or `MalformedObject` if they fail."""
 
     def __init__(self, api: KubeApi, *, clock: Clock, namespace: str, leads: Callable[[], bool]) -> None:
-        self._api = _SharedReads(api, clock)
+        self._api = SharedReads(api, clock)
         self._obstacles = ObstacleFinder(self._api, clock=clock, namespace=namespace)
         self._namespace = namespace
         self._leads = leads
