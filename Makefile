@@ -86,6 +86,10 @@ e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run th
 e2e-surge: $(INSTALLED) debian-packages build-control-plane ## the end-to-end tests of surges, with a kill after every write
 	E2E_EVERY_WRITE=1 $(BIN)/pytest -m e2e tests/e2e/test_surge.py
 
+.PHONY: e2e-drain-faults
+e2e-drain-faults: $(INSTALLED) debian-packages build-control-plane ## drain with every fault of the webhook, and a kill after every write (15 min)
+	E2E_EVERY_WRITE=1 $(BIN)/pytest -m e2e tests/e2e/test_drain_faults.py
+
 .PHONY: e2e-autoscaler
 e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the tests with Cluster Autoscaler (7 min, and 4 to build it)
 	$(BIN)/python -m controlplane.autoscaler

@@ -1,22 +1,60 @@
-"""Drains on a real control plane."""
+"""The real `kubectl drain` on a real control plane."""
 
-from controlplane.objects import PodShape
+import pytest
+
+from controlplane.waiting import wait_until
+from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import draining
-from tests.e2e.scenes import is_ready, node_of
+
+pytestmark = pytest.mark.together
 
 
-def test_kubectl_drains_a_single_replica_without_a_gap(plane, scene, pod_observer):
-    scene.nodes(2)
-    (old,) = scene.deployment("web", 1, PodShape(annotations={"controlplane.test/starts-after": "2s"}))
+@pytest.fixture(scope="module")
+def running(module_plane):
+    with draining(module_plane, replicas=2) as made:
+        yield made
 
-    with draining(plane) as running:
-        running.drain(node_of(old))
 
-    (new,) = scene.wait_ready("web", 1)
-    ready, counts = {}, []
-    for change in pod_observer.changes:
-        ready[change.body["metadata"]["uid"]] = is_ready(change.body)
-        counts.append(sum(ready.values()))
-    assert min(counts[counts.index(1) :]) == 1
-    assert node_of(new) != node_of(old)
-    assert scene.evicted() == [old["metadata"]["name"]]
+@pytest.fixture
+def case(scene, pod_observer):
+    return DrainCase(scene, pod_observer)
+
+
+def statuses(running, case):
+    return [one["status"] for one in running.holds() if one["spec"]["node"] == case.source]
+
+
+def test_a_node_is_drained_without_a_gap_and_only_by_the_caller(running, case):
+    case.add("plain").add("guarded", minAvailable=1).add("several", 3, maxUnavailable=1)
+    before = case.wait_at_rest(5)
+
+    assert case.drain()
+
+    assert not case.wait_at_rest(5) & before
+    assert not case.gaps()
+    assert {(one.user, one.name) for one in case.scene.evictions() if one.granted} == {("admin", one) for one in before}
+    wait_until(lambda: [one["phase"] for one in statuses(running, case)] == ["Done"] * 5, "the holds to end")
+    assert {(one["drainer"], one["gapSeconds"], one.get("cause")) for one in statuses(running, case)} == {
+        ("kubectl", 0, None)
+    }
+
+
+def test_a_dry_run_and_a_veto_start_nothing(running, case):
+    before = case.add("plain").add("never", maxUnavailable=0).wait_at_rest(2)
+
+    assert case.drain("--dry-run=server", "--pod-selector=app=plain")
+    assert case.drain("--pod-selector=app=never", timeout=1) is None
+
+    assert running.webhook.metric("bayplan_webhook_evictions_total", answer="passed", reason="dry-run") == 1
+    assert (set(case.pods()), statuses(running, case)) == (before, [])
+
+
+@pytest.mark.usefixtures("running")
+def test_a_cancelled_drain_leaves_the_same_pods(case):
+    before = case.add("plain").add("several", 3, minAvailable=3).wait_at_rest(4)
+
+    assert case.drain(timeout=1) is None
+
+    wait_until(lambda: len(case.detached()) == 4, "the surges")
+    assert case.wait_at_rest(4) == before
+    assert not case.gaps()

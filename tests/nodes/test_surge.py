@@ -1,10 +1,5 @@
 """One replica behind a Service, under steady requests: what its clients notice of a surge, and of a plain eviction."""
 
-import itertools
-import threading
-import time
-from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
 from dataclasses import replace
 
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
@@ -13,31 +8,9 @@ from tests.e2e.components import component
 from tests.e2e.scenes import node_of
 from tests.e2e.surging import surge_policy
 from tests.nodes.sites import wait, watched
-from tests.nodes.workloads import answers
+from tests.nodes.workloads import PRE_STOP, answers, steady_requests
 
-MOVES, REQUESTS_PER_SECOND = 10, 20
-PRE_STOP = {"preStop": {"sleep": {"seconds": 5}}}
-
-
-@contextmanager
-def steady_requests(address):
-    """Yield a list that gets whether each request succeeded. Each has a new connection, 2 s and no retry."""
-    results, stop = [], threading.Event()
-
-    def send():
-        began = time.monotonic()
-        for number in itertools.count():
-            if stop.wait(began + number / REQUESTS_PER_SECOND - time.monotonic()):
-                return
-            pool.submit(lambda: results.append(answers(address, "/work?ms=1", timeout=2)))
-
-    with ThreadPoolExecutor(64) as pool:
-        sending = pool.submit(send)
-        try:
-            yield results
-        finally:
-            stop.set()
-            sending.result()
+MOVES = 10
 
 
 def only_pod(site, *, other_than=None):

@@ -1,10 +1,17 @@
 """Pods that run the test workload (`tools/controlplane/nodes/workload`)."""
 
-from contextlib import closing
+import itertools
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
 from http.client import HTTPConnection
 
 from controlplane.nodes.images import WORKLOAD_IMAGE
 from controlplane.objects import PodShape
+
+REQUESTS_PER_SECOND = 20
+PRE_STOP = {"preStop": {"sleep": {"seconds": 5}}}
 
 
 def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, lifecycle=None, **spec):
@@ -28,3 +35,24 @@ def answers(address, path="/ready", timeout=10):
             return connection.getresponse().status == 200
     except OSError:
         return False
+
+
+@contextmanager
+def steady_requests(address):
+    """Yield a list that gets whether each request succeeded. Each has a new connection, 2 s and no retry."""
+    results, stop = [], threading.Event()
+
+    def send():
+        began = time.monotonic()
+        for number in itertools.count():
+            if stop.wait(began + number / REQUESTS_PER_SECOND - time.monotonic()):
+                return
+            pool.submit(lambda: results.append(answers(address, "/work?ms=1", timeout=2)))
+
+    with ThreadPoolExecutor(64) as pool:
+        sending = pool.submit(send)
+        try:
+            yield results
+        finally:
+            stop.set()
+            sending.result()

@@ -1,0 +1,42 @@
+"""One replica behind a Service, under steady requests: what its clients notice of `kubectl drain`."""
+
+import pytest
+
+from controlplane import objects
+from tests.e2e.draining import draining
+from tests.e2e.scenes import Scene, node_of
+from tests.e2e.services import preset
+from tests.nodes.sites import wait
+from tests.nodes.workloads import PRE_STOP, answers, steady_requests, workload
+
+DRAINS = 10
+
+
+@pytest.mark.timeout(1500)
+def test_ten_drains_fail_no_request(start_cluster, record_property):
+    plane = start_cluster(2).plane
+    scene, shape = Scene(plane), workload("-ready-after=3s", lifecycle=PRE_STOP, terminationGracePeriodSeconds=30)
+    scene.create(objects.deployment("web", 1, shape))
+    spec = {"selector": {"app": "web"}, "ports": [{"port": 8080}]}
+    service = scene.create({"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}, "spec": spec})
+    address = service["spec"]["clusterIP"]
+
+    def serving_node():
+        (pod,) = scene.wait_ready("web", 1)
+        wait(lambda: answers(address, timeout=1), "the Service to answer")
+        return node_of(pod)
+
+    def count_failures(name):
+        node = serving_node()
+        with steady_requests(address) as results:
+            for _ in range(DRAINS):
+                plane.kubectl("drain", node, "--ignore-daemonsets")
+                node, drained = serving_node(), node
+                assert node != drained
+                plane.kubectl("uncordon", drained)
+        record_property(name, f"{results.count(False)} of {len(results)} requests failed")
+        return results.count(False)
+
+    with draining(plane, preset("standalone", eviction={"mode": "enforce"}, drains={"enabled": True}), replicas=2):
+        assert count_failures("with Bayplan") == 0
+    assert count_failures("without") > 0
