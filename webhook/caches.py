@@ -1,13 +1,17 @@
 """What a replica of the webhook knows without asking: the policy, the pause and the watched objects."""
 
+import math
+from collections.abc import Iterable
 from dataclasses import replace
-from typing import Protocol
+from typing import Final, Protocol
 
 from policies.drains.eligibility import find_drain_halt
+from policies.drains.holds import steady_after, why_waiting
 from policies.eviction.context import EvictionContext
 from policies.model.loading import LoadedPolicy
-from policies.values.cluster import LEASES
+from policies.values.cluster import LEASES, PODS
 from policies.values.controls import Controls
+from policies.values.drains import EvictionHold
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of
@@ -16,6 +20,9 @@ from sources.kube.leases import PAUSE, decode_pause, leases_path
 from sources.kube.listing import WatchedKind, by_name
 from sources.kube.workload_index import INDEXED_KINDS, WorkloadIndex, workload_name
 from sources.runtime import Clock, Health
+
+_ROUNDING: Final = 0.001
+_PAGE: Final = 200  # pods; no answer is given while a page is parsed
 
 
 class CurrentPolicy(Protocol):
@@ -36,16 +43,30 @@ class Caches:
     def __init__(self, api: KubeApi, policy: CurrentPolicy, *, namespace: str, clock: Clock, health: Health) -> None:
         select = {"fieldSelector": f"metadata.name={PAUSE}"}
         pause = WatchedKind(name=LEASES, path=leases_path(namespace), decode=decode_pause, key=by_name, select=select)
-        settings = WatchSettings(kinds=(*INDEXED_KINDS, holds_of(namespace), pause), clock=clock, health=health)
+        indexed = (replace(kind, page=_PAGE) if kind.name == PODS else kind for kind in INDEXED_KINDS)
+        settings = WatchSettings(kinds=(*indexed, holds_of(namespace), pause), clock=clock, health=health)
         self.namespace = namespace
         self.policy = policy
         self.watch = ClusterWatch(api, settings=settings, on_change=self._heard)
         self.index = WorkloadIndex(self.watch)
 
-    def context_of(self, pod: Pod, *, siblings: bool) -> EvictionContext:
-        """Return a context whose cluster has only a pod and its workload."""
+    def context_of(self, pod: Pod, hold: EvictionHold | None) -> EvictionContext:
+        """Return a context whose cluster has only a pod, its workload and its replacement.
+
+        The other replicas may be thousands, so they are added only if they may make the replacement needless.
+        """
+        context = self._context(pod, [hold.replacement_uid] if hold and hold.replacement_uid else [])
+        workload = context.cluster.workloads.get(hold.workload) if hold and hold.workload else None
+        if hold is None or workload is None or pod.detached is None or why_waiting(hold, pod, context) is None:
+            return context
+        seconds = steady_after(hold, workload, context)
+        before = context.now - seconds + _ROUNDING if seconds else math.inf
+        whole = self.index.count_ready(pod.namespace, workload_name(pod), before=before) >= (workload.wanted or 0)
+        return self._context(pod, None) if whole else context
+
+    def _context(self, pod: Pod, siblings: Iterable[str] | None) -> EvictionContext:
         policy = self.policy.current.policy
-        cluster = self.index.cut(pod.namespace, workload_name(pod), pod, siblings=siblings)
+        cluster = self.index.cut_pod(pod, siblings)
         return EvictionContext(
             cluster=replace(cluster, unreadable={**cluster.unreadable, **self.watch.troubles()}),
             policy=policy,

@@ -55,8 +55,9 @@ class EvictionReviewer:
             return Answer("not-held", "the pod is not known")
         if self.notes.is_lost(pod.uid):
             return Answer("blind", "its EvictionHold could not be written")
-        context = self._caches.context_of(pod, siblings=pod.detached is not None)
-        return answer_eviction(request, context.cluster.pods[pod.uid], self.notes.find(pod.uid), context)
+        hold = self.notes.find(pod.uid)
+        context = self._caches.context_of(pod, hold)
+        return answer_eviction(request, context.cluster.pods[pod.uid], hold, context)
 
 
 def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:

@@ -7,6 +7,7 @@ old one in the bundle, its certificate is served once every API server must have
 import logging
 from base64 import b64decode, b64encode
 from collections.abc import Callable, Collection, Mapping
+from copy import deepcopy
 from typing import Any, Final
 from urllib.parse import urlsplit
 
@@ -101,26 +102,25 @@ class OwnCertificates:
             return stored
         new = issue_identity(hosts, now=now, lifetime=self._lifetime)
         parts = zip(_KEYS, (new.certificate, new.key, new.authority), strict=True)
-        self._patch(self._secret, raw, "merge", data={key: b64encode(pem).decode() for key, pem in parts})
+        self._patch(self._secret, raw, data={key: b64encode(pem).decode() for key, pem in parts})
         _LOG.info("stored a new certificate in the Secret %s", SECRET)
         return new
 
     def _publish(self, path: str, raw: _Raw, needed: Collection[bytes]) -> None:
-        changes = []
-        for hook in raw.get("webhooks", ()):
+        hooks = deepcopy(raw.get("webhooks"))
+        for hook in hooks or ():
             present = _bundle_of(hook["clientConfig"])
             former = [] if self._polls >= _RETIRE_AFTER else [one for one in present if one not in needed]
             wanted = dict.fromkeys([*former[-_MOST_FORMER:], *needed])
             if wanted.keys() != set(present):
-                bundle = b64encode(b"".join(wanted)).decode()
-                changes.append({"name": hook["name"], "clientConfig": {"caBundle": bundle}})
-        if changes:
-            self._patch(path, raw, "strategic-merge", webhooks=changes)
+                hook["clientConfig"]["caBundle"] = b64encode(b"".join(wanted)).decode()
+        if hooks != raw.get("webhooks"):
+            self._patch(path, raw, webhooks=hooks)
             _LOG.info("updated the caBundle of %s", raw["metadata"]["name"])
 
-    def _patch(self, path: str, read: _Raw, manner: str, **fields: object) -> None:
+    def _patch(self, path: str, read: _Raw, **fields: object) -> None:
         body = {"metadata": {"resourceVersion": read["metadata"]["resourceVersion"]}, **fields}
-        self._api.request("PATCH", path, body=body, content_type=f"application/{manner}-patch+json")
+        self._api.request("PATCH", path, body=body, content_type="application/merge-patch+json")
 
 
 def _decode_secret(raw: _Raw) -> Identity | None:

@@ -14,6 +14,7 @@ from sources.policy_file import PolicyFile
 from sources.runtime import Clock, Health, SystemClock, supervise
 from webhook.caches import Caches
 from webhook.metrics import StateCollector, WebhookMetrics
+from webhook.pauses import keep_pauses_short
 from webhook.reviews import ReviewEndpoint
 from webhook.rotation import LIFETIME, OwnCertificates
 from webhook.routes import ROUTES, Route
@@ -62,6 +63,7 @@ class WebhookService:
     def start(self) -> None:
         """Start the background threads."""
         self._caches.watch.start(self._stop)
+        self._supervise("garbage", keep_pauses_short)
         self._supervise("policy", self._policy.run)
         self._supervise("certificates", self._keep_certificates)
         for path, notes in self._notes.items():

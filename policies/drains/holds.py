@@ -79,14 +79,19 @@ def is_detached_for_drain(pod: Pod, namespace: str) -> bool:
     return pod.detached is not None and pod.detached.move == mark_of(pod.uid, namespace=namespace)
 
 
+def steady_after(hold: EvictionHold, workload: Workload, context: EvictionContext) -> float:
+    """Return for how many seconds a pod must have been Ready before a hold counts on it."""
+    # An autoscaler that counts the old pod adds replicas until it is gone.
+    ready_for = 0.0 if 0 < hold.replicas < (workload.wanted or 0) else context.policy.eviction.ready_for
+    return max(ready_for, workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+
+
 def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str | None:
     """Return what the eviction of a detached pod waits for, or None if it may go."""
     workload = _workload(hold, context)
     if workload is None:
         return None
-    # An autoscaler that counts the old pod adds replicas until it is gone.
-    ready_for = 0.0 if 0 < hold.replicas < (workload.wanted or 0) else context.policy.eviction.ready_for
-    ready_for = max(ready_for, workload.strategy.min_ready_seconds if workload.strategy else 0.0)
+    ready_for = steady_after(hold, workload, context)
 
     def is_steady(one: Pod) -> bool:
         return one.ready and not one.terminating and max(0.0, context.now - (one.ready_since or 0.0)) >= ready_for

@@ -1,11 +1,14 @@
 """Cuts one workload out of a watched cluster, in a time that does not grow with the cluster."""
 
+import math
 import threading
+from collections.abc import Iterable, Mapping
 from typing import Any, Final
 
 from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, NODES, PDBS, PODS, REPLICA_SETS, Cluster, Pdb
 from policies.values.pods import Pod
-from policies.values.workload_kinds import REPLICA_SET, traits_of
+from policies.values.resources import Operator
+from policies.values.workload_kinds import HASH_LABELS, MARKS, REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.informers import ClusterWatch, ObjectChange
 from sources.kube.workloads import assemble_cluster
@@ -15,6 +18,8 @@ INDEXED_KINDS: Final[tuple[listing.WatchedKind[Any], ...]] = (
     listing.PODS,
 )  # fmt: skip
 _NAMES: Final = frozenset(kind.name for kind in INDEXED_KINDS)
+_CHANGED_BY_DETACHING: Final = frozenset({*HASH_LABELS, *MARKS})
+_Words = tuple[str, ...]
 
 
 def workload_name(pod: Pod) -> str:
@@ -28,9 +33,11 @@ class WorkloadIndex:
     def __init__(self, watch: ClusterWatch) -> None:
         self._watch = watch
         self._lock = threading.RLock()
-        self._named: dict[str, dict[str, Pod]] = {}  # by namespace and name
-        self._replicas: dict[tuple[str, str], dict[str, Pod]] = {}  # by workload and UID
+        # No pod is kept here: a new list replaces equal pods unreported, so each would be in memory twice.
+        self._named: dict[str, dict[str, str]] = {}  # UIDs, by namespace and name
+        self._replicas: dict[tuple[str, str], dict[str, float]] = {}  # since when Ready, by workload and UID
         self._pdbs: dict[str, dict[str, Pdb]] = {}
+        self._pdbs_by_labels: dict[str, dict[_Words, dict[_Words, dict[str, Pdb]]]] = {}  # namespace, keys, values
 
     def fill(self) -> None:
         """Add what the watch had seen before it was heard."""
@@ -41,31 +48,64 @@ class WorkloadIndex:
 
     def heard(self, change: ObjectChange) -> None:
         """Take a change of the watch."""
+        if change.kind not in {PODS, PDBS}:
+            return
+        put = self._put_pod if change.kind == PODS else self._put_pdb
         with self._lock:
-            if change.kind == PDBS:
-                pdb = change.after or change.before
-                _put(self._pdbs, pdb.namespace, pdb.name, change.after)
-            elif change.kind == PODS:
-                for pod, value in ((change.before, None), (change.after, change.after)):
-                    if pod is not None:
-                        self._put_pod(pod, value)
+            if change.before is not None:
+                put(change.before, None)
+            if change.after is not None:
+                put(change.after, change.after)
+
+    def _put_pdb(self, pdb: Pdb, value: Pdb | None) -> None:
+        _put(self._pdbs, pdb.namespace, pdb.name, value)
+        required = _required_labels(pdb)
+        keys = tuple(required)
+        by_values = self._pdbs_by_labels.get(pdb.namespace, {}).get(keys, {})
+        _put(by_values, tuple(required.values()), pdb.name, value)
+        _put(self._pdbs_by_labels, pdb.namespace, keys, by_values or None)
 
     def _put_pod(self, pod: Pod, value: Pod | None) -> None:
         # After a new list, a pod may be reported before its predecessor of the same name is dropped.
-        if value is not None or (self.find_pod(pod.namespace, pod.name) or pod).uid == pod.uid:
-            _put(self._named, pod.namespace, pod.name, value)
+        if value is not None or self._named.get(pod.namespace, {}).get(pod.name) == pod.uid:
+            _put(self._named, pod.namespace, pod.name, None if value is None else pod.uid)
         if name := workload_name(pod):
-            _put(self._replicas, (pod.namespace, name), pod.uid, value)
+            counts = pod.ready and not pod.terminating and pod.detached is None
+            ready_since = (pod.ready_since or 0.0) if counts else math.inf
+            _put(self._replicas, (pod.namespace, name), pod.uid, None if value is None else ready_since)
 
     def find_pod(self, namespace: str, name: str) -> Pod | None:
         """Return the pod of a name, or None."""
-        return self._named.get(namespace, {}).get(name)
-
-    def cut(self, namespace: str, workload: str, pod: Pod | None, *, siblings: bool = True) -> Cluster:
-        """Return a cluster that has only one workload with its pods and their nodes, and one pod's PDBs and claims."""
         with self._lock:
-            pods = dict(self._replicas.get((namespace, workload), {})) if siblings else {}
-            pdbs = dict(self._pdbs.get(namespace, {}))
+            pod: Pod | None = self._watch.get(PODS, self._named.get(namespace, {}).get(name, ""))
+        return pod
+
+    def count_ready(self, namespace: str, workload: str, *, before: float) -> int:
+        """Count the attached pods of a workload that have been Ready since before a time."""
+        with self._lock:
+            return len([at for at in self._replicas.get((namespace, workload), {}).values() if at < before])
+
+    def cut(self, namespace: str, workload: str, pod: Pod | None) -> Cluster:
+        """Return a cluster with only one workload, its pods and their nodes, its namespace's PDBs, a pod's claims."""
+        with self._lock:
+            uids, pdbs = list(self._replicas.get((namespace, workload), ())), dict(self._pdbs.get(namespace, {}))
+        return self._assemble(namespace, workload, pod, uids, pdbs)
+
+    def cut_pod(self, pod: Pod, siblings: Iterable[str] | None) -> Cluster:
+        """Like `cut`, with only the PDBs that may select a pod, and only the siblings of these UIDs (None: all)."""
+        workload = workload_name(pod)
+        pdbs: dict[str, Pdb] = {}
+        with self._lock:
+            uids = list(self._replicas.get((pod.namespace, workload), ()) if siblings is None else siblings)
+            for keys, by_values in self._pdbs_by_labels.get(pod.namespace, {}).items():
+                pdbs |= by_values.get(tuple(pod.labels.get(key, "") for key in keys), {})
+        return self._assemble(pod.namespace, workload, pod, uids, pdbs)
+
+    def _assemble(
+        self, namespace: str, workload: str, pod: Pod | None, uids: Iterable[str], pdbs: Mapping[str, Pdb]
+    ) -> Cluster:
+        watch = self._watch
+        pods = {uid: found for uid in uids if (found := watch.get(PODS, uid)) is not None}
         if pod is not None:
             pods.setdefault(pod.uid, pod)
         keys = {
@@ -75,7 +115,6 @@ class WorkloadIndex:
             NODES: {one.node for one in pods.values() if one.node},
             CLAIMS: {f"{namespace}/{name}" for name in (pod.claims if pod else ())},
         }
-        watch = self._watch
         stores = {kind: {key: one for key in keys[kind] if (one := watch.get(kind, key)) is not None} for kind in keys}
         return assemble_cluster(
             {**stores, PODS: pods, PDBS: pdbs},
@@ -85,7 +124,16 @@ class WorkloadIndex:
         )
 
 
-def _put(groups: dict[Any, dict[str, Any]], group: object, key: str, value: object) -> None:
+def _required_labels(pdb: Pdb) -> dict[str, str]:
+    """Return labels without which a PDB selects no pod, attached or detached."""
+    return {
+        one.key: one.values[0]
+        for one in (pdb.selector.requirements if pdb.selector else ())
+        if one.operator is Operator.IN and len(one.values) == 1 and one.key not in _CHANGED_BY_DETACHING
+    }
+
+
+def _put(groups: dict[Any, dict[Any, Any]], group: object, key: object, value: object) -> None:
     """Store a value in a group, or remove it if it is None. No empty group is kept."""
     if value is not None:
         groups.setdefault(group, {})[key] = value

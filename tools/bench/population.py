@@ -18,7 +18,7 @@ from controlplane.objects import NodeShape, Object
 from controlplane.waiting import wait_until
 
 SCHEDULER: Final = "bayplan-scheduler"
-_NAMESPACES: Final = 50
+NAMESPACES: Final = 50
 _ENVIRONMENT: Final = [{"name": f"SETTING_{number}", "value": "v" * 20} for number in range(15)]
 
 _CONNECTIONS: Final = 8
@@ -52,7 +52,7 @@ def address(number: int) -> str:
 
 def namespace(workload: int) -> str:
     """Return the namespace of a workload."""
-    return f"team-{workload % _NAMESPACES}"
+    return f"team-{workload % NAMESPACES}"
 
 
 def workload_name(workload: int) -> str:
@@ -86,7 +86,7 @@ def pending_pod(number: int, population: ClusterSize, *, now: float) -> Object:
     """Return a pod that waits for a node."""
     workload = number % population.workloads
     owner = f"{workload_name(workload)}-{_TEMPLATE_HASH}"
-    labels = {"app": workload_name(workload), "pod-template-hash": _TEMPLATE_HASH, "team": f"{workload % _NAMESPACES}"}
+    labels = {"app": workload_name(workload), "pod-template-hash": _TEMPLATE_HASH, "team": f"{workload % NAMESPACES}"}
     reference = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": owner, "uid": owner, "controller": True}
     return {
         "metadata": {
@@ -232,6 +232,15 @@ def prebound_pod(number: int, sizes: ClusterSize, *, owner_uid: str, now: float)
     metadata = {key: value for key, value in pod["metadata"].items() if key not in {"uid", "creationTimestamp"}}
     metadata["ownerReferences"] = [metadata["ownerReferences"][0] | {"uid": owner_uid}]
     return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": pod["spec"]}
+
+
+def stored_controllers(number: int, replicas: int) -> tuple[Object, Object]:
+    """Return a workload's Deployment and ReplicaSet as an API server would list them."""
+    deployment = _deployment(number, replicas) | {"status": _deployment_status(replicas)}
+    deployment["metadata"]["uid"] = workload_name(number)
+    replica_set = _replica_set(deployment, replicas) | {"status": _counts(replicas)}
+    replica_set["metadata"]["uid"] = replica_set["metadata"]["name"]
+    return deployment, replica_set
 
 
 def _node(number: int, shape: NodeShape) -> Object:
