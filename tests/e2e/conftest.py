@@ -20,7 +20,7 @@ from tests.e2e.descheduling import PAST
 from tests.e2e.placing import Placing
 from tests.e2e.planning import Planning, planning
 from tests.e2e.scenes import Scene
-from tests.e2e.schedule import MARKERS, Schedule, in_order
+from tests.e2e.schedule import MARKERS, ON_REQUEST, Schedule, in_order
 from tests.e2e.services import Services, installed
 
 HERE = Path(__file__).parent
@@ -46,7 +46,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         if item.get_closest_marker("timeout") is None:
             item.add_marker(pytest.mark.timeout(TEST_SECONDS))
     if "e2e" in config.option.markexpr:
-        unasked = [marker for marker in ("autoscaler", "rollouts") if marker not in config.option.markexpr]
+        unasked = [marker for marker in ON_REQUEST if marker not in config.option.markexpr]
         items += in_order([item for item in ours if not any(map(item.get_closest_marker, unasked))])
     else:
         config.hook.pytest_deselected(items=ours)

@@ -36,7 +36,10 @@ MARKERS = (
     "together: the tests of this file look at one set-up",
     "autoscaler: needs Cluster Autoscaler, and runs only if asked for (make e2e-autoscaler)",
     "rollouts: needs Argo Rollouts, and runs only if asked for (make e2e-rollouts)",
+    "karpenter: needs Karpenter, and runs only if asked for (make e2e-karpenter)",
+    "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
 )
+ON_REQUEST = ("autoscaler", "rollouts", "karpenter", "node_upgrade")
 # The moment (Unix seconds) after which no test may start; without it all run.
 VARIABLE = "E2E_START_UNTIL"
 _NO_TIME = "left out: its time to start was over"

@@ -74,9 +74,10 @@ def configure(group: NodeGroup) -> None:
         group.plane.admin.create(f"/api/v1/namespaces/{group.namespace}/configmaps", body)
 
 
-def cluster_autoscaler(binary: Path, group: NodeGroup, *, unneeded_for: int) -> Program:
+def cluster_autoscaler(binary: Path, group: NodeGroup, *, unneeded_for: int | None = None) -> Program:
     """Return the autoscaler of a configured group, which removes a node that was unneeded for so many seconds.
 
+    Without `unneeded_for`, all its waits have their defaults.
     It is ready after its first loop. On SIGTERM, its provider deletes all nodes of the group.
     """
     plane = group.plane
@@ -89,8 +90,7 @@ def cluster_autoscaler(binary: Path, group: NodeGroup, *, unneeded_for: int) -> 
         "--leader-elect=false",
         "--enable-csi-node-aware-scheduling=false",  # it needs the CSINode objects that kubelets create
         "--v=4",
-        f"--scale-down-unneeded-time={unneeded_for}s",
-        *_SHORT_TIMES,
+        *(() if unneeded_for is None else (f"--scale-down-unneeded-time={unneeded_for}s", *_SHORT_TIMES)),
     ]
     # The provider makes a client of its own, which ignores --kubeconfig.
     environment = {
