@@ -15,8 +15,8 @@ from descheduler.moves.undoing import reattach
 from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
+from policies.drains.autoscalers import shorter_veto
 from policies.drains.holds import HoldState
-from policies.drains.karpenter import shorter_veto
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.cluster import PODS, REPLICA_SETS, WorkloadRef
@@ -199,7 +199,7 @@ class HoldKeeper:
         step = hold if hold.changed_at else replace(hold, drainer=starter.read_drainer(hold, context.policy.drains))
         hold = self._write(hold, holds.next_step(step, state))
         if hold.phase is HoldPhase.SURGING and pod is not None and pod.detached is None:
-            if (why := starter.detach(hold, pod)) is not None:
+            if (why := starter.detach(hold, pod, has_pdb=bool(context.view.pdbs_of(pod)))) is not None:
                 step = holds.in_phase(hold, HoldPhase.PASSING, context.now, why, PassCause.CANNOT_SURGE)
                 self._write(hold, replace(step, started_at=0.0))
         elif hold.phase is HoldPhase.GIVING_BACK and context.now - hold.changed_at >= _UNDO_AFTER:

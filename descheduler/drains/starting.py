@@ -6,8 +6,8 @@ from typing import Any, Final
 
 from descheduler.moves import detaching
 from descheduler.moves.obstacles import ObstacleFinder
+from policies.drains.autoscalers import uncounting_annotations
 from policies.drains.deadlines import identify_drainer
-from policies.drains.karpenter import format_veto
 from policies.model.drains import Drains
 from policies.values.drains import Drainer, EvictionHold, mark_of
 from policies.values.pods import Pod
@@ -64,7 +64,7 @@ class SurgeStarter:
         managers = (one["manager"] for one in entries if "f:unschedulable" in one.get("fieldsV1", {}).get("f:spec", ()))
         return identify_drainer(hold.caller, decode_checked(decode_node, raw), settings, cordoned_by=next(managers, ""))
 
-    def detach(self, hold: EvictionHold, pod: Pod) -> str | None:
+    def detach(self, hold: EvictionHold, pod: Pod, *, has_pdb: bool) -> str | None:
         """Detach a hold's pod, or return why it cannot surge. A pod that has just changed is left to the next pass."""
         raw = detaching.read_pod(self._api, pod)
         if raw is None or not detaching.is_attached(raw) or raw["metadata"].get("deletionTimestamp"):
@@ -84,7 +84,7 @@ class SurgeStarter:
                     move=mark_of(pod.uid, namespace=self._namespace),
                     deadline=hold.deadline + hold.retries_within,
                     stand_in=stand_in,
-                    veto=format_veto(pod, until=hold.veto_until) if stand_in else None,
+                    uncounting=uncounting_annotations(hold, pod, has_pdb=has_pdb) if stand_in else None,
                 )
         except Forbidden as error:
             return f"the patch was refused: {error}"

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from descheduler.evictor import CALL_SECONDS, READ_SECONDS, pod_path
-from policies.values.drains import OWN_DURATION
+from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.pods import DO_NOT_DISRUPT, Pod
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
@@ -91,12 +91,12 @@ def detach(  # noqa: PLR0913  # the marks
     deadline: float,
     stand_in: Reference | None = None,
     dry_run: bool = False,
-    veto: str | None = None,
+    uncounting: Mapping[str, str] | None = None,
 ) -> None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
     The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
-    While `veto` lasts, Karpenter buys no room for the pod, which it would otherwise count beside its replacement.
+    `uncounting` are annotations for an autoscaler. They are left out if the pod already has one of them.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -105,10 +105,10 @@ def detach(  # noqa: PLR0913  # the marks
     kind = kind_by_hash(metadata["labels"])
     mark = DETACHED if kind.native and not stand_in else kind.mark
     owners = [{**one, "controller": False} if one.get("controller") else one for one in metadata["ownerReferences"]]
-    vetoes = {DO_NOT_DISRUPT: veto} if veto and DO_NOT_DISRUPT not in (metadata.get("annotations") or ()) else {}
+    added = uncounting if uncounting and uncounting.keys().isdisjoint(metadata.get("annotations") or ()) else {}
     changes = {
         "labels": {kind.hash_label: None, mark: metadata["labels"][kind.hash_label]},
-        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **vetoes},
+        "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **added},
         "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
     _patch(api, raw, changes, dry_run=dry_run)
@@ -135,7 +135,10 @@ def attach(api: KubeApi, raw: RawPod, *, dry_run: bool = False) -> None:
         "labels": {MARKS[mark]: labels[mark], mark: None},
         "annotations": {MOVE: None, MOVE_DEADLINE: None},
     }
-    if (raw["metadata"].get("annotations") or {}).get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
+    annotations = raw["metadata"].get("annotations") or {}
+    if UNCOUNTED in annotations:
+        changes["annotations"] |= {DAEMON_POD: None, UNCOUNTED: None}
+    if annotations.get(DO_NOT_DISRUPT, "").endswith(OWN_DURATION):
         changes["annotations"][DO_NOT_DISRUPT] = None
     if mark != DETACHED:  # no ReplicaSet adopts a pod that has another controller
         changes["ownerReferences"] = [one for one in owners if not one.get("controller")]

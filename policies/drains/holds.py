@@ -9,8 +9,8 @@ from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 from policies.drains import eligibility
+from policies.drains.autoscalers import end_of_veto
 from policies.drains.deadlines import deadline_of, longest_hold
-from policies.drains.karpenter import end_of_veto
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.failed_starts import why_broken

@@ -13,6 +13,9 @@ PROBE_ANSWER: Final = "probe answered"
 NOTE_EVERY: Final = 10.0  # seconds between the writes that show a caller still retrying
 # Ends each `karpenter.sh/do-not-disrupt` duration that Bayplan sets, so that it is never taken for an owner's veto.
 OWN_DURATION: Final = "s0ns"
+# Cluster Autoscaler buys no room for a pod with the first annotation. The second says that Bayplan has set it.
+DAEMON_POD: Final = "cluster-autoscaler.kubernetes.io/daemonset-pod"
+UNCOUNTED: Final = "bayplan.dev/uncounted"
 
 
 class Drainer(StrEnum):

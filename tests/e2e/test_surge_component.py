@@ -12,6 +12,7 @@ from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
+from policies.values.drains import DAEMON_POD, UNCOUNTED
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.fence import FENCE, is_extended
@@ -158,6 +159,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
     }
     digest = pod["metadata"]["labels"][TEMPLATE_HASH]
     detach = {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: digest}, "ownerReferences": [owner, stand_in]}
+    uncounted = {DAEMON_POD: "true", UNCOUNTED: "true"}
     cheapen = {"annotations": {DELETION_COST: str(LOWEST_COST)}}
 
     with cluster.connect(cluster.service_account_token(NAMESPACE, "bayplan-descheduler")) as api:
@@ -167,6 +169,8 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             ({"annotations": {DELETION_COST: "5"}}, "only the annotations"),
             (cheapen | {"labels": {"app": None}}, "only the labels"),
             (cheapen | {"ownerReferences": None}, "owners"),
+            ({"annotations": uncounted}, "only the annotations"),
+            (detach | {"annotations": {DAEMON_POD: "true"}}, "only the annotations"),
             (detach | cheapen, "only the annotations"),
             (detach | {"labels": {TEMPLATE_HASH: None, DEPLOYMENT.mark: "other"}}, "only move the hash"),
             (detach | {"labels": {TEMPLATE_HASH: None, DETACHED: digest}}, "owners"),
@@ -177,7 +181,7 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             assert expected in refusal(api, path, {"metadata": change})
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
-        api.patch(path, {"metadata": detach | veto("600s0ns")})
+        api.patch(path, {"metadata": detach | {"annotations": veto("600s0ns")["annotations"] | uncounted}})
         for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
             admin.patch(path, {"metadata": veto(old)})
             assert "only the annotations" in refusal(api, path, {"metadata": veto(new)})

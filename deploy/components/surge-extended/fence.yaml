@@ -1,6 +1,6 @@
 # Admits what the basic fence does, and three things more: a mark that Cilium ignores, the Deployment as the controller of
 # a detached pod, and the lowest deletion cost on a ReplicaSet's pod. It treats an Argo Rollout like a Deployment.
-# A pod that is detached for Karpenter's drain also bears a veto that expires, so that no node is bought for it.
+# A pod that is detached for an autoscaler's drain is also annotated, so that no node is bought for it.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -62,6 +62,13 @@ spec:
       variables.labels == variables.oldLabels && variables.marks[0] in variables.labels
       && variables.vetoes.all(veto, veto.matches('^[0-9]+s0ns$'))
       && duration(variables.vetoes[0]) <= duration(variables.vetoes[1])
+  - {name: uncounted, expression: "['cluster-autoscaler.kubernetes.io/daemonset-pod', 'bayplan.dev/uncounted']"}
+  - name: ownUncounted  # the second annotation tells the first from an owner's
+    expression: >-
+      variables.detaches ?
+        variables.uncounted.all(key, !(key in variables.oldAnnotations) && variables.annotations[?key].orValue('') == 'true') :
+      variables.givesBack && variables.uncounted[1] in variables.oldAnnotations
+        && variables.uncounted.all(key, !(key in variables.annotations))
   - name: standIns  # a Deployment names its ReplicaSets after itself and the hash
     expression: >-
       variables.owners.filter(new, new.?controller.orValue(false) && [new.apiVersion, new.kind] == variables.workload
@@ -86,6 +93,7 @@ spec:
       [variables.annotations, variables.oldAnnotations].all(side, side.all(key,
         key in (variables.cheapens ? ['controller.kubernetes.io/pod-deletion-cost'] : ['bayplan.dev/move', 'bayplan.dev/move-deadline'])
         || key == 'karpenter.sh/do-not-disrupt' && (variables.ownVeto || variables.shortensVeto)
+        || key in variables.uncounted && variables.ownUncounted
         || variables.annotations[?key] == variables.oldAnnotations[?key]))
     message: Bayplan may change only the annotations bayplan.dev/move and bayplan.dev/move-deadline, or set the lowest deletion cost
     reason: Forbidden

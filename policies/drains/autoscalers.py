@@ -1,15 +1,24 @@
-"""When the veto ends that keeps Karpenter from buying room for a held pod. docs/design/drains.md has the reasons."""
+"""The annotations that keep autoscalers from buying room for a held pod. docs/design/drains.md has the reasons."""
 
 import math
 from typing import Final
 
-from policies.values.drains import NOTE_EVERY, OWN_DURATION, EvictionHold, HoldPhase
+from policies.values.drains import DAEMON_POD, NOTE_EVERY, OWN_DURATION, UNCOUNTED, Drainer, EvictionHold, HoldPhase
 from policies.values.pods import DO_NOT_DISRUPT, Pod
 
 # Karpenter's waits double from 0.1 s to 6.4 s, which takes 12.7 s, and then stay at 10 s.
 _BACKED_OFF_AFTER: Final = 12.7
 _RETRIES_EVERY: Final = 10.0
 _PATCH_TAKES: Final = 2.0  # seconds; arbitrary
+
+
+def uncounting_annotations(hold: EvictionHold, pod: Pod, *, has_pdb: bool) -> dict[str, str]:
+    """Return the annotations with which the drainer does not count a detached pod beside its replacement."""
+    if hold.drainer is Drainer.CLUSTER_AUTOSCALER:
+        # These do not expire, and a later scale-down would not respect the PDB of a pod that still had them.
+        return {} if has_pdb else {DAEMON_POD: "true", UNCOUNTED: "true"}
+    veto = _format_veto(pod, until=hold.veto_until)
+    return {DO_NOT_DISRUPT: veto} if veto else {}
 
 
 def end_of_veto(hold: EvictionHold, now: float) -> float:
@@ -25,7 +34,7 @@ def end_of_veto(hold: EvictionHold, now: float) -> float:
     return min(until, first + math.ceil((now + _PATCH_TAKES - first) / _RETRIES_EVERY) * _RETRIES_EVERY)
 
 
-def format_veto(pod: Pod, *, until: float) -> str | None:
+def _format_veto(pod: Pod, *, until: float) -> str | None:
     """Return a veto as a duration from the pod's start, so that it ends even if Bayplan dies."""
     if not until or pod.started_at is None:
         return None
@@ -34,7 +43,7 @@ def format_veto(pod: Pod, *, until: float) -> str | None:
 
 def shorter_veto(pod: Pod, *, until: float) -> str | None:
     """Return the new value for Bayplan's own veto on a pod, if that lasts beyond `until`."""
-    old, new = pod.annotations.get(DO_NOT_DISRUPT, ""), format_veto(pod, until=until)
+    old, new = pod.annotations.get(DO_NOT_DISRUPT, ""), _format_veto(pod, until=until)
     seconds = old.removesuffix(OWN_DURATION)
     if new is None or pod.detached is None or seconds == old or not seconds.isdecimal():
         return None

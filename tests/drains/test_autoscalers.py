@@ -1,7 +1,8 @@
-"""The veto that keeps Karpenter from counting a held pod must not keep it from evicting the pod."""
+"""Autoscalers do not count a held pod beside its replacement, and still get to evict it."""
 
 import pytest
 
+from policies.values.drains import DAEMON_POD, UNCOUNTED
 from policies.values.pods import DO_NOT_DISRUPT
 from simulator.drains import SimulatedDrain
 from sources.kube.decode_fields import unix_seconds_or_none
@@ -65,3 +66,22 @@ def test_without_a_leader_the_veto_ends_at_the_deadline_and_no_second_hold_begin
     site.kill_leader()
     site.run(70)
     assert 60 <= drain.took <= 70
+
+
+@pytest.mark.parametrize(
+    ("pdb", "own", "held"),
+    [
+        (None, {}, {DAEMON_POD: "true", UNCOUNTED: "true"}),
+        ({"maxUnavailable": 1}, {}, {}),
+        (None, {DAEMON_POD: "false"}, {DAEMON_POD: "false"}),
+    ],
+)
+def test_cluster_autoscaler_does_not_count_a_pod_without_a_pdb_while_it_is_held(new_site, pdb, own, held):
+    site = new_site().add(pdb=pdb, patch={"spec": {"template": {"metadata": {"annotations": own}}}}).start()
+    site.drain(taint="ToBeDeletedByClusterAutoscaler", timeout=1)
+    site.run(2)
+    (pod,) = site.detached()
+    assert {key: value for key, value in pod["metadata"]["annotations"].items() if "/move" not in key} == held
+    site.run(55)
+    (after,) = site.pods()
+    assert (after["metadata"]["uid"], after["metadata"].get("annotations") or {}) == (pod["metadata"]["uid"], own)
