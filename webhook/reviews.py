@@ -12,6 +12,7 @@ from webhook.routes import Reviewer, Route
 
 _LOG: Final = logging.getLogger("webhook.reviews")
 _LOG_EVERY: Final = 10.0  # seconds; a fault would repeat with every request
+_LONGEST_NAME: Final = 1024  # it is stored, and anybody in the cluster may have sent it
 
 
 class ReviewEndpoint:
@@ -32,7 +33,7 @@ class ReviewEndpoint:
                 request = orjson.loads(body)["request"]
                 uid = request["uid"] if isinstance(request["uid"], str) else ""
                 self._check(request)
-            except (ValueError, KeyError, TypeError):
+            except (ValueError, KeyError, TypeError, AttributeError):
                 return self._allow(uid, "malformed")
             try:
                 return _encode(uid, self._reviewer.review(request))
@@ -43,6 +44,8 @@ class ReviewEndpoint:
         expected, got = ("CREATE", self._route.kind), (request["operation"], request["kind"]["kind"])
         if got != expected:
             raise ValueError(f"expected a review of {expected}, got {got!r:.100}")
+        if len(request["userInfo"].get("username") or "") > _LONGEST_NAME:
+            raise ValueError(f"expected a user name of at most {_LONGEST_NAME} characters")
 
     def _allow(self, uid: str, cause: str) -> bytes:
         self._failures[cause].inc()

@@ -47,7 +47,7 @@ class OwnCertificates:
         self._configurations = configurations
         self._now = now
         self._lifetime = lifetime
-        self._every = min(_POLL_EVERY, lifetime / 50)
+        self._every = min(_POLL_EVERY, lifetime / 60)
         self._newest: Identity | None = None
         self._polls = 0  # in a row that found the newest CA in every bundle
 
@@ -74,7 +74,8 @@ class OwnCertificates:
         self._polls = self._polls + 1 if newest == self._newest and is_known(newest) else 0
         self._newest = newest
         served = self._tls.identity
-        if served is None or not served.is_valid(hosts, self._now()) or self._polls >= _SERVE_AFTER:
+        retired = served is not None and is_known(newest) and not is_known(served)
+        if served is None or retired or not served.is_valid(hosts, self._now()) or self._polls >= _SERVE_AFTER:
             self._tls.present(served := newest)
         was_trusted, self.trusted = self.trusted, is_known(served)
         for path, raw in found.items():

@@ -14,6 +14,7 @@ from typing import Final
 from aiohttp import web
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
+from webhook.pauses import keep_pauses_short
 from webhook.service import WebhookService
 
 _LOG: Final = logging.getLogger("webhook.server")
@@ -35,11 +36,13 @@ class Listeners:
 
 
 async def serve_until_signalled(service: WebhookService, listeners: Listeners) -> None:
-    """Serve until SIGTERM or SIGINT."""
+    """Take over the process, and serve until SIGTERM or SIGINT."""
     stop = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop.set)
+    collecting = asyncio.create_task(keep_pauses_short())
     await serve(service, listeners, stop)
+    collecting.cancel()
 
 
 async def serve(service: WebhookService, listeners: Listeners, stop: asyncio.Event) -> None:
@@ -80,10 +83,13 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
         raise web.HTTPNotFound
     if request.content_type != _JSON:
         raise web.HTTPUnsupportedMediaType
-    async with asyncio.timeout(listeners.read_within):
-        body = await request.read()
+    try:
+        async with asyncio.timeout(listeners.read_within):
+            body = await request.read()  # 413 above 1 MiB
+    except OSError:  # too slow, or gone
+        raise web.HTTPRequestTimeout from None
     response = web.Response(body=endpoint.answer(body), content_type=_JSON)
-    if service.leaving:
+    if service.leaving:  # the API server would keep using its connection, whatever the endpoints say
         response.force_close()
     return response
 

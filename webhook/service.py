@@ -14,7 +14,6 @@ from sources.policy_file import PolicyFile
 from sources.runtime import Clock, Health, SystemClock, supervise
 from webhook.caches import Caches
 from webhook.metrics import StateCollector, WebhookMetrics
-from webhook.pauses import keep_pauses_short
 from webhook.reviews import ReviewEndpoint
 from webhook.rotation import LIFETIME, OwnCertificates
 from webhook.routes import ROUTES, Route
@@ -63,7 +62,6 @@ class WebhookService:
     def start(self) -> None:
         """Start the background threads."""
         self._caches.watch.start(self._stop)
-        self._supervise("garbage", keep_pauses_short)
         self._supervise("policy", self._policy.run)
         self._supervise("certificates", self._keep_certificates)
         for path, notes in self._notes.items():
@@ -87,7 +85,8 @@ class WebhookService:
             return "the certificate has expired"
         if not self._certificates.trusted:
             return "the certificate's CA is not in the caBundle"
-        return None if watch.synced else "the caches are not synced"
+        # A blind replica would let evictions pass that the other one holds.
+        return "the caches are not synced" if watch.troubles() else None
 
     def troubles(self) -> list[str]:
         """Return everything that is wrong, whether or not it makes the replica unready."""

@@ -212,6 +212,7 @@ volumeattachments VolumeAttachment cluster status
 _ADMISSION = """
 validatingadmissionpolicies ValidatingAdmissionPolicy cluster status
 validatingadmissionpolicybindings ValidatingAdmissionPolicyBinding cluster
+validatingwebhookconfigurations ValidatingWebhookConfiguration cluster
 """
 _BAYPLAN = """
 evictionrecords EvictionRecord

@@ -36,7 +36,7 @@ def undocumented(options: Iterable[click.Parameter], page: str) -> list[str]:
     rows = page.splitlines()
     missing = []
     for option in options:
-        if not isinstance(option, click.Option) or option.name == "help":
+        if not isinstance(option, click.Option) or option.name == "help" or option.hidden:
             continue
         variables = [option.envvar] if isinstance(option.envvar, str) else list(option.envvar or ())
         default = str(option.default) if isinstance(option.default, str | int | Path) and option.default else ""
@@ -53,14 +53,14 @@ def test_every_shared_option_stands_on_the_page_with_variables_and_default() -> 
     assert undocumented(bare.params, PAGE) == []
 
 
-@pytest.mark.parametrize("name", ["extender", "descheduler"])
-def test_every_option_of_a_service_stands_in_its_own_table_or_the_shared_one(name: str) -> None:
+@pytest.mark.parametrize(("name", "verb"), [("extender", "run"), ("descheduler", "run"), ("webhook", "serve")])
+def test_every_option_of_a_service_stands_in_its_own_table_or_the_shared_one(name: str, verb: str) -> None:
     service = main.get_command(click.Context(main), name)
     shared = PAGE.partition("### ")[0]
-    own = PAGE.partition(f"### `bayplan {name} run`")[2].partition("\n##")[0]
+    own = PAGE.partition(f"### `bayplan {name} {verb}`")[2].partition("\n##")[0]
 
     assert isinstance(service, click.Group)
-    assert undocumented(service.commands["run"].params, shared + own) == []
+    assert undocumented(service.commands[verb].params, shared + own) == []
 
 
 @pytest.mark.parametrize("name", ["plan solve", "snapshot save", "policy check"])

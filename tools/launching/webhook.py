@@ -6,6 +6,8 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import Final
 
+import yaml
+
 from controlplane import objects
 from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane
@@ -23,6 +25,7 @@ _SECRETS: Final = f"/api/v1/namespaces/{OWN}/secrets"
 SECRET: Final = f"{_SECRETS}/bayplan-webhook-tls"
 _ACCOUNT: Final = "bayplan-webhook"
 _COMPONENT: Final = DEPLOY / "components/drains"
+_INSTALLED: Final = ("crd", "rbac", "certificates-fence", "certificates-rbac")
 _NUMBERS: Final = itertools.count(1)
 
 
@@ -60,7 +63,7 @@ class Webhook:
 @contextmanager
 def drains_installed(plane: ControlPlane) -> Iterator[None]:
     """Within the block, the cluster has the CRD and the shipped rights for drains. Those for surges are separate."""
-    manifests = [f"--filename={_COMPONENT / name}.yaml" for name in ("crd", "rbac", "certificates-rbac")]
+    manifests = [f"--filename={_COMPONENT / name}.yaml" for name in _INSTALLED]
     cluster_objects.install(plane)
     plane.kubectl("apply", *manifests)
     try:
@@ -89,7 +92,7 @@ def serving(
     ]
     with ExitStack() as stack:
         forwarder = stack.enter_context(Forwarder(run.port(name), [run.port(one.name) for one in processes]))
-        plane.admin.create(_SECRETS, {"metadata": {"name": SECRET.rpartition("/")[2]}})
+        plane.admin.create(_SECRETS, _read_shipped("certificates-secret"))
         stack.callback(plane.admin.delete, SECRET)
         plane.admin.create(_CONFIGURATIONS, _configuration(f"https://127.0.0.1:{run.port(name)}"))
         stack.callback(plane.admin.delete, CONFIGURATION)
@@ -103,16 +106,13 @@ def serving(
         yield webhook
 
 
+def _read_shipped(name: str) -> Object:
+    shipped: Object = yaml.safe_load((_COMPONENT / f"{name}.yaml").read_text())
+    return shipped
+
+
 def _configuration(url: str) -> Object:
-    others = {"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": [OWN, "kube-system"]}
-    hook = {
-        "name": "evictions.bayplan.dev",
-        "clientConfig": {"url": f"{url}/evictions"},
-        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/eviction"]}],
-        "namespaceSelector": {"matchExpressions": [others]},
-        "admissionReviewVersions": ["v1"],
-        "failurePolicy": "Ignore",
-        "sideEffects": "NoneOnDryRun",
-        "timeoutSeconds": 3,
-    }
-    return {"metadata": {"name": "bayplan-drains"}, "webhooks": [hook]}
+    shipped = _read_shipped("webhook-configuration")
+    for hook in shipped["webhooks"]:
+        hook["clientConfig"] = {"url": url + hook["clientConfig"]["service"]["path"]}
+    return shipped

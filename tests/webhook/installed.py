@@ -1,0 +1,23 @@
+"""The shipped Secret, configuration and rights of the webhook, for a simulated API server."""
+
+from base64 import b64decode
+
+from simulator.kube.rbac import rights_of
+from simulator.services import OWN
+from tests.manifests import DEPLOY, documents
+from webhook.routes import ROUTES
+
+HOST = f"bayplan-webhook.{OWN}.svc"
+CONFIGURATION = ROUTES[0].configuration
+EMPTY_SECRET, NO_BUNDLE = "certificates-secret", "webhook-configuration"
+
+
+def shipped(*names):
+    return [one for name in names for one in documents(DEPLOY / f"components/drains/{name}.yaml")]
+
+
+RIGHTS = rights_of(shipped("rbac", "certificates-rbac"), namespace=OWN, account="bayplan-webhook")
+
+
+def bundle(server):
+    return b64decode(server.request("GET", CONFIGURATION).body["webhooks"][0]["clientConfig"].get("caBundle", ""))

@@ -1,0 +1,237 @@
+"""The listeners over real sockets, in front of a simulated cluster."""
+
+import asyncio
+import json
+import os
+import signal
+import socket
+import ssl
+import threading
+import time
+from contextlib import ExitStack, closing, contextmanager
+from dataclasses import replace
+from http.client import HTTPConnection
+from pathlib import Path
+
+import pytest
+import yaml
+from click.testing import CliRunner
+
+from bayplan import cli
+from controlplane import waiting
+from controlplane.processes import RunSandbox
+from launching.services import AdminClient, Launch
+from simulator.services import OWN
+from sources.policy_file import PolicyFile
+from tests.drains.site import POLICY, DrainSite
+from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
+from webhook import notes
+from webhook.certificates import issue_identity
+from webhook.evictions import EvictionReviewer
+from webhook.routes import ROUTES
+from webhook.server import Listeners, serve
+from webhook.service import WebhookService, WebhookSettings
+
+JSON = {"Content-Type": "application/json"}
+
+
+def review(name="bayplan-probe", **changes):
+    request = {"uid": "call-1", "operation": "CREATE", "kind": {"kind": "Eviction"}, "userInfo": {"username": "ops"}}
+    pod = {"namespace": "default", "name": name, "dryRun": name == "bayplan-probe"}
+    return json.dumps({"request": request | pod | changes})
+
+
+def connect(port, authority, *credentials):
+    context = ssl.create_default_context(cadata=authority.decode())
+    if credentials:
+        context.load_cert_chain(*credentials)
+    context.verify_flags |= ssl.VERIFY_X509_STRICT
+    context.verify_flags |= 0x200000  # OpenSSL's NO_CHECK_TIME: the cluster's clock is simulated
+    connection = HTTPConnection("127.0.0.1", port)
+    connection.sock = context.wrap_socket(socket.create_connection(("127.0.0.1", port), 10), server_hostname=HOST)
+    return closing(connection)
+
+
+def ask(connection, body, path="/evictions"):
+    connection.request("POST", f"{path}?timeout=3s", body, JSON)
+    return json.load(connection.getresponse())["response"]
+
+
+def write_files(folder):
+    identity = issue_identity([HOST], now=time.time(), lifetime=1e9)
+    (folder / "tls.crt").write_bytes(identity.certificate)
+    (folder / "tls.key").write_bytes(identity.key)
+    return identity
+
+
+class Served:
+    """A replica in a thread of this process."""
+
+    def __init__(self, stack, settings):
+        run, self.site = stack.enter_context(RunSandbox()), DrainSite().add()
+        self.server = stack.enter_context(closing(self.site.cluster)).server
+        self.site.run(15)
+        self.server.put(*shipped(EMPTY_SECRET, NO_BUNDLE))
+        self.port, admin = run.port("tls"), run.port("admin")
+        self.admin = stack.enter_context(closing(AdminClient(f"http://127.0.0.1:{admin}")))
+        policy = PolicyFile(run.write("policy.yaml", yaml.safe_dump(POLICY)))
+        settings = WebhookSettings(namespace=OWN, clock=self.server.clock, **settings)
+        self.service = WebhookService(self.server.connect("webhook", RIGHTS), policy, settings)
+        self.listeners = Listeners(host="127.0.0.1", port=self.port, admin_port=admin, linger=0, read_within=1)
+
+    def connect(self):
+        """Connect as the API server would."""
+        return connect(self.port, bundle(self.server))
+
+
+@contextmanager
+def serving(**settings):
+    with ExitStack() as stack, closing(asyncio.new_event_loop()) as loop:
+        stack.enter_context(pytest.MonkeyPatch.context()).setattr(notes, "_IDLE", 0.05)
+        served, stop = Served(stack, settings), asyncio.Event()
+        thread = threading.Thread(target=loop.run_until_complete, args=[serve(served.service, served.listeners, stop)])
+        thread.start()
+        try:
+            waiting.wait_until(lambda: served.service.why_unready() is None, "readiness", seen=served.service.troubles)
+            yield served
+        finally:
+            loop.call_soon_threadsafe(stop.set)
+            thread.join()
+
+
+def faulty_reviewer(api, caches, *, clock, registry):
+    reviewer = EvictionReviewer(api, caches, clock=clock, registry=type(registry)())
+    reviewer.review = lambda _: 1 / 0
+    return reviewer
+
+
+@pytest.fixture(scope="module")
+def served():
+    with serving(routes=[*ROUTES, replace(ROUTES[0], path="/faulty", reviewer=faulty_reviewer)]) as made:
+        yield made
+
+
+def test_eviction_is_held_and_noted_on_a_kept_connection(served):
+    with served.connect() as connection:
+        answers = [ask(connection, review(*served.site.names())) for _ in range(2)]
+
+    assert [(one["uid"], one["allowed"], one["status"]["code"]) for one in answers] == [("call-1", False, 429)] * 2
+    assert [one.caller for one in waiting.wait_until(served.site.holds, "the hold")] == ["ops"]
+    assert served.admin.metric("bayplan_webhook_review_seconds_count", path="/evictions") >= 2
+    assert served.admin.readyz() == {"ready": True, "reason": "", "troubles": []}
+
+
+MALFORMED = [
+    *("", "{", "[]", '{"request": null}'),
+    review(operation="DELETE"),
+    review(kind={"kind": "Pod"}),
+    review(userInfo=None),
+    review(userInfo={"username": "x" * 2000}),
+    review(object="text"),
+]
+
+
+@pytest.mark.parametrize("body", MALFORMED, ids=range(len(MALFORMED)))
+def test_malformed_review_is_allowed_and_counted(served, body):
+    before = served.admin.metric("bayplan_webhook_failed_reviews_total")
+
+    with served.connect() as connection:
+        assert ask(connection, body)["allowed"]
+
+    assert served.admin.metric("bayplan_webhook_failed_reviews_total") == before + 1
+
+
+def test_fault_of_a_reviewer_allows_the_request(served):
+    with served.connect() as connection:
+        assert ask(connection, review(), "/faulty") == {"allowed": True, "uid": "call-1"}
+
+
+@pytest.mark.parametrize(
+    ("path", "size", "headers", "status"),
+    [("/metrics", 1, JSON, 404), ("/evictions", 1, {}, 415), ("/evictions", 2**20 + 1, JSON, 413)],
+)
+def test_what_is_no_review_is_turned_away(served, path, size, headers, status):
+    with served.connect() as connection:
+        connection.request("POST", path, b" " * size, headers)
+        with connection.getresponse() as response:
+            assert response.status == status
+
+
+def test_slow_clients_hold_up_nobody_and_time_out(served):
+    with ExitStack() as stack:
+        silent = [stack.enter_context(socket.create_connection(("127.0.0.1", served.port), 10)) for _ in range(20)]
+        halting = stack.enter_context(served.connect())
+        halting.request("POST", "/evictions", "{", JSON | {"Content-Length": "2"})
+
+        with served.connect() as connection:
+            assert ask(connection, review())["status"]["message"].startswith("probe answered")
+
+        assert stack.enter_context(halting.getresponse()).status == 408
+        assert {one.recv(1) for one in silent} == {b""}
+        halting.send(b"}")
+
+
+def test_tls_dir_is_reloaded_and_a_broken_pair_is_ignored(tmp_path):
+    old = write_files(tmp_path)
+    with serving(tls_dir=tmp_path) as served:
+        (tmp_path / "tls.key").write_text("half")
+        waiting.wait_until(served.service.troubles, "the broken key to be noticed")
+        with connect(served.port, old.authority) as before:
+            new = write_files(tmp_path)
+            served.service._certificates.refresh()
+
+            with connect(served.port, new.authority) as after:
+                assert ask(before, review()) == ask(after, review())
+        assert not bundle(served.server)
+
+
+def test_client_ca_turns_away_a_caller_without_a_certificate():
+    files = Path(__file__).parents[1] / "extender/tls"
+
+    with serving(client_ca=files / "client-ca.pem") as served:
+        with pytest.raises((ssl.SSLError, ConnectionError)), served.connect() as connection:
+            ask(connection, review())
+        with connect(served.port, bundle(served.server), files / "client.pem", files / "client-key.pem") as connection:
+            assert ask(connection, review())["status"]["code"] == 429
+
+
+def test_closing_writes_the_last_notes():
+    with serving() as served:
+        served.service.close()
+        with served.connect() as connection:
+            ask(connection, review(*served.site.names()))
+        assert not served.site.holds()
+
+        served.service.close()
+
+        assert served.site.holds()
+
+
+def test_process_without_an_api_server_is_unready_allows_evictions_and_lingers():
+    with RunSandbox() as run:
+        authority = write_files(run.folder).authority
+        kubeconfig = {
+            "clusters": [{"name": "one", "cluster": {"server": f"http://127.0.0.1:{run.port('nobody')}"}}],
+            "users": [{"name": "one", "user": {}}],
+            "contexts": [{"name": "one", "context": {"cluster": "one", "user": "one"}}],
+            "current-context": "one",
+        }
+        file, options = run.write("kubeconfig", json.dumps(kubeconfig)), (f"--tls-dir={run.folder}", "--linger=2")
+        launch = Launch(run=run, kind="webhook", name="one", policy=POLICY, kubeconfig=file, options=options)
+        (program := launch.program()).start()
+        waiting.wait_until(waiting.http_ok(f"{launch.admin}/healthz"), "the process", seen=program.tail)
+
+        with closing(AdminClient(launch.admin)) as admin:
+            waiting.wait_until(lambda: admin.readyz()["reason"] == "the caches are not synced", "the certificate")
+            os.kill(program.pid, signal.SIGTERM)
+            waiting.wait_until(lambda: admin.readyz()["reason"] == "shutting down", "the signal")
+        with connect(run.port("one"), authority) as connection:
+            assert ask(connection, review("web"))["allowed"]
+            assert connection.sock is None
+        assert program.wait_ended() == 0
+
+
+def test_ports_must_differ():
+    result = CliRunner().invoke(cli.main, ["webhook", "serve", "--port=8080"])
+
+    assert (result.exit_code, "must differ" in result.output) == (2, True)
