@@ -65,8 +65,9 @@ async def _listening(
     handler: _Handler, listeners: Listeners, port: int, tls: ssl.SSLContext | None
 ) -> AsyncIterator[None]:
     server = web.Server(handler, access_log=None, keepalive_timeout=_IDLE_FOR, auto_decompress=False)
+    handshake = None if tls is None else listeners.read_within
     listener = await asyncio.get_running_loop().create_server(
-        server, listeners.host, port, ssl=tls, backlog=1024, ssl_handshake_timeout=tls and listeners.read_within
+        server, listeners.host, port, ssl=tls, backlog=1024, ssl_handshake_timeout=handshake
     )
     try:
         yield
