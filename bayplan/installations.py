@@ -41,6 +41,7 @@ _REPORT: Final = _Trace(f"/apis/{custom_resources.API_VERSION}", "deschedulerrep
 _WORKLOADS: Final = (
     _Trace("/apis/apps/v1", "deployments", _DESCHEDULER),
     _Trace("/apis/batch/v1", "cronjobs", _DESCHEDULER),
+    _Trace("/apis/apps/v1", "deployments", "bayplan-webhook"),  # it holds evictions by itself, and obeys a pause
 )
 
 
@@ -88,7 +89,7 @@ def find_installations(api: KubeApi, namespace: str, *, read_only: bool = False)
 
 
 def _still_runs(api: KubeApi, namespace: str) -> bool:
-    """Return whether a descheduler without the usual ServiceAccount has a workload that starts it, or leads now."""
+    """Return whether an installation without the usual ServiceAccount has a workload, or a leader."""
     return any(_exists(api, one, namespace) for one in _WORKLOADS) or has_leader(api, namespace, SystemClock())
 
 

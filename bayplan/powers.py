@@ -99,6 +99,12 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
         ["scope.enrolment"] * scope.enrolment,
         f"new pods of labelled namespaces get {SECOND_SCHEDULER}",
     )
+    yield _power(
+        "drains",
+        mode,
+        ["drains.enabled"] * policy.drains.enabled,
+        "other callers' evictions wait while a second copy of the pod starts",
+    )
 
 
 def _has_signals(rule: Rule, policy: Policy) -> bool:
@@ -119,7 +125,7 @@ def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, An
 def _needed(policy: Policy) -> list[Right]:
     needs = {
         _EVICT: policy.eviction.mode == "enforce",
-        _DETACH: policy.eviction.surge.enabled,  # also while observing, to give pods back
+        _DETACH: policy.eviction.surge.enabled or policy.drains.enabled,  # also while observing, to give pods back
         _UNSTRAND: policy.scope.enrolment,
         _NOMINATE: policy.plan.nominate,
         _CLOSE: policy.consolidates,

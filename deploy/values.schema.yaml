@@ -66,6 +66,15 @@ properties:
   enrolment: {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
   page: &switch {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
   consolidation: *switch
+  drains:
+    type: object
+    additionalProperties: false
+    properties:
+      enabled: {type: boolean}
+      certManager: {type: boolean}
+      port: {type: integer, minimum: 1024, maximum: 65534}
+      hostNetwork: {type: boolean}
+      <<: *workload
   diagnosticsAccess: {enum: [loopback, any]}
   fixedUser: {type: boolean}
   criticalPodsQuota: {type: boolean}

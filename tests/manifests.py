@@ -7,6 +7,7 @@ import copy
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
+from typing import cast
 
 import yaml
 
@@ -15,6 +16,7 @@ from simulator.kube.rbac import Rights, rights_of
 
 DEPLOY = Path(__file__).resolve().parents[1] / "deploy"
 LAYOUTS = ("base", "overlays/control-plane-host", "overlays/service", "overlays/descheduler-deployment")
+FOR_DRAINS = ("descheduler-deployment", "surge", "surge-extended", "drains")
 NAMESPACE = "bayplan-system"
 EXTENDER_WORKLOADS = {
     "base": ("Deployment", "bayplan-scheduler"),
@@ -39,9 +41,12 @@ def _parsed(text: str) -> list[Raw]:
     return [raw for raw in yaml.load_all(text, yaml.CSafeLoader) if raw is not None]
 
 
-def rendered(layout: str) -> list[Raw]:
-    """Return the objects of a layout."""
-    return list(_folder(DEPLOY / layout, []).values())
+def rendered(layout: str, *components: str) -> list[Raw]:
+    """Return the objects of a layout, with components of deploy/components added."""
+    objects = _folder(DEPLOY / layout, [])
+    for name in components:
+        objects = _folder(DEPLOY / "components" / name, list(objects.values()))
+    return list(objects.values())
 
 
 def find(layout: str, kind: str, name: str) -> Raw:
@@ -106,7 +111,10 @@ def _folder(folder: Path, below: list[Raw]) -> Objects:
         generated = _config_map(folder, generator)
         objects[identity(generated)] = generated
     for patch in kustomization.get("patches", ()):
-        _apply(patch, objects)
+        if "path" in patch:  # ours replace whole objects
+            objects |= {identity(raw): raw for raw in documents(folder / patch["path"])}
+        else:
+            _apply(patch, objects)
     for component in kustomization.get("components", ()):
         objects = _folder(folder / component, list(objects.values()))
     images = {image["name"]: image["newTag"] for image in kustomization.get("images", ())}
@@ -146,6 +154,8 @@ def _apply_step(step: Raw, raw: Raw) -> None:
             assert raw[last] == step["value"]
         case "remove":
             del raw[last]
+        case "add" if last == "-":
+            cast("list[object]", raw).append(step["value"])
         case _:
             raw[last] = step["value"]
 

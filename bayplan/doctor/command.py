@@ -11,6 +11,8 @@ import click
 from bayplan.doctor import (
     consolidation,
     crds,
+    drain_probe,
+    drains,
     enrolment,
     installation,
     pods,
@@ -25,7 +27,7 @@ from bayplan.doctor import (
     versions,
 )
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
-from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, InstallationReader
+from bayplan.doctor.installation import DESCHEDULER, EXTENDER, SCHEDULER, WEBHOOK, InstallationReader
 from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option, output_option
 from bayplan.policy import checked_prometheus_url
@@ -41,7 +43,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "installation": (installation.check_installed, versions.check_scheduler_version),
     "crds": (crds.check_crds,),
     "policy": (installation.check_policy,),
-    "rights": tuple(partial(rights.check_rights, service=name) for name in (SCHEDULER, EXTENDER, DESCHEDULER)),
+    "rights": tuple(partial(rights.check_rights, service=name) for name in (SCHEDULER, EXTENDER, DESCHEDULER, WEBHOOK)),
     "extender": (services.check_extender, services.check_extender_policy),
     "scheduler": (
         scheduler.check_entries,
@@ -74,6 +76,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         rules.check_rule_scopes,
     ),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
+    "drains": (drains.check_component, drains.check_fences, drain_probe.check_calls, drains.check_holds),
 }
 
 # These concern the extender, its scheduler and its signals, which the descheduler alone does without.

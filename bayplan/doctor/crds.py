@@ -18,7 +18,8 @@ from sources.signals.reader import first_and_count
 
 OUTLINES: Final = Path(__file__).with_name("crds.json")
 _VERSION: Final = API_VERSION.partition("/")[2]
-_APPLY: Final = "kubectl apply -f deploy/common/crds  # use the same release as this command"
+_OF_DRAINS: Final = "evictionholds.bayplan.dev"
+_DRAINS_FILE: Final = "components/drains/crd.yaml"
 
 
 def outline(version: Raw) -> list[str]:
@@ -42,8 +43,9 @@ def _served(crd: Raw) -> dict[str, Raw]:
 
 
 def render(folder: Path) -> str:
-    """Return the content of `crds.json` for a folder of CRDs."""
-    crds = [yaml.safe_load(file.read_text(encoding="utf-8")) for file in sorted(folder.glob("*.yaml"))]
+    """Return the content of `crds.json` for deploy/common/crds, and the CRD of the component `drains`."""
+    files = [*sorted(folder.glob("*.yaml")), folder.parents[1] / _DRAINS_FILE]
+    crds = [yaml.safe_load(file.read_text(encoding="utf-8")) for file in files]
     return json.dumps({crd["metadata"]["name"]: outline(_served(crd)[_VERSION]) for crd in crds}, indent=1) + "\n"
 
 
@@ -53,14 +55,18 @@ def check_crds(installation: InstallationReader) -> Iterator[Finding]:
     Fields are compared, because releases add fields without changing the API version.
     """
     for name, expected in json.loads(OUTLINES.read_text(encoding="utf-8")).items():
+        if name == _OF_DRAINS and not installation.webhooks:
+            continue
+        source = _DRAINS_FILE if name == _OF_DRAINS else "common/crds"
+        fix = f"kubectl apply -f deploy/{source}  # use the same release as this command"
         crd = installation.find(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
         if crd is None:
-            yield error(f"CRD {name} is not installed", _APPLY)
+            yield error(f"CRD {name} is not installed", fix)
         elif _VERSION not in (served := _served(crd)):
-            yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", _APPLY)
+            yield error(f"CRD {name} serves {', '.join(served) or 'no version'}; Bayplan uses {_VERSION}", fix)
         elif missing := sorted(set(expected) - set(outline(served[_VERSION]))):
             lacks = f"it lacks {first_and_count(missing)}, so the API server drops or rejects such values"
-            yield error(f"CRD {name} is of another release: {lacks}", _APPLY)
+            yield error(f"CRD {name} is of another release: {lacks}", fix)
         elif extra := sorted(set(outline(served[_VERSION])) - set(expected)):
             yield warning(
                 f"CRD {name} is newer than this command: it has {first_and_count(extra)}",

@@ -6,6 +6,7 @@ Services are recognised by their command lines, not by object names, so that eve
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import pairwise
 from pathlib import Path, PurePosixPath
 from typing import Any, Final, TypeAlias
 
@@ -27,6 +28,7 @@ Raw: TypeAlias = Mapping[str, Any]
 EXTENDER: Final = "extender"
 DESCHEDULER: Final = "descheduler"
 SCHEDULER: Final = "kube-scheduler"
+WEBHOOK: Final = "webhook"
 REAPPLY: Final = "apply the manifests: kubectl apply -k YOUR-OVERLAY, or helm upgrade --install"
 _RUN_AS_LOOP: Final = (
     "run the descheduler continuously: with Helm, set `descheduler.kind: Deployment`\n"
@@ -67,11 +69,13 @@ class InstalledContainer:
 
     @property
     def service(self) -> str | None:
-        """The service that the container runs: `EXTENDER`, `DESCHEDULER` or `SCHEDULER`."""
+        """The service that the container runs: `EXTENDER`, `DESCHEDULER`, `SCHEDULER` or `WEBHOOK`."""
         if not self.words:  # the image's own command
             return self.spec["name"] if self.spec["name"] in {EXTENDER, DESCHEDULER} else None
         if PurePosixPath(self.words[0]).name == SCHEDULER:
             return SCHEDULER
+        if (WEBHOOK, "serve") in pairwise(self.words):
+            return WEBHOOK
         return next((name for name in (EXTENDER, DESCHEDULER) if f" {name} run" in " ".join(("", *self.words))), None)
 
     @property
@@ -139,7 +143,7 @@ class InstallationReader:
 
     @cached_property
     def containers(self) -> list[InstalledContainer]:
-        """The containers in Bayplan's namespace that run the extender, descheduler or scheduler."""
+        """The containers in Bayplan's namespace that run the extender, descheduler, scheduler or webhook."""
         found = []
         for kind, api_version in _WORKLOADS.items():
             for raw in self.items(api_version, f"{kind}s"):
@@ -147,6 +151,16 @@ class InstallationReader:
                 specs = (*pod["containers"], *pod.get("initContainers", ()))
                 found += [InstalledContainer(kind=kind, workload=raw, pod_spec=pod, spec=one) for one in specs]
         return [one for one in found if one.service]
+
+    @property
+    def webhooks(self) -> list[InstalledContainer]:
+        """The containers that run the webhook."""
+        return [one for one in self.containers if one.service == WEBHOOK]
+
+    @property
+    def serves_drains(self) -> bool:
+        """Whether the webhook is installed, and the policy enables drains."""
+        return bool(self.webhooks) and self.policy.drains.enabled
 
     def running(self, *services: str) -> list[InstalledContainer]:
         """Return the containers that run the given services, or raise `CannotCheckError` if there are none."""
@@ -224,9 +238,11 @@ class InstallationReader:
     def is_standalone(self) -> bool:
         """Whether the descheduler runs alone, under a policy that needs no extender."""
         try:
-            return {one.service for one in self.containers} == {DESCHEDULER} and not self.policy.needs_extender
+            services = {one.service for one in self.containers} - {WEBHOOK}
+            alone = services == {DESCHEDULER} and not self.policy.needs_extender
         except (CannotCheckError, ApiError):  # other checks report these
             return False
+        return alone
 
     @cached_property
     def _listed(self) -> Cluster:

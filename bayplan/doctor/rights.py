@@ -18,15 +18,21 @@ from bayplan.doctor.installation import (
     EXTENDER,
     REAPPLY,
     SCHEDULER,
+    WEBHOOK,
     InstallationReader,
     InstalledContainer,
 )
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
+from sources.kube.fence import FENCE
+from sources.kube.leases import PAUSE
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
+from sources.kube.workload_index import INDEXED_KINDS
 
 _REVIEWS: Final = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
 _LEASES: Final = "leases.coordination.k8s.io"
+_HOLDS: Final = "evictionholds.bayplan.dev"
+_ADMISSION: Final = "admissionregistration.k8s.io"
 _PARALLEL: Final = 8
 
 
@@ -113,6 +119,21 @@ def _enrolment_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
     yield from (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
 
 
+def _drain_rights(own: str) -> Iterator[NeededRight]:
+    yield NeededRight("get", "nodes")
+    yield NeededRight("get", f"validatingadmissionpolicies.{_ADMISSION}", name=FENCE)
+    yield from _rights("get list watch patch delete", _HOLDS, namespace=own)
+
+
+def _webhook_rights(container: InstalledContainer, own: str) -> Iterator[NeededRight]:
+    yield from _rights("list watch", *(_resource(kind.path) for kind in INDEXED_KINDS))
+    yield from _rights("get list watch create patch", _HOLDS, namespace=own)
+    yield from _rights("list watch", _LEASES, namespace=own, name=PAUSE)
+    if not container.option("--tls-dir"):
+        yield from _rights("get patch", "secrets", namespace=own, name="bayplan-webhook-tls")
+        yield from _rights("get patch", f"validatingwebhookconfigurations.{_ADMISSION}", name="bayplan-drains")
+
+
 def _election_rights(namespace: str, lease: str) -> list[NeededRight]:
     return [NeededRight("create", _LEASES, namespace), *_rights("get update", _LEASES, namespace=namespace, name=lease)]
 
@@ -138,6 +159,8 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
         return _scheduler_rights(installation, container)
     if container.service == EXTENDER:
         return extender_rights(installation.policy, installation.namespace)
+    if container.service == WEBHOOK:
+        return _webhook_rights(container, installation.namespace)
     groups = (path_of(installation.api, kind) for kind in DESCHEDULER_KINDS if kind.path.endswith("/podgroups"))
     used = [
         path
@@ -149,12 +172,13 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
     return chain(
         descheduler_rights(policy, own, once="--once" in container.words, optional=used),
         _enrolment_rights(policy, own) if enrols else (),
+        _drain_rights(own) if installation.serves_drains else (),
     )
 
 
 def check_rights(installation: InstallationReader, *, service: str) -> Iterator[Finding]:
     """Report the permissions that a service's ServiceAccounts lack."""
-    for container in installation.running(EXTENDER, DESCHEDULER, SCHEDULER):
+    for container in installation.running(EXTENDER, DESCHEDULER, SCHEDULER, WEBHOOK):
         if container.service != service:
             continue
         account, needed = container.account, list(dict.fromkeys(_needed(installation, container)))

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from bayplan.doctor.findings import Finding, error, note, unchecked, warning
-from bayplan.doctor.installation import DESCHEDULER, EXTENDER, InstallationReader, InstalledContainer, Raw
+from bayplan.doctor.installation import DESCHEDULER, EXTENDER, WEBHOOK, InstallationReader, InstalledContainer, Raw
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.doctor.signals import about_signals, written_at
 from bayplan.exits import Exit
@@ -33,6 +33,11 @@ def _condition(raw: Raw, kind: str, status: str = "True") -> Raw | None:
     return next((one for one in conditions if (one["type"], one["status"]) == (kind, status)), None)
 
 
+def is_ready(pod: Raw) -> bool:
+    """Return whether a pod is Ready."""
+    return _condition(pod, "Ready") is not None
+
+
 def _age(installation: InstallationReader, raw: Raw) -> float:
     return installation.clock.now() - unix_seconds(raw["metadata"]["creationTimestamp"])
 
@@ -47,7 +52,7 @@ def _pod_troubles(pod: Raw) -> Iterator[str]:
             yield f"container {name} waits: {waiting.get('reason')} {waiting.get('message', '')}".rstrip()
         ended = state.get("terminated") or status.get("lastState", {}).get("terminated")
         if ended and ended["exitCode"] and not status.get("ready"):
-            meaning = _EXIT_CODES.get(ended["exitCode"]) if name in {EXTENDER, DESCHEDULER} else None
+            meaning = _EXIT_CODES.get(ended["exitCode"]) if name in {EXTENDER, DESCHEDULER, WEBHOOK} else None
             yield f"container {name} exited with {ended['exitCode']} ({meaning or ended.get('reason', 'Error')})"
 
 
@@ -60,7 +65,8 @@ def _on_lost_node(pod: Raw) -> bool:
     return bool(marked) and not pod["spec"].get("readinessGates")
 
 
-def _check_pods(installation: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
+def check_pods(installation: InstallationReader, container: InstalledContainer) -> Iterator[Finding]:
+    """Report a Deployment or DaemonSet that has no pods, and each pod that is not Ready."""
     pods = installation.pods_of(container)
     if container.workload["spec"].get("replicas") == 0:
         yield error(f"{container} is scaled to 0", f"{installation.kubectl} scale {container} --replicas=2")
@@ -79,7 +85,7 @@ def _check_pods(installation: InstallationReader, container: InstalledContainer)
             yield error(
                 f"pod {name} is not Ready because its node {node} is not Ready", f"kubectl describe node {node}"
             )
-        elif not _condition(pod, "Ready"):
+        elif not is_ready(pod):
             yield error(
                 "\n".join((f"pod {name} is {pod['status'].get('phase')} and not Ready", *_pod_troubles(pod))),
                 f"{installation.kubectl} describe pod {name}\n{installation.kubectl} logs {name} --all-containers",
@@ -89,8 +95,8 @@ def _check_pods(installation: InstallationReader, container: InstalledContainer)
 def check_extender(installation: InstallationReader) -> Iterator[Finding]:
     """Find replicas that do not run, do not answer or are not ready."""
     for container in installation.running(EXTENDER):
-        yield from _check_pods(installation, container)
-        running = {pod["metadata"]["name"] for pod in installation.pods_of(container) if _condition(pod, "Ready")}
+        yield from check_pods(installation, container)
+        running = {pod["metadata"]["name"] for pod in installation.pods_of(container) if is_ready(pod)}
         if unknown := sorted(running - {one.name for one in installation.replicas}):
             yield unchecked(
                 f"the admin port of {', '.join(unknown)} was not found",
@@ -155,7 +161,7 @@ def check_extender_policy(installation: InstallationReader) -> Iterator[Finding]
 def check_descheduler(installation: InstallationReader) -> Iterator[Finding]:
     """Report a descheduler that is not running: its CronJob is suspended or failing, or its pods are down."""
     for container in installation.running(DESCHEDULER):
-        yield from (_check_cron_job if container.kind == "cronjob" else _check_pods)(installation, container)
+        yield from (_check_cron_job if container.kind == "cronjob" else check_pods)(installation, container)
 
 
 def _owned_by(raw: Raw, owner: Raw) -> bool:

@@ -28,19 +28,21 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
     """
     policy = installation.policy
     namespaces = policy.scope.namespaces.include or ("",)
+    surges = policy.eviction.surge.enabled or installation.serves_drains
+    loss = (
+        "eviction.surge is on, but single replicas cannot move"
+        if policy.eviction.surge.enabled
+        else "drains.enabled is true, but no replacement can start first"
+    )
     for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
         needed = [NeededRight("patch", "pods", namespace) for namespace in namespaces]
-        if policy.eviction.surge.enabled:
+        if surges:
             needed += [NeededRight("list", resource, namespace) for resource in _LISTED for namespace in namespaces]
         granted = {right for right in needed if is_allowed(installation, account, right)}
         missing = dict.fromkeys(f"{right.verb} {right.resource}" for right in needed if right not in granted)
-        if missing and policy.eviction.surge.enabled:
+        if missing and surges:
             finding = error if policy.eviction.mode == "enforce" else warning
-            yield finding(
-                f"eviction.surge is on, but single replicas cannot move: "
-                f"{account} is not allowed to {', '.join(missing)}",
-                _INSTALL,
-            )
+            yield finding(f"{loss}: {account} is not allowed to {', '.join(missing)}", _INSTALL)
         rollouts = (NeededRight("list", "rollouts.argoproj.io", namespace) for namespace in namespaces)
         if policy.eviction.surge.covers(ROLLOUT) and not all(
             is_allowed(installation, account, one) for one in rollouts
@@ -51,7 +53,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
         if any(right.verb == "patch" for right in granted) and (
             why := why_unfenced(installation, account, fence=FENCE)
         ):
-            finding = error if policy.eviction.surge.enabled else warning
+            finding = error if surges else warning
             yield finding(f"{account} may patch any field of a pod, even its image: {why}", f"{_INSTALL}, unchanged")
 
 
@@ -96,15 +98,17 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
                 return
 
 
-def why_unfenced(installation: InstallationReader, account: str, *, fence: str) -> str | None:
+def why_unfenced(
+    installation: InstallationReader, account: str, *, fence: str, fenced: str = _FENCED_ACCOUNT
+) -> str | None:
     """Return why the ValidatingAdmissionPolicy named `fence` does not restrict an account, or None if it does."""
     if installation.find(f"{_ADMISSION}/validatingadmissionpolicies/{fence}") is None:
         return f"the ValidatingAdmissionPolicy {fence} does not exist"
     binding = installation.find(f"{_ADMISSION}/validatingadmissionpolicybindings/{fence}")
     if binding is None or "Deny" not in binding["spec"].get("validationActions", ()):
         return f"the ValidatingAdmissionPolicyBinding {fence} is missing or does not deny"
-    if account != _FENCED_ACCOUNT:
-        return f"the ValidatingAdmissionPolicy {fence} applies only to the ServiceAccount {_FENCED_ACCOUNT}"
+    if account != fenced:
+        return f"the ValidatingAdmissionPolicy {fence} applies only to the ServiceAccount {fenced}"
     return None
 
 

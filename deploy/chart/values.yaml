@@ -74,6 +74,19 @@ enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: tr
 consolidation:  # Kubernetes 1.30; the policy needs plan.consolidation.mode: enforce
   enabled: false  # the right to taint nodes, and the admission policy that fences it; makes the descheduler a Deployment
 
+# Everybody's evictions wait for a Ready replacement (docs/drains.md), once the policy enforces.
+drains:
+  enabled: false  # the webhook, the policy's drains.enabled and the extended fence; makes the descheduler a Deployment
+  certManager: false  # cert-manager issues the webhook's certificate; otherwise it makes its own
+  port: 10250  # the control planes of EKS and GKE reach it; on Fargate and the host's network, the kubelet has it
+  hostNetwork: false  # for an overlay network on EKS; takes `port` and the next one on the node
+  replicas: 2
+  resources: {}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ""
+
 page:
   enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
 

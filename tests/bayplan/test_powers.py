@@ -32,8 +32,8 @@ def test_without_a_list_repairs_are_said_to_reach_every_namespace(tmp_path):
     assert "topologySpread: every pod in scope, whatever its scheduler" in text
     assert "swaps enforce expectedOverload: by eviction.mode, not plan.mode; stop them with rules.expectedOv" in text
     assert (
-        "bayplan-scheduler off plans, consolidation rights needed evict pods, patch pods, delete pods cluster-wide"
-        in text
+        "bayplan-scheduler off plans, consolidation, drains "
+        "rights needed evict pods, patch pods, delete pods cluster-wide" in text
     )
 
 

@@ -17,13 +17,37 @@ RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheu
         ("BayplanCycleFails", 'bayplan_descheduler_cycles_total{result="failed"}'),
         ("BayplanExtenderFailsOpen", 'bayplan_extender_failed_open_total{verb="filter"}'),
         ("BayplanSolverRejected", 'bayplan_descheduler_plan_rejected_total{solver="bayplan"}'),
+        ("BayplanWebhookFailsOpen", 'bayplan_webhook_evictions_total{reason="blind"}'),
+        ("BayplanDrainLeftGap", 'bayplan_descheduler_drain_gap_seconds_total{outcome="deadline"}'),
     ],
 )
 def test_the_first_error_fires_the_alert(alert, series, tmp_path):
+    check_alert(alert, {"series": series, "values": "_x5 1+0x80"}, tmp_path)
+
+
+@NEEDS_PROMTOOL
+@pytest.mark.parametrize(
+    ("alert", "series", "values"),
+    [
+        ("BayplanWebhookDown", "bayplan_webhook_ready", "_x5 0x5 1x80"),
+        ("BayplanWebhookDown", "bayplan_webhook_ready", "1x3 stale _x5 1x80"),
+        (
+            "BayplanWebhookCertificateExpires",
+            "bayplan_webhook_certificate_expiry_timestamp_seconds",
+            "_x5 9e4x5 9e6x80",
+        ),
+    ],
+)
+def test_the_webhooks_state_fires_the_alert(alert, series, values, tmp_path):
+    check_alert(alert, {"series": series, "values": values}, tmp_path)
+
+
+def check_alert(alert, series, tmp_path):
+    """Check that an alert's condition holds after 6 minutes, but neither after 2 nor after 80."""
     rule = next(one for one in RULES["spec"]["groups"][0]["rules"] if one["alert"] == alert)
     firing = {"2m": [], "6m": [{"labels": "{}", "value": 1}], "80m": []}
     checks = [{"expr": f"count({rule['expr']})", "eval_time": at, "exp_samples": firing[at]} for at in firing]
-    test = {"interval": "1m", "input_series": [{"series": series, "values": "_x5 1+0x80"}], "promql_expr_test": checks}
+    test = {"interval": "1m", "input_series": [series], "promql_expr_test": checks}
     (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [test]}))
 
     assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""

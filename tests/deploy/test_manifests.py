@@ -32,6 +32,7 @@ every_container = pytest.mark.parametrize(
     "container",
     [pytest.param(one, id=f"{layout}:{one.raw['name']}") for layout in LAYOUTS for one in containers(layout)],
 )
+with_drains = pytest.mark.parametrize("layout", [*LAYOUTS, "components/drains"])
 SCHEDULER_CONFIGURATIONS = sorted(DEPLOY.rglob("scheduler-configuration.yaml"))
 
 
@@ -45,7 +46,7 @@ def test_objects_have_names_and_stand_in_one_namespace(layout: str) -> None:
         assert namespace in allowed, (kind, name)
 
 
-@every_layout
+@with_drains
 def test_pods_run_without_privileges(layout: str) -> None:
     for workload in workloads(layout):
         spec = pod_spec(workload)
@@ -61,7 +62,7 @@ def test_pods_run_without_privileges(layout: str) -> None:
             assert {"cpu", "memory"} <= container["resources"]["requests"].keys()
 
 
-@every_layout
+@with_drains
 def test_no_service_of_the_namespace_can_set_a_variable_of_ours(layout: str) -> None:
     assert all(pod_spec(workload)["enableServiceLinks"] is False for workload in workloads(layout))
 
@@ -150,6 +151,21 @@ def test_ports_and_probes_are_those_listened_on(container: Container) -> None:
     assert [probe["httpGet"]["path"] for probe in probes] == ["/healthz", "/healthz", "/readyz"]
     if "webhook" in ports:
         assert ports["webhook"] == int(arguments["--port"])
+
+
+def test_webhook_agrees_with_its_command() -> None:
+    (container,) = containers("components/drains")
+
+    test_arguments_are_those_of_the_command(container)
+    test_ports_and_probes_are_those_listened_on(container)
+
+
+def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:
+    (entry,) = find("components/drains", "ValidatingWebhookConfiguration", "bayplan-drains")["webhooks"]
+    budgets = [raw["spec"] for raw in rendered("components/drains") if raw["kind"] == "PodDisruptionBudget"]
+
+    assert (entry["failurePolicy"], entry["sideEffects"], entry["timeoutSeconds"]) == ("Ignore", "NoneOnDryRun", 3)
+    assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")] * 2
 
 
 @every_layout
@@ -261,7 +277,7 @@ def test_loop_takes_the_place_of_the_cron_job() -> None:
     )
 
 
-@every_layout
+@with_drains
 def test_network_policies_open_ports_that_exist(layout: str) -> None:
     names = {port["name"] for one in containers(layout) for port in one.raw.get("ports", ())}
     for policy in rendered(layout):

@@ -19,8 +19,10 @@ from policies.eviction.verdict.intents import RESOLVED
 from policies.placement.filter import TEXTS, Reason
 from policies.plans.purposes.registry import PURPOSES
 from simulator.clock import ManualClock
+from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
 from tests.extender.test_polling import make_memory
+from webhook.service import WebhookService, WebhookSettings
 
 DOCS = Path(__file__).parents[2] / "docs"
 PAGE = (DOCS / "operating.md").read_text()
@@ -58,13 +60,17 @@ def _labels(selector: str) -> set[str]:
 
 @pytest.fixture
 def known(tmp_path: Path) -> dict[str, set[str]]:
-    """The metrics of both services with their labels."""
+    """The metrics of all services with their labels."""
     policy = tmp_path / "policy.yaml"
     policy.write_text("apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n")
     registry = CollectorRegistry()
     memory = make_memory()
     registry.register(Gauges(memory, PolicyFile(policy), clock=ManualClock()))
-    return labels_by_name(registry) | labels_by_name(RequestMetrics().registry) | labels_by_name(_of_the_descheduler())
+    webhook = WebhookService(
+        ApiServer(ManualClock()).connect("webhook"), PolicyFile(policy), WebhookSettings(namespace="own")
+    )
+    registries = (registry, RequestMetrics().registry, _of_the_descheduler(), webhook.metrics.registry)
+    return {name: labels for one in registries for name, labels in labels_by_name(one).items()}
 
 
 def _of_the_descheduler() -> CollectorRegistry:

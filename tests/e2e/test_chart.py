@@ -458,6 +458,7 @@ def check_queries(monitor, extender, scene):
     """Check that every panel has data, and that no alert but the one about latency holds for working services."""
     objects = render(monitoring=MONITORING)
     panels = json.loads(objects["ConfigMap", NAMESPACE, "bayplan-dashboard"]["data"]["bayplan.json"])["panels"]
+    panels = [one for one in panels if not one["title"].startswith("Drains")]  # see test_drains_as_shipped.py
     queries = [target["expr"].replace("$__rate_interval", "1m") for panel in panels for target in panel["targets"]]
     nodes = [raw["metadata"]["name"] for raw in scene.api.items("/api/v1/nodes")]
     call = {"Pod": scene.pods("small")[0], "NodeNames": nodes}

@@ -24,6 +24,7 @@ VALUES = {name: {"preset": name} for name in preset_names()} | {
     "quick start": {"kubelets": "unverified"},
     "enforcing": {"kubelets": "unverified", "policy": SHOP},
     "alone": {"layout": "descheduler", "policy": {"eviction": {"mode": "enforce", "paused": True}}},
+    "drains": {"layout": "descheduler", "drains": {"enabled": True}, "policy": SHOP},
     "alone with recommended": {"layout": "descheduler", "preset": "recommended"},
     "own scheduler": {"layout": "service", "preset": "recommended", "extender": {"clusterIP": "10.96.0.99"}},
     "every rule": {"preset": "recommended", "policy": {"rules": EVERY_RULE, "slos": [SLO]}},

@@ -12,7 +12,7 @@ from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.observer import is_active_pod
 from controlplane.waiting import wait_until
-from policies.values.drains import DAEMON_POD, UNCOUNTED
+from policies.values.drains import DAEMON_POD, OWN_DURATION, UNCOUNTED
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.fence import FENCE, is_extended
@@ -24,6 +24,7 @@ from tests.manifests import NAMESPACE, pod_spec
 pytestmark = pytest.mark.together
 
 PODS = "/api/v1/namespaces/default/pods"
+VETO, OWN_VETO = "karpenter.sh/do-not-disrupt", f"300{OWN_DURATION}"
 ON = {"surge": {"enabled": True}}
 EXTENDED = {"surge": {"enabled": True, "fence": "extended"}}
 
@@ -59,7 +60,7 @@ def cluster(binaries):
 
 
 def veto(value):
-    return {"annotations": {"karpenter.sh/do-not-disrupt": value}}
+    return {"annotations": {VETO: value}}
 
 
 def refusal(api, path, patch):
@@ -68,6 +69,17 @@ def refusal(api, path, patch):
     except ApiRefusedError as error:
         return error.body
     return ""
+
+
+def check_vetoes(admin, api, path, patch, *, admitted):
+    """Check which changes of Karpenter's veto, as pairs of old and new, may come with a patch. Any veto may stay."""
+    vetoes = ("true", "10m", OWN_VETO, None)
+    for old in vetoes:
+        admin.patch(path, {"metadata": veto(old)})
+        for new in vetoes:
+            refused = refusal(api, path, {"metadata": patch | veto(new)})
+            is_admitted = old == new or (old, new) in admitted
+            assert refused == "" if is_admitted else "only the annotations" in refused, (old, new, refused)
 
 
 def run_hook(cluster, hooks, name):
@@ -179,9 +191,13 @@ def test_extended_fence_admits_no_more_than_it_says_and_going_back_costs_only_th
             (detach | {"ownerReferences": [owner, stand_in | {"kind": "DaemonSet"}]}, "owners"),
         ):
             assert expected in refusal(api, path, {"metadata": change})
+        check_vetoes(admin, api, path, detach, admitted={(None, OWN_VETO)})
+        assert refusal(api, path, {"metadata": {"annotations": cheapen["annotations"] | {VETO: OWN_VETO}}})
         with pytest.raises(ApiRefusedError, match="may not delete this pod"):
             api.delete(path)
         api.patch(path, {"metadata": detach | {"annotations": veto("600s0ns")["annotations"] | uncounted}})
+        give_back = {"labels": {TEMPLATE_HASH: digest, DEPLOYMENT.mark: None}, "ownerReferences": [owner]}
+        check_vetoes(admin, api, path, give_back, admitted={(OWN_VETO, None)})
         for old, new in (("true", "5s0ns"), ("600s", "5s0ns"), ("600s0ns", "true"), ("600s0ns", "601s0ns")):
             admin.patch(path, {"metadata": veto(old)})
             assert "only the annotations" in refusal(api, path, {"metadata": veto(new)})

@@ -141,7 +141,7 @@ def release(binaries):
 def earlier_chart(folder, policy):
     """Write a chart with what matters of an earlier one: its defaults, and the policy that it installs."""
     values = yaml.safe_load((CHART / "values.yaml").read_text()) | {"preset": "kubelet-psi"}
-    del values["valuesVersion"]
+    del values["valuesVersion"], values["drains"]
     installed = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "bayplan-policy"}}
     (folder / "templates").mkdir(exist_ok=True)
     (folder / "Chart.yaml").write_text((CHART / "Chart.yaml").read_text())
@@ -161,6 +161,11 @@ def test_reused_values_keep_the_preset_that_is_installed(release, tmp_path):
 
     release.upgrade("--set=layout=descheduler", chart=earlier_chart(tmp_path, "preset: standalone\n"))
     assert preset_after() == "standalone"
+    kept, asked = release.planned("--reuse-values"), release.planned("--reuse-values", "--set=drains.enabled=true")
+    assert not [key for key in kept if "drains" in key[2] or "webhook" in key[2] or "surge" in key[2]]
+    assert [policy_of(one).policy.drains.enabled for one in (kept, asked)] == [False, True]
+    webhook = ("Deployment", NAMESPACE, "bayplan-webhook")
+    assert asked[webhook] == render(drains={"enabled": True})[webhook]
 
     release.upgrade("--set=kubelets=unverified", chart=earlier_chart(tmp_path, f"preset: recommended\n{KUBELETS}"))
     with pytest.raises(RuntimeError, match="Upgrade with --set preset=recommended"):

@@ -25,6 +25,11 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
 {{- define "bayplan.workload" -}}
   {{- $values := .root.Values -}}
   {{- $own := ternary $values.descheduler $values.extender (eq .object.metadata.name "bayplan-descheduler") -}}
+  {{- if eq .object.metadata.name "bayplan-webhook" -}}
+    {{- $own = include "bayplan.drainValues" .root | fromJson -}}
+    {{- /* It reads no signals, so it gets none of their credentials. */ -}}
+    {{- $values = omit $values "sidecars" "extraVolumes" "extraVolumeMounts" -}}
+  {{- end -}}
   {{- $spec := .object.spec -}}
   {{- if eq .object.kind "CronJob" -}}
     {{- $_ := set $spec "schedule" $own.schedule -}}

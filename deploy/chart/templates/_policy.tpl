@@ -78,7 +78,7 @@ another policy, which moves pods that the installed one protects.
   {{- end -}}
 {{- end -}}
 
-{{/* What adapts a preset to the release's namespace, layout and `kubelets`, as JSON. Settings in `policyText` are left alone. */}}
+{{/* What adapts a preset to the release's namespace, layout, `kubelets` and `drains`, as JSON. Settings in `policyText` are left alone. */}}
 {{- define "bayplan.layoutPatch" -}}
   {{- $patch := dict -}}
   {{- with include "bayplan.preset" . -}}
@@ -115,6 +115,7 @@ another policy, which moves pods that the installed one protects.
     {{- end -}}
     {{- $_ := set $patch "signals" (dict "source" "kubelet" "kubelet" (dict "insecureSkipVerify" (eq . "unverified"))) -}}
   {{- end -}}
+  {{- if (.Values.drains).enabled }}{{ $_ := set $patch "drains" (dict "enabled" true) }}{{ end -}}
   {{- toJson $patch -}}
 {{- end -}}
 
@@ -179,9 +180,14 @@ mistakes; it is never deployed.
   {{- if eq (include "bayplan.preset" . | default .Values.preset) "recommended" }}true{{ end -}}
 {{- end -}}
 
-{{/* "true" if the component surge is installed. Unless it is set, it comes with the preset recommended, or with the
-policy of the layout descheduler. */}}
+{{/* "true" if the component surge is installed. */}}
 {{- define "bayplan.surge" -}}
+  {{- if or (.Values.drains).enabled (include "bayplan.surgeForRules" .) }}true{{ end -}}
+{{- end -}}
+
+{{/* "true" if it would be without drains too. Unless it is set, it comes with the preset recommended, or with the
+policy of the layout descheduler. */}}
+{{- define "bayplan.surgeForRules" -}}
   {{- $set := (.Values.surge).enabled -}}
   {{- $wanted := include "bayplan.recommended" . -}}
   {{- if eq .Values.layout "descheduler" -}}
@@ -192,7 +198,7 @@ policy of the layout descheduler. */}}
 
 {{/* "true" if the component surge-extended is installed too. */}}
 {{- define "bayplan.extendedFence" -}}
-  {{- if and (include "bayplan.surge" .) (eq ((.Values.surge).fence | default "") "extended") }}true{{ end -}}
+  {{- if or (.Values.drains).enabled (and (include "bayplan.surge" .) (eq ((.Values.surge).fence | default "") "extended")) }}true{{ end -}}
 {{- end -}}
 
 {{/* The same for the component enrolment, which the preset brings only where it can work. */}}

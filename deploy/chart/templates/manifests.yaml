@@ -7,8 +7,15 @@
 {{- if $kubelets }}{{ $folders = append $folders "components/kubelet-stats" }}{{ end -}}
 {{- $consolidation := (.Values.consolidation).enabled -}}
 {{- if $consolidation }}{{ $folders = append $folders "components/consolidation" }}{{ end -}}
-{{- /* A single run could never move a pod for load, as the kubelets keep no history, and it closes no node. */ -}}
-{{- if or $kubelets $consolidation (eq .Values.descheduler.kind "Deployment") -}}
+{{- $drains := (.Values.drains).enabled -}}
+{{- $certManager := and $drains .Values.drains.certManager -}}
+{{- if $drains -}}
+  {{- include "bayplan.checkDrains" (dict "root" . "policy" $policy) -}}
+  {{- $folders = append $folders "components/drains" -}}
+{{- end -}}
+{{- if $certManager }}{{ $folders = append $folders "components/drains-cert-manager" }}{{ end -}}
+{{- /* A single run could never move a pod for load, as the kubelets keep no history. It closes no node and serves no drain. */ -}}
+{{- if or $kubelets $consolidation $drains (eq .Values.descheduler.kind "Deployment") -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
@@ -22,27 +29,32 @@
 {{- $extended := include "bayplan.extendedFence" . -}}
 {{- if $extended }}{{ $folders = append $folders "components/surge-extended" }}{{ end -}}
 {{- if not .Values.networkPolicy.enabled }}{{ $omitted = append $omitted "NetworkPolicy" }}{{ end -}}
-{{- /* A budget for a single replica would block every drain. */ -}}
-{{- if lt (int .Values.extender.replicas) 2 }}{{ $omitted = append $omitted "PodDisruptionBudget" }}{{ end -}}
 
 {{- range $folders -}}
   {{- range $path, $_ := $.Files.Glob (printf "files/%s/**" .) -}}
     {{- if and $extended (eq $path "files/components/surge/fence.yaml") }}{{ continue }}{{ end -}}
+    {{- if and $certManager (hasPrefix "files/components/drains/certificates-" $path) }}{{ continue }}{{ end -}}
     {{- range $.Files.Get $path | replace "bayplan-system" $.Release.Namespace | splitList "\n---\n" -}}
       {{- $object := fromYaml . -}}
       {{- if or (has $object.kind $omitted) (and $alone (eq $object.metadata.name "bayplan-extender")) }}{{ continue }}{{ end -}}
+      {{- /* The extender's budget would block every drain of a single replica. */ -}}
+      {{- if and (eq $object.kind "PodDisruptionBudget") $object.spec.minAvailable (lt (int $.Values.extender.replicas) 2) }}{{ continue }}{{ end -}}
+      {{- $ofWebhook := eq $object.metadata.name "bayplan-webhook" -}}
       {{- $context := dict "root" $ "object" $object "policy" $policy -}}
       {{- if has $object.kind (list "Deployment" "DaemonSet" "CronJob") -}}
         {{- include "bayplan.workload" $context -}}
+        {{- if $ofWebhook }}{{ include "bayplan.webhookDeployment" $context }}{{ end -}}
+      {{- else if eq $object.kind "ValidatingWebhookConfiguration" -}}
+        {{- include "bayplan.webhookConfiguration" $context -}}
       {{- else if eq $object.kind "ClusterRole" -}}
         {{- include "bayplan.clusterRole" $context -}}
       {{- else if and $alone (eq $object.kind "Role") -}}
         {{- include "bayplan.withoutPlans" $object -}}
       {{- else if eq $object.kind "NetworkPolicy" -}}
         {{- include "bayplan.networkPolicy" $context -}}
-      {{- else if and (eq $object.kind "ServiceAccount") ($.Values.serviceAccount).annotations -}}
+      {{- else if and (eq $object.kind "ServiceAccount") (not $ofWebhook) ($.Values.serviceAccount).annotations -}}
         {{- $_ := set $object.metadata "annotations" $.Values.serviceAccount.annotations -}}
-      {{- else if eq $object.kind "Service" -}}
+      {{- else if and (eq $object.kind "Service") (not $ofWebhook) -}}
         {{- $_ := set $object.spec "clusterIP" $.Values.extender.clusterIP -}}
       {{- else if and (eq $object.kind "CustomResourceDefinition") (hasPrefix "files/common/" $path) -}}
         {{- /* Not in crds/, which Helm never upgrades. Kept at uninstall, since the records would go with them. */ -}}

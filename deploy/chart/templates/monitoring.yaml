@@ -2,9 +2,13 @@
   {{- fail "monitoring.podMonitor cannot reach the extender of layout control-plane-host: scrape 127.0.0.1:8889 with an agent on each host" -}}
 {{- end -}}
 {{- $dashboard := dict "bayplan.json" (.Files.Get "files/monitoring/dashboard.json") -}}
+{{- $rules := .Files.Get "files/monitoring/prometheus-rule.yaml" -}}
+{{- if and (.Values.drains).enabled (eq .Values.layout "descheduler") -}}
+  {{- $rules = $rules | replace "absent(bayplan_extender_policy)" "absent(bayplan_webhook_ready)" | replace "No extender is" "No webhook is" -}}
+{{- end -}}
 {{- $objects := dict
   "podMonitor" (.Files.Get "files/monitoring/pod-monitor.yaml" | fromYaml)
-  "prometheusRule" (.Files.Get "files/monitoring/prometheus-rule.yaml" | fromYaml)
+  "prometheusRule" (fromYaml $rules)
   "dashboard" (dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" (dict "name" "bayplan-dashboard") "data" $dashboard) -}}
 {{- range $name, $object := $objects -}}
   {{- $option := get $.Values.monitoring $name -}}

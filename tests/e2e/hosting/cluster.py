@@ -47,6 +47,7 @@ _PROMETHEUS = f"{_SUBNET}.50"
 _PROBE = {"readinessProbe": {"httpGet": {"port": 8080}}}
 _CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
 _INSTALLED_KINDS = (
+    "validatingwebhookconfigurations,"
     "validatingadmissionpolicybindings,validatingadmissionpolicies,mutatingadmissionpolicybindings,"
     "mutatingadmissionpolicies,rolebindings,roles,clusterrolebindings,clusterroles,flowschemas,crds"
 )
@@ -188,6 +189,7 @@ def hosted_cluster(binaries):
         apiserver_flags=(
             f"--advertise-address={GATEWAY}",
             "--endpoint-reconciler-type=lease",
+            "--enable-aggregator-routing=true",  # a webhook is called at its pods, since no kube-proxy runs
             "--kubelet-preferred-address-types=InternalIP",
             # As in any cluster; kube-scheduler logs errors without them.
             *(f"--{kind}-ca-file={_CLIENT_CA}" for kind in ("client", "requestheader-client")),

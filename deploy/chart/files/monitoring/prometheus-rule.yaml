@@ -82,3 +82,26 @@ spec:
       expr: >-
         increase(bayplan_descheduler_cycles_total{result="failed"}[15m]) > 0
         or (bayplan_descheduler_cycles_total{result="failed"} > 0 unless bayplan_descheduler_cycles_total{result="failed"} offset 15m)
+    - alert: BayplanWebhookDown
+      annotations: {summary: "No replica of the webhook is ready, so drains do not wait for replacements"}
+      labels: {severity: warning}
+      expr: count(last_over_time(bayplan_webhook_ready[6h])) unless count(bayplan_webhook_ready == 1)
+      for: 10m
+    - alert: BayplanWebhookCertificateExpires
+      annotations: {summary: "The webhook's certificate was not renewed, and expires within 3 days"}
+      labels: {severity: warning}
+      expr: min(bayplan_webhook_certificate_expiry_timestamp_seconds) - time() < 3 * 86400
+      for: 15m
+    - alert: BayplanWebhookFailsOpen
+      annotations: {summary: "The webhook let evictions pass because it could not read the cluster or write their holds"}
+      labels: {severity: warning}
+      expr: >-
+        increase(bayplan_webhook_evictions_total{reason="blind"}[15m]) > 0
+        or (bayplan_webhook_evictions_total{reason="blind"} > 0 unless bayplan_webhook_evictions_total{reason="blind"} offset 15m)
+    - alert: BayplanDrainLeftGap
+      annotations: {summary: "A drain left a workload without a Ready pod, because its replacement was late or failed"}
+      labels: {severity: warning}
+      expr: >-
+        increase(bayplan_descheduler_drain_gap_seconds_total{outcome=~"deadline|failed"}[1h]) > 0
+        or (bayplan_descheduler_drain_gap_seconds_total{outcome=~"deadline|failed"} > 0
+        unless bayplan_descheduler_drain_gap_seconds_total offset 1h)

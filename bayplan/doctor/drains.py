@@ -1,0 +1,67 @@
+"""Checks drains: that the policy and the component agree, the fences, and that the leader ends the holds."""
+
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Final
+
+from bayplan.doctor import services, surge
+from bayplan.doctor.findings import Finding, error, warning
+from bayplan.doctor.installation import WEBHOOK, InstallationReader
+from policies.drains.deadlines import deadline_of
+from policies.values.drains import HOLDS, HoldPhase
+from sources.kube.api import Forbidden, NotFound
+from sources.kube.custom_resources import API_VERSION
+from sources.kube.fence import FENCE_PATH, is_extended
+from sources.kube.holds import decode_hold
+from sources.signals.reader import first_and_count
+
+CONFIGURATION_PATH: Final = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations/bayplan-drains"
+INSTALL: Final = "set `drains.enabled=true` with Helm, or add deploy/components/drains with Kustomize"
+_GRACE_SECONDS: Final = 60.0  # for a change of leader
+
+
+def check_component(installation: InstallationReader) -> Iterator[Finding]:
+    """Report a policy without the component, or the reverse, and replicas that do not run."""
+    if not installation.policy.drains.enabled:
+        with suppress(Forbidden):  # who does not use drains needs no right for this
+            if installation.webhooks or installation.find(CONFIGURATION_PATH):
+                yield warning(
+                    "the component drains is installed, but the policy's drains.enabled is false: no eviction is held",
+                    "set drains.enabled: true, or remove the component, beginning with:\n"
+                    "kubectl delete validatingwebhookconfiguration bayplan-drains",
+                )
+    elif not installation.webhooks:
+        yield error(f"drains.enabled is true, but no workload in {installation.namespace} runs the {WEBHOOK}", INSTALL)
+    for container in installation.webhooks:
+        yield from services.check_pods(installation, container)
+
+
+def check_fences(installation: InstallationReader) -> Iterator[Finding]:
+    """Report a surge fence that is not the extended one, and a webhook that may rewrite its configuration."""
+    if installation.serves_drains and not is_extended(installation.find(FENCE_PATH)):
+        finding = error if installation.policy.eviction.mode == "enforce" else warning
+        yield finding(
+            "drains need the extended fence, which is not installed",
+            "with Kustomize, add deploy/components/surge and deploy/components/surge-extended",
+        )
+    for account in (one.account for one in installation.webhooks if not one.option("--tls-dir")):
+        why = surge.why_unfenced(installation, account, fence="bayplan-webhook-certificates", fenced="bayplan-webhook")
+        if why:
+            yield error(f"{account} may change any field of its webhook configuration: {why}", f"{INSTALL}, unchanged")
+
+
+def check_holds(installation: InstallationReader) -> Iterator[Finding]:
+    """Report holds that still wait for a replacement after their deadline."""
+    if not installation.serves_drains:
+        return
+    try:
+        holds = [decode_hold(raw) for raw in installation.items(API_VERSION, HOLDS)]
+    except NotFound:  # the check `crds` reports it
+        return
+    latest, settings = installation.clock.now() - _GRACE_SECONDS, installation.policy.drains
+    waiting = (one for one in holds if one.phase in {HoldPhase.WAITING, HoldPhase.SURGING})
+    if overdue := sorted(str(one) for one in waiting if deadline_of(one, settings) < latest):
+        yield error(
+            f"holds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
+            f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler",
+        )

@@ -1,0 +1,34 @@
+# Whoever may patch a webhook configuration could have any request sent to them, or refused. This admits only a new caBundle.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: bayplan-webhook-certificates
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [admissionregistration.k8s.io], apiVersions: [v1], operations: [UPDATE], resources: [validatingwebhookconfigurations]}
+  matchConditions:
+  - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
+    expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:bayplan-webhook$')
+  variables:  # untyped, so that fields of later Kubernetes versions are compared too
+  - {name: webhooks, expression: "dyn(object).?webhooks.orValue([])"}
+  - {name: oldWebhooks, expression: "dyn(oldObject).?webhooks.orValue([])"}
+  validations:
+  - expression: >-
+      size(variables.webhooks) == size(variables.oldWebhooks)
+      && variables.oldWebhooks.all(old, variables.webhooks.exists(new, [new, old].all(side,
+        side.all(key, key == 'clientConfig' || new[?key] == old[?key])
+        && side.clientConfig.all(key, key == 'caBundle' || new.clientConfig[?key] == old.clientConfig[?key]))))
+      && ['labels', 'annotations', 'finalizers', 'ownerReferences', 'generateName'].all(key,
+        dyn(object).metadata[?key] == dyn(oldObject).metadata[?key])
+    message: Bayplan's webhook may change only the caBundle
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: bayplan-webhook-certificates
+spec:
+  policyName: bayplan-webhook-certificates
+  validationActions: [Deny]

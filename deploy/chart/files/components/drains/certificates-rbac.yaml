@@ -1,0 +1,38 @@
+# The webhook keeps its own certificate in one Secret, and its CA in one configuration. With --tls-dir it needs neither.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: bayplan-webhook-certificates
+  namespace: bayplan-system
+rules:
+- apiGroups: [""]
+  resources: [secrets]
+  resourceNames: [bayplan-webhook-tls]
+  verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: bayplan-webhook-certificates
+  namespace: bayplan-system
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: bayplan-webhook-certificates}
+subjects:
+- {kind: ServiceAccount, name: bayplan-webhook, namespace: bayplan-system}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: bayplan-webhook-certificates
+rules:
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [validatingwebhookconfigurations]
+  resourceNames: [bayplan-drains]
+  verbs: [get, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: bayplan-webhook-certificates
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-webhook-certificates}
+subjects:
+- {kind: ServiceAccount, name: bayplan-webhook, namespace: bayplan-system}

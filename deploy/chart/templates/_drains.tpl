@@ -1,0 +1,79 @@
+{{/* The values under `drains` with their defaults, as JSON: --reuse-values from an earlier chart brings none. */}}
+{{- define "bayplan.drainValues" -}}
+  {{- $values := dict "replicas" 2 "port" 10250 -}}
+  {{- range $key, $value := .Values.drains }}{{ $_ := set $values $key $value }}{{ end -}}
+  {{- toJson $values -}}
+{{- end -}}
+
+{{/* Fails if the values contradict drains.enabled. */}}
+{{- define "bayplan.checkDrains" -}}
+  {{- $own := include "bayplan.drainValues" .root | fromJson -}}
+  {{- if and (dig "eviction" "surge" "enabled" false .policy) (not (include "bayplan.surgeForRules" .root)) -}}
+    {{- fail "drains.enabled grants the right to surge, which the policy's rules would use too. Add --set surge.enabled=true to let them, or --set policy.eviction.surge.enabled=false" -}}
+  {{- end -}}
+  {{- if and $own.hostNetwork (has (int $own.port) (list 10249 10250)) -}}
+    {{- fail (printf "drains.port: with hostNetwork, expected the first of two ports that are free on the nodes, such as 10270, got %v" $own.port) -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Applies the values that only the webhook has to .object, its Deployment, in place. */}}
+{{- define "bayplan.webhookDeployment" -}}
+  {{- $own := include "bayplan.drainValues" .root | fromJson -}}
+  {{- $pod := .object.spec.template.spec -}}
+  {{- $container := first $pod.containers -}}
+  {{- $port := int $own.port -}}
+  {{- $admin := ternary (add1 $port) 8080 (or (eq $port 8080) (not (empty $own.hostNetwork))) -}}
+  {{- $_ := set (first $container.ports) "containerPort" $port -}}
+  {{- $_ := set (last $container.ports) "containerPort" $admin -}}
+  {{- $args := list -}}
+  {{- range $container.args -}}
+    {{- $args = append $args (. | replace "--port=10250" (print "--port=" $port) | replace "--admin-port=8080" (print "--admin-port=" $admin)) -}}
+  {{- end -}}
+  {{- if $own.hostNetwork -}}
+    {{- $_ := merge $pod (dict "hostNetwork" true "dnsPolicy" "ClusterFirstWithHostNet") -}}
+    {{- /* A third pod may find no node on which the ports are free. */ -}}
+    {{- $_ := set .object.spec.strategy.rollingUpdate "maxUnavailable" 1 -}}
+  {{- end -}}
+  {{- if $own.certManager -}}
+    {{- $args = append $args "--tls-dir=/etc/bayplan-tls" -}}
+    {{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "tls" "mountPath" "/etc/bayplan-tls" "readOnly" true)) -}}
+    {{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "tls" "secret" (dict "secretName" "bayplan-webhook-issued"))) -}}
+  {{- end -}}
+  {{- $_ := set $container "args" $args -}}
+{{- end -}}
+
+{{/* Narrows .object, the webhook's configuration, to the namespaces that .policy serves, in place. */}}
+{{- define "bayplan.webhookConfiguration" -}}
+  {{- $definitions := (.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
+  {{- $spared := concat
+    (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy))
+    (dig "scope" "namespaces" "exclude" $definitions.Namespaces.properties.exclude.default .policy)
+    (dig "eviction" "protectedNamespaces" $definitions.Eviction.properties.protectedNamespaces.default .policy) -}}
+  {{- $selector := dig "drains" "namespaceSelector" dict .policy | deepCopy -}}
+  {{- $names := concat $spared (values ($selector.matchLabels | default dict)) -}}
+  {{- range $selector.matchExpressions }}{{ $names = concat $names (.values | default list) }}{{ end -}}
+  {{- range $names -}}
+    {{- if not (kindIs "string" .) -}}
+      {{- fail (printf "policy: Helm reads a namespace or a value of drains.namespaceSelector as %v; put it in quotes, or use --set-string" .) -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- $terms := list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (compact $spared | uniq | sortAlpha)) -}}
+  {{- with dig "scope" "namespaces" "include" list .policy -}}
+    {{- $terms = append $terms (dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" .) -}}
+  {{- end -}}
+  {{- $_ := set $selector "matchExpressions" (concat $terms ($selector.matchExpressions | default list)) -}}
+  {{- $_ := set (first .object.webhooks) "namespaceSelector" $selector -}}
+  {{- if .root.Values.drains.certManager -}}
+    {{- $_ := set .object.metadata.annotations "cert-manager.io/inject-ca-from" (print .root.Release.Namespace "/bayplan-webhook") -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The namespace of the Service in a policy's signals.prometheus.url, if it names one. The services protect it too. */}}
+{{- define "bayplan.prometheusNamespace" -}}
+  {{- if eq (dig "signals" "source" "prometheus" .) "prometheus" -}}
+    {{- $url := dig "signals" "prometheus" "url" "" . -}}
+    {{- $host := (urlParse (ternary $url (print "http://" $url) (contains "://" $url))).hostname | lower -}}
+    {{- if regexMatch "^[^.]+[.][^.]+([.]svc([.].*)?)?$" $host }}{{ index (splitList "." $host) 1 }}{{ end -}}
+  {{- end -}}
+{{- end -}}

@@ -1,0 +1,135 @@
+"""What `doctor` says about the component `drains`."""
+
+import itertools
+
+import pytest
+
+from bayplan.doctor import drain_probe
+from policies.values.drains import EvictionHold, HoldPhase
+from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, TooManyRequests
+from sources.kube.holds import encode_hold
+from tests.bayplan.test_doctor import FakeInstallation
+from tests.builders import NOW
+from tests.manifests import FOR_DRAINS, NAMESPACE, rendered
+from tests.raw import raw_namespace, raw_pod
+
+CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
+CONFIGURATION = ("ValidatingWebhookConfiguration", "bayplan-drains")
+
+
+def answer(state):
+    return TooManyRequests(429, message=f'admission webhook "…" denied the request: probe answered: {state}')
+
+
+class Draining(FakeInstallation):
+    """The descheduler alone with drains, `without` one component, or one object by kind and name."""
+
+    def __init__(self, *, without=None, more=(), reply=None, evicts_in=("default", "shop"), entry=(), **policy):
+        usual = {"preset": "standalone", "eviction": {"mode": "enforce"}, "drains": {"enabled": True}}
+        super().__init__("overlays/descheduler", **usual | policy)
+        self.reply, self.evicts_in, self.probed = reply or answer("evictions are held"), evicts_in, []
+        self.pod["metadata"]["labels"] = {}
+        labels = {"app.kubernetes.io/name": "bayplan", "app.kubernetes.io/component": "webhook"}
+        found = [
+            *rendered("overlays/descheduler", *(name for name in (*FOR_DRAINS, *more) if name != without)),
+            *(raw for raw in self.objects if raw["kind"] != "CronJob"),
+            *map(raw_namespace, ("default", "shop", "kube-system", NAMESPACE)),
+            raw_pod("webhook", namespace=NAMESPACE, labels=labels),
+        ]
+        named = {(raw["kind"], raw["metadata"]["name"]): raw for raw in found}
+        for one in named.get(CONFIGURATION, {}).get("webhooks", ()):
+            one["clientConfig"]["caBundle"] = "Y2E="
+            one.update(entry)
+        self.objects = [raw for key, raw in named.items() if key != without]
+
+    def request(self, method, path, **options):
+        """Also answer the probe, and the user's own access review."""
+        if path == ACCESS_PATH:
+            namespace = options["body"]["spec"]["resourceAttributes"]["namespace"]
+            return ApiResponse(201, {"status": {"allowed": namespace in self.evicts_in}})
+        if path.endswith("/eviction"):
+            self.probed.append((path, options["query"]))
+            raise self.reply
+        return super().request(method, path.replace("policies", "policys"), **options)
+
+
+@pytest.mark.parametrize("more", [(), ("drains-cert-manager",)])
+def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more):
+    installation = Draining(more=more, evicts_in=("kube-system", "shop"))
+
+    assert installation.report(*CHECKS).startswith("No problems found.")
+    assert installation.probed == [("/api/v1/namespaces/shop/pods/bayplan-probe/eviction", {"dryRun": "All"})]
+
+
+@pytest.mark.parametrize(
+    ("without", "expected"),
+    [
+        ("drains", "error [drains] drains.enabled is true, but no workload"),
+        ("descheduler-deployment", "a single run starts no replacements for drains"),
+        ("surge-extended", "error [drains] drains need the extended fence"),
+        (CONFIGURATION, "error [drains] the ValidatingWebhookConfiguration bayplan-drains is missing"),
+        (("CustomResourceDefinition", "evictionholds.bayplan.dev"), "apply -f deploy/components/drains/crd.yaml"),
+        (("ClusterRoleBinding", "bayplan-surge"), "error [eviction] drains.enabled is true, but no replacement"),
+        (("RoleBinding", "bayplan-drains"), "get,list,watch,patch,delete evictionholds.bayplan.dev in namespace"),
+        (("ClusterRoleBinding", "bayplan-webhook"), "lacks permissions that the webhook needs"),
+        (("RoleBinding", "bayplan-webhook-certificates"), "get,patch secrets bayplan-webhook-tls"),
+        (("ValidatingAdmissionPolicyBinding", "bayplan-webhook-certificates"), "may change any field of its webhook"),
+    ],
+)
+def test_missing_part_is_named(without, expected):
+    assert expected in Draining(without=without).report(*CHECKS)
+
+
+@pytest.mark.parametrize(
+    ("installation", "expected"),
+    [
+        ({"drains": {}}, "warning [drains] the component drains is installed, but"),
+        ({"drains": {}, "without": ("Deployment", "bayplan-webhook")}, "warning [drains] the component"),
+        ({"drains": {"enabled": True, "namespaceSelector": {"matchLabels": {"a": "b"}}}}, "serve no namespace"),
+        ({"entry": {"failurePolicy": "Fail"}}, "blocks every drain"),
+        ({"entry": {"namespaceSelector": {}}}, "asked about protected namespaces: bayplan-system"),
+        ({"entry": {"namespaceSelector": {"matchLabels": {"a": "b"}}}}, "leaves out served namespaces: default"),
+        ({"evicts_in": ()}, "note [drains] whether the API server calls the webhook was not tested"),
+        ({"reply": answer("eviction.mode is observe")}, "note [drains] the webhook answers, but"),
+        ({"reply": answer("pods could not be read: 403")}, "error [drains] the webhook answers, but"),
+        ({"reply": TooManyRequests(429, message="busy")}, "unchecked [drains] something else refused"),
+        ({"reply": Forbidden(403, message="another webhook")}, "unchecked [drains] something else refused"),
+    ],
+)
+def test_setting_or_answer_is_judged(installation, expected):
+    assert expected in Draining(**installation).report("drains")
+
+
+@pytest.mark.parametrize(
+    ("installation", "seconds", "cause"),
+    [
+        ({"without": ("Pod", "webhook")}, 3, "no replica is Ready"),
+        ({"without": ("Service", "bayplan-webhook")}, 0, "the Service bayplan-system/bayplan-webhook does not exist"),
+        ({"entry": {"clientConfig": {}}}, 0, "its configuration has no caBundle"),
+        ({}, 3, "the call timed out, probably at a firewall"),
+        ({}, 0, "the call failed at once, so probably the certificate"),
+    ],
+)
+def test_probe_that_passes_has_a_likely_cause(installation, seconds, cause, monkeypatch):
+    monkeypatch.setattr(drain_probe, "monotonic", itertools.count(step=seconds).__next__)
+
+    assert f"no eviction is held: {cause}" in Draining(reply=NotFound(404), **installation).report("drains")
+
+
+@pytest.mark.parametrize(
+    ("phase", "age", "found"),
+    [(HoldPhase.WAITING, 100, False), (HoldPhase.WAITING, 200, True), (HoldPhase.PASSING, 900, False)],
+)
+def test_hold_that_no_leader_advances(phase, age, found):
+    installation = Draining()
+    hold = EvictionHold(pod_uid="u", pod="web", namespace="shop", node="n1", requested_at=NOW - age, phase=phase)
+    installation.objects.append(encode_hold(hold, NAMESPACE))
+
+    assert ("no descheduler advances them: shop/web" in installation.report("drains")) is found
+
+
+def test_installation_without_drains_needs_no_further_right():
+    installation = FakeInstallation()
+    installation.forbidden = {"validatingwebhookconfigurations", "validatingadmissionpolicies", "evictionholds"}
+
+    assert installation.report("drains").startswith("No problems found.")

@@ -1,0 +1,247 @@
+"""Drains as the guide installs and removes them, with every container's own command, rights and certificate."""
+
+import contextlib
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+import yaml
+
+from controlplane.api import ApiRefusedError
+from controlplane.nodes.machine import execute
+from controlplane.observer import is_active_pod
+from controlplane.programs.prometheus import PrometheusProcess, scrape
+from controlplane.waiting import wait_until
+from policies.values.drains import PROBE_POD
+from policies.values.workload_kinds import DEPLOYMENT
+from sources.kube.holds import holds_path
+from tests.e2e.hosting.backdating import back_date
+from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
+from tests.e2e.hosting.installation import Installation
+from tests.e2e.scenes import is_ready
+from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
+from tests.nodes.guide import Checkout, command, commands
+
+pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
+
+ON, OFF = "Add drains", "Turning drains off"
+PODS = f"/api/v1/namespaces/{SHOP}/pods"
+CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
+SECRET = f"/api/v1/namespaces/{NAMESPACE}/secrets/bayplan-webhook-tls"
+ENFORCE = f"{command(ON, 'helm upgrade')} {command(ON, 'mode=enforce')}"
+
+
+@pytest.fixture(scope="module")
+def cluster(binaries):
+    with hosted_cluster(binaries) as started, started.shop():
+        # Killed processes give nothing back, so the removal must.
+        started.kubelets.grace_seconds = 0
+        yield started
+
+
+@pytest.fixture
+def installation(cluster, tmp_path):
+    cluster.kubelets.sandboxes.clear()
+    yield Installation(cluster, Checkout(tmp_path, cluster.plane))
+    cluster.plane.kubectl("-n", NAMESPACE, "delete", "leases", "--all")  # or the next leader would wait
+
+
+def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(installation, subtests):
+    installation.checkout.run(*commands(ON)[:-1])
+    wait_for_probe(installation, "observe")
+    assert findings(installation, "error", "warning", "unchecked") == []
+
+    with keeping_certificates(installation.api):
+        installation.checkout.run(f"{ENFORCE} --server-side=true")
+    installation.wait_for_policy()
+    wait_for_probe(installation, "evictions are held")
+    with subtests.test("the webhook may change only the caBundle"):
+        check_fence(installation.cluster.plane)
+    with subtests.test("the replicas are on different nodes, and one may leave at a time"):
+        check_budgets(installation.api)
+    with subtests.test("the descheduler's evictions are not sent"), connect(installation, "descheduler") as api:
+        assert "not found" in evict(api, PROBE_POD, dryRun="All")
+    with subtests.test("kubectl drain leaves no gap, and the dashboard shows it"), scraping(installation.cluster):
+        check_drain(installation)
+    with subtests.test("neither doctor nor a log has anything to say"):
+        assert findings(installation, "error", "warning", "unchecked", "note") == []
+        assert installation.warnings() == []
+    with subtests.test("doctor finds a firewall"), firewall():
+        (found,) = findings(installation, "error")
+        assert "probably at a firewall" in found
+
+    with removing_during_hold(installation):
+        installation.checkout.run(command("11.", "helm uninstall"))
+
+
+def test_helm_turns_drains_off_during_a_hold(installation):
+    installation.checkout.run(f"{ENFORCE} --set drains.replicas=1,descheduler.replicas=1")
+
+    with removing_during_hold(installation):
+        installation.checkout.run(f"{ENFORCE} {command(OFF, 'enabled=false')}")
+
+    installation.checkout.run(command("11.", "helm uninstall"))
+
+
+def test_kustomize_turns_drains_off_during_a_hold(installation):
+    checkout = installation.checkout
+    overlay = {
+        "resources": ["deploy/overlays/descheduler"],
+        "components": [f"deploy/components/{name}" for name in FOR_DRAINS],
+    }
+    (checkout.folder / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
+    checkout.edit("deploy/overlays/descheduler/policy.yaml", "mode: observe", "mode: enforce\ndrains: {enabled: true}")
+    checkout.run("kubectl apply -k .")
+    installation.wait_ready()
+    with keeping_certificates(installation.api):
+        checkout.run("kubectl apply -k .")
+
+    with removing_during_hold(installation):
+        checkout.run(*commands(OFF), command(OFF, "delete -k"))
+
+
+def connect(installation, service):
+    plane = installation.cluster.plane
+    return plane.connect(plane.service_account_token(NAMESPACE, f"bayplan-{service}"))
+
+
+def findings(installation, *severities):
+    return [one["seen"] for one in installation.ask("doctor")[1]["findings"] if one["severity"] in severities]
+
+
+def refusal(api, *request, **options):
+    try:
+        api.call(*request, **options)
+    except ApiRefusedError as error:
+        return error.body
+    return ""
+
+
+def evict(api, name, **query):
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
+    return refusal(api, "POST", f"{PODS}/{name}/eviction", eviction, **query)
+
+
+def wait_for_probe(installation, state):
+    def is_answered():  # often, to reach both replicas
+        return all(state in evict(installation.api, PROBE_POD, dryRun="All") for _ in range(10))
+
+    installation.wait(is_answered, f"the probe to say {state!r}")
+
+
+@contextlib.contextmanager
+def keeping_certificates(api):
+    """Check that the block leaves them alone. The generation would show a caBundle that the webhook put back."""
+    before = api.get(SECRET)["data"], api.get(CONFIGURATION)["metadata"]["generation"]
+    yield
+    assert (api.get(SECRET)["data"], api.get(CONFIGURATION)["metadata"]["generation"]) == before
+
+
+@contextlib.contextmanager
+def firewall():
+    """Drop the API server's packets to the webhook, within the cluster's own network namespace."""
+    rule = "OUTPUT -p tcp --dport 10250 -j DROP"
+    execute(f"iptables -w -A {rule}".split())
+    try:
+        yield
+    finally:
+        execute(f"iptables -w -D {rule}".split())
+
+
+@contextlib.contextmanager
+def scraping(cluster):
+    """Check that the dashboard's panels of drains have data after the block."""
+    ports = {"webhook": 8080, "descheduler": 8889}
+    jobs = [
+        scrape(pod.name, f"{pod.address}:{ports[name]}") for name in ports for pod in cluster.kubelets.running(name)
+    ]
+    panels = json.loads((DEPLOY / "monitoring/dashboard.json").read_text())["panels"]
+    queries = [one["targets"][0]["expr"] for one in panels if one["title"].startswith("Drains")]
+    assert queries
+    with PrometheusProcess(cluster.plane.run, jobs, interval="1s") as prometheus:
+        yield
+        wait_until(lambda: all(map(prometheus.query, queries)), "data in every panel")
+
+
+def check_budgets(api):
+    for name in ("webhook", "descheduler"):
+        pods = api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=f"app.kubernetes.io/component={name}")
+        budget = api.get(f"/apis/policy/v1/namespaces/{NAMESPACE}/poddisruptionbudgets/bayplan-{name}")
+        assert (len({pod["spec"]["nodeName"] for pod in pods}), budget["status"]["disruptionsAllowed"]) == (2, 1)
+
+
+def check_fence(plane):
+    (entry,) = plane.admin.get(CONFIGURATION)["webhooks"]
+    client = entry["clientConfig"]
+    changes = (
+        {"failurePolicy": "Fail"},
+        {"namespaceSelector": {}},
+        {"matchConditions": None},
+        {"rules": [entry["rules"][0] | {"resources": ["pods"]}]},
+        {"clientConfig": client | {"service": client["service"] | {"name": "other"}}},
+    )
+    patches = (
+        *({"webhooks": [entry | change]} for change in changes),
+        {"webhooks": [entry, entry | {"name": "other.bayplan.dev"}]},
+        {"webhooks": None},
+        {"metadata": {"finalizers": ["example.org/keep"]}},
+    )
+    how = {"content_type": "application/merge-patch+json", "dryRun": "All"}
+    with plane.connect(plane.service_account_token(NAMESPACE, "bayplan-webhook")) as api:
+        for patch in patches:
+            assert "may change only the caBundle" in refusal(api, "PATCH", CONFIGURATION, patch, **how), patch
+        renewal = {"webhooks": [entry | {"clientConfig": client | {"caBundle": "Y2E="}}]}
+        assert refusal(api, "PATCH", CONFIGURATION, renewal, **how) == ""
+
+
+def check_drain(installation):
+    """Drain the node of a single replica. Replacements are made older than `eviction.readyFor` once they are seen."""
+    api, aged, single = installation.api, set(), {"labelSelector": "app=thumbnails"}
+    before = api.get(PODS, **single)
+    # Bayplan's own pods may be there too, and are killed here; they would take their metrics with them.
+    line = command("Updates, drains", "kubectl drain").replace("NODE", MEMORY_HOT) + " --pod-selector=app --timeout=2m"
+
+    def is_drained():
+        names = {one["status"].get("replacement", {}).get("name") for one in api.items(holds_path(NAMESPACE))}
+        for pod in api.items(PODS):
+            if pod["metadata"]["name"] in names - aged and is_ready(pod):
+                back_date(installation.cluster.plane, "Pod", pod, by=60)
+                aged.add(pod["metadata"]["name"])
+        return drain.done()
+
+    with ThreadPoolExecutor(1) as pool:
+        drain = pool.submit(installation.checkout.run, line)
+        installation.wait(is_drained, "the drain")
+
+    assert "a replacement starts first" in drain.result()
+    (old,) = before["items"]
+    serving = {old["metadata"]["name"]: True}
+    for event in api.watch(PODS, seconds=1, resourceVersion=before["metadata"]["resourceVersion"], **single):
+        serving[event["object"]["metadata"]["name"]] = is_active_pod(event["object"]) and is_ready(event["object"])
+        assert any(serving.values())
+    assert [*serving.values()] == [False, True]
+
+
+@contextlib.contextmanager
+def removing_during_hold(installation):
+    """Start a hold. The block must delete the configuration before the rest, and leave the pod as it was."""
+    api, cluster = installation.api, installation.cluster
+    (old,) = (pod["metadata"] for pod in cluster.pods(SHOP, "encoder"))
+    wait_for_probe(installation, "evictions are held")
+    assert "a replacement starts first" in evict(api, old["name"])
+    installation.wait(lambda: sum(map(is_ready, cluster.pods(SHOP, "encoder"))) == 2, "the replacement")
+    others = (f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments", "/apis/rbac.authorization.k8s.io/v1/clusterroles")
+    versions = {path: api.get(path)["metadata"]["resourceVersion"] for path in (CONFIGURATIONS, *others)}
+
+    yield
+
+    def first_deletion(path):
+        with contextlib.closing(api.watch(path, seconds=5, resourceVersion=versions[path])) as events:
+            return next(int(one["object"]["metadata"]["resourceVersion"]) for one in events if one["type"] == "DELETED")
+
+    assert min(versions, key=first_deletion) == CONFIGURATIONS
+    assert (api.items(CONFIGURATIONS), api.items(PODS, labelSelector=DEPLOYMENT.mark)) == ([], [])
+    installation.wait(lambda: len(cluster.pods(SHOP, "encoder")) == 1, "the replacement to go")
+    (left,) = (pod["metadata"] for pod in cluster.pods(SHOP, "encoder"))
+    assert (left["name"], left["ownerReferences"]) == (old["name"], old["ownerReferences"])

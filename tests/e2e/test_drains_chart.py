@@ -1,0 +1,114 @@
+"""What the chart's values under `drains` render."""
+
+import os
+import subprocess
+
+import pytest
+import yaml
+
+from policies.model.loading import load
+from sources.kube.decode_fields import label_selector
+from sources.kube.fence import FENCE, is_extended
+from tests.e2e.charts import by_identity, render
+from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, pod_spec
+
+ON = {"enabled": True}
+CONFIGURATION = ("ValidatingWebhookConfiguration", None, "bayplan-drains")
+WEBHOOK = ("Deployment", NAMESPACE, "bayplan-webhook")
+POLICY = ("ConfigMap", NAMESPACE, "bayplan-policy")
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        {"layout": "descheduler"},
+        {"layout": "service", "extender": {"replicas": 1}},
+        {"layout": "control-plane-host", "policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"},
+        {"kubelets": "verified"},
+    ],
+)
+def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values):
+    off, on = render(**values), render(drains=ON, **values)
+
+    before, after = (load(one[POLICY]["data"]["policy.yaml"], file="").policy for one in (off, on))
+    assert (before.drains.enabled, after.drains.enabled) == (False, True)
+    assert after.model_dump(exclude={"drains"}) == before.model_dump(exclude={"drains"})
+    assert {CONFIGURATION, WEBHOOK, ("PodDisruptionBudget", NAMESPACE, "bayplan-descheduler")} <= on.keys() - off.keys()
+    assert "CronJob" not in {key[0] for key in on}
+    assert is_extended(on["ValidatingAdmissionPolicy", None, FENCE])
+
+
+@pytest.mark.parametrize("more", [(), ("drains-cert-manager",)])
+def test_value_adds_the_objects_of_the_components(binaries, tmp_path, more):
+    deploy = os.path.relpath(DEPLOY, tmp_path)
+    overlay = {
+        "resources": [f"{deploy}/base"],
+        "components": [f"{deploy}/components/{name}" for name in (*FOR_DRAINS, *more)],
+        "images": [{"name": "bayplan-descheduler", "newTag": "1"}],
+    }
+    (tmp_path / "kustomization.yaml").write_text(yaml.safe_dump(overlay))
+    text = subprocess.check_output([binaries.path("kubectl"), "kustomize", tmp_path], text=True)
+    expected = by_identity(text.replace("\n\n", "\n"))  # Kustomize adds blank lines to folded expressions
+    usual = {*render(), ("Namespace", None, NAMESPACE)}
+
+    found = render(drains=ON | {"certManager": bool(more)}, image={"tag": "1"})
+
+    added = {key: raw for key, raw in found.items() if key not in usual and key[2] != "bayplan-reattach"}
+    assert added == {key: raw for key, raw in expected.items() if key not in usual}
+    assert "caBundle" not in str(found[CONFIGURATION])
+    assert [raw.get("data") for raw in found.values() if raw["kind"] == "Secret"] == ([] if more else [None])
+
+
+@pytest.mark.parametrize(
+    ("policy", "served"),
+    [
+        ({}, "shop pay"),
+        ({"eviction": {"protectedNamespaces": {"add": ["pay"]}}}, "shop"),
+        ({"eviction": {"protectedNamespaces": []}, "scope": {"namespaces": {"exclude": []}}}, "shop pay kube-system"),
+        ({"scope": {"namespaces": {"include": ["pay"]}}}, "pay"),
+        ({"signals": {"prometheus": {"url": "thanos.pay.svc:9090"}}}, "shop"),
+        ({"signals": {"prometheus": {"url": "https://thanos.pay.example"}}}, "shop pay"),
+        ({"drains": {"namespaceSelector": {"matchLabels": {"team": "shop"}}}}, "shop"),
+        ({"drains": {"namespaceSelector": {"matchExpressions": [{"key": "team", "operator": "DoesNotExist"}]}}}, ""),
+    ],
+)
+def test_selector_follows_the_policy_and_never_has_the_own_namespace(policy, served):
+    (entry,) = render("ops", drains=ON, policy=policy)[CONFIGURATION]["webhooks"]
+
+    matches, names = label_selector(entry["namespaceSelector"]).matches, ("shop", "pay", "ops", "kube-system")
+    assert [name for name in names if matches({"kubernetes.io/metadata.name": name, "team": name})] == served.split()
+    assert entry["clientConfig"]["service"]["namespace"] == "ops"
+
+
+def test_without_an_extender_the_alert_on_scraping_watches_the_webhook():
+    found = render(layout="descheduler", drains=ON, monitoring={"prometheusRule": ON})
+
+    gone = found["PrometheusRule", NAMESPACE, "bayplan"]["spec"]["groups"][0]["rules"][0]
+    assert gone["expr"] == "absent(bayplan_webhook_ready)"
+
+
+def test_webhook_takes_its_own_values_and_no_credentials_for_signals():
+    found = render(
+        drains=ON | {"hostNetwork": True, "port": 10270, "replicas": 3},
+        sidecars=[{"name": "proxy", "image": "proxy"}],
+        serviceAccount={"annotations": {"role": "prometheus"}},
+    )
+
+    (container,) = pod_spec(found[WEBHOOK])["containers"]
+    assert (found[WEBHOOK]["spec"]["replicas"], pod_spec(found[WEBHOOK])["hostNetwork"]) == (3, True)
+    assert [port["containerPort"] for port in container["ports"]] == [10270, 10271]
+    assert {"--port=10270", "--admin-port=10271"} <= {*container["args"]}
+    assert "annotations" not in found["ServiceAccount", NAMESPACE, "bayplan-webhook"]["metadata"]
+
+
+@pytest.mark.parametrize(
+    ("values", "message"),
+    [
+        ({"preset": "recommended", "surge": {"enabled": False}}, "the policy's rules would use too"),
+        ({"drains": ON | {"hostNetwork": True}}, "free on the nodes, such as 10270, got 10250"),
+        ({"policyText": "preset: cautious\ndrains: {namespaceSelector: {matchLabels: {a: on}}}"}, "put it in quotes"),
+    ],
+)
+def test_contradictions_are_refused(values, message):
+    with pytest.raises(RuntimeError, match=message):
+        render(**{"drains": ON} | values)
