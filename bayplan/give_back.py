@@ -16,6 +16,7 @@ from descheduler.consolidation import closing
 from descheduler.ledger.keeper import LedgerKeeper
 from descheduler.moves import detaching
 from descheduler.moves.undoing import Undoer
+from policies.drains.holds import is_detached_for_drain
 from policies.values.cluster import Node, is_closed
 from policies.values.handover import closed_by
 from policies.values.pods import Pod
@@ -49,6 +50,7 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
             pods = detaching.list_detached(api)
             owners = _namespaces(pod.detached.move for pod in pods if pod.detached)
             done &= _give_pods_back(api, pods, ledgers=sorted(owners) or [namespace], dry_run=dry_run)
+            _warn_of_drains(pods, owners)
         if only != "pods" and (nodes := _list_nodes(api, required=only == "nodes")) is not None:
             owners |= _namespaces(closed_by(node) for node in nodes)
             done &= _open_nodes(api, nodes, dry_run=dry_run, required=only == "nodes")
@@ -61,6 +63,15 @@ def give_back(*, dry_run: bool, kubeconfig: Path | None, namespace: str, only: s
 def _namespaces(marks: Iterable[str]) -> set[str]:
     """Return the installations that marks of the form `namespace/name` name. Anyone may have written a mark."""
     return {found[1] for mark in marks if (found := _MARK.match(mark))}
+
+
+def _warn_of_drains(pods: Iterable[Pod], owners: set[str]) -> None:
+    if nodes := {pod.node or "" for pod in pods if any(is_detached_for_drain(pod, owner) for owner in owners)}:
+        echo(
+            f"warning: this does not stop the drain of {', '.join(sorted(nodes))}. While it goes on, its pods are "
+            "detached again or, under a pause, evicted without a replacement",
+            err=True,
+        )
 
 
 def _warn_if_acting(api: KubeApi, namespace: str) -> None:

@@ -18,9 +18,13 @@ from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option
 from bayplan.terminal import echo, progress
 from policies.values.controls import Pause
+from policies.values.drains import HoldPhase
+from policies.values.formatting import format_count, format_duration
 from policies.values.status import CauseKind, State
 from sources.kube import leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable, who_am_i
+from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.holds import decode_hold, holds_path
 
 _WAIT: Final = 20.0  # seconds; a little more than the default interval between cycles
 _POLL_SECONDS: Final = 0.5
@@ -51,10 +55,12 @@ class _NoInstallation(click.ClickException):
 @kubeconfig_option
 @namespace_option
 def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float = _WAIT) -> None:
-    """Pause all evictions, including those made by plans, until `bayplan resume`.
+    """Pause all of Bayplan's evictions, including those made by plans, until `bayplan resume`.
 
     Surges are undone and closed nodes opened. Scheduling is not affected. Uses your credentials to create the Lease
     bayplan-pause, which the descheduler checks before every eviction. An existing pause is left unchanged.
+
+    Drains by others go on, and their evictions are no longer held for a replacement.
 
     If Bayplan is not in the given namespace, the cluster's only installation is paused. Exits with status 2 if there is
     none, or more than one.
@@ -86,6 +92,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
         echo(f"Evictions by the Bayplan in {target} are {already}{current or 'paused'}")
         if others := sorted(found.current - {target}):
             echo(f"warning: this does not pause the Bayplan in {', '.join(others)}", err=True)
+        _warn_of_drains(api, target)
         _confirm_pause(api, target, current, wait=wait)
 
 
@@ -198,6 +205,23 @@ def _describe_miss(found: Installations, namespace: str) -> str:
         others = "no other namespace has one" if found.complete else "you may not search the other namespaces"
         return f"found no descheduler in {namespace}{left}, and {others}; set Bayplan's namespace with --namespace"
     return f"found no descheduler in {namespace}, but in {', '.join(sorted(found.current))}; choose with --namespace"
+
+
+def _warn_of_drains(api: KubeApi, namespace: str) -> None:
+    """Say what a pause means for the drains under way, if the user may read them."""
+    try:
+        items = api.request("GET", holds_path(namespace), timeout=_READ_SECONDS).body.get("items") or ()
+        holds = [decode_checked(decode_hold, raw) for raw in items]
+    except (ApiError, MalformedObject):
+        return
+    if opened := [one for one in holds if not (one.ended or one.observed or one.phase is HoldPhase.EVICTED)]:
+        nodes = ", ".join(sorted({one.node for one in opened}))
+        echo(
+            f"warning: a pause stops no drain: {format_count(len(opened), 'pod')} on {nodes} may now be evicted "
+            "without a Ready replacement. A detached pod that its PDB keeps is given back after about "
+            f"{format_duration(max(one.retries_within for one in opened))}",
+            err=True,
+        )
 
 
 def _await(api: KubeApi, namespace: str, confirms: Callable[[Activity], bool], *, wait: float) -> Activity:

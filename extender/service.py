@@ -18,6 +18,7 @@ from extender.decisions import ExtenderHandler, HandlerState, explain
 from extender.gauges import Gauges
 from extender.lease import PlanAcknowledgement, Replica, ReplicaLease
 from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
+from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from extender.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
@@ -103,6 +104,7 @@ class ExtenderService:
         self._poller = Poller(self.memory, sources, clock=self._clock, asks_at=self._clock.latest)
         self._ager = SignalExpirer(self.memory, clock=self._clock)
         self._watch = self._follow()
+        self._holds = HoldWatch(self._api, self.memory, namespace=around.namespace, clock=around.clock)
         self._prober = Prober(
             around.run_probes,
             policy=lambda: around.policy_file.current.policy,
@@ -142,6 +144,8 @@ class ExtenderService:
                 self._stepped = True
                 self._waker.wake_untracked_pods()
             self._poller.step()
+        if self._around.page:
+            self._holds.step(self._stopping)
         self._ager.step()
         self.memory.plans.step(self._clock.monotonic())
         self.memory.room.step(synced=self._knows_cluster())
@@ -200,6 +204,8 @@ class ExtenderService:
 
     def _tasks(self) -> dict[str, Task]:
         serving: dict[str, Task] = {} if self.admin is None else {"admin": self.admin.run}
+        if self._around.page:
+            serving["drains"] = self._holds.run
         return serving | {
             "age": self._ager.run,
             "lease": self._keep_lease,
@@ -311,7 +317,8 @@ class ExtenderService:
             private_diagnostics=self._around.private_diagnostics,
         )
         if self._around.page:
-            reader, title = FrameReader(self.memory, paced=True), f"{self._around.namespace}/{self._around.identity}"
+            reader = FrameReader(self.memory, paced=True, holds=self._holds)
+            title = f"{self._around.namespace}/{self._around.identity}"
             app.register_blueprint(LivePage(reader, title=title, clock=self._clock, warnings=self._warnings).routes)
         return AdminServer(app, host=host, port=port)
 

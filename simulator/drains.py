@@ -113,4 +113,6 @@ class SimulatedDrain:
 
 
 def _is_drained(pod: Raw) -> bool:
+    if "kubernetes.io/config.mirror" in (pod["metadata"].get("annotations") or ()):
+        return False
     return all(owner["kind"] != DAEMON_SET.name for owner in pod["metadata"].get("ownerReferences") or ())

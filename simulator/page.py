@@ -9,6 +9,7 @@ from typing import Final
 
 from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
 from extender.page.document import render_document
+from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader, describe_pod
 from extender.page.timeline import Json
 from extender.polling import Poller, Sources
@@ -43,7 +44,7 @@ class PageRecorder:
         self._start = cluster.clock.now()
         self._installed = cluster.extender is not None
         self._replica = _PassiveReplica(cluster, _measuring_policy(cluster, policy))
-        self._reader = FrameReader(self._replica.memory)
+        self._reader = FrameReader(self._replica.memory, holds=self._replica.holds)
         self._frames: dict[int, Json] = {}  # keyed by capture number
         self._stride = 1
         self._summaries: list[Json] = []
@@ -186,6 +187,7 @@ class _PassiveReplica:
             settings=WatchSettings(kinds=kinds, clock=clock),
             on_change=WatchDispatcher(memory=self.memory, clock=clock),
         )
+        self.holds = HoldWatch(NonBlockingApi(cluster.server, "page"), self.memory, namespace=OWN, clock=clock)
         sources = Sources(
             signals=extender_reader(compiled.policy, cluster.scraper, lambda: Inventory(nodes=cache.nodes), clock),
             slacks=InProcessSlacks(compiled.policy, cluster.scraper, cache.pods, clock),
@@ -196,6 +198,7 @@ class _PassiveReplica:
     def sync(self) -> None:
         """Apply pending watch events."""
         self._watch.step(threading.Event())
+        self.holds.step(threading.Event())
 
     def errors(self) -> dict[str, str]:
         """Return the errors of watches and queries."""

@@ -51,6 +51,8 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
             yield "rules: {podAffinity: {enabled: true}}  # some pods run apart from those that they need"
         if assessment.waiting:
             yield "plan: {trigger: scheduling-failure, mode: observe}  # some pods wait although there is room"
+    if _gains_from_drains(assessment):
+        yield "drains: {enabled: true}  # replacements start first; install with drains.enabled=true"
     yield from _eviction_lines(assessment.mobility.releases)
 
 
@@ -65,6 +67,10 @@ def _eviction_lines(releases: Sequence[Release]) -> Iterator[str]:
 
 def _moves_for_load(assessment: Assessment) -> bool:
     return assessment.prometheus_url is not None or len(assessment.use.nodes) <= MAX_NODES
+
+
+def _gains_from_drains(assessment: Assessment) -> bool:
+    return assessment.drains is not None and assessment.drains.saved > 0
 
 
 def _signal_lines(url: str | None, prometheus: Prometheus | None) -> Iterator[str]:
@@ -89,11 +95,12 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     file = shlex.quote(str(written or _unused_file()))
     cluster, helm_cluster = given.cluster_options(), given.cluster_options(context_flag="--kube-context")
     layout = "" if _moves_for_load(assessment) else " --set layout=descheduler"
+    drains = " --set drains.enabled=true" if _gains_from_drains(assessment) else ""
     again = shlex.join(["bayplan", "assess", *given.arguments])
     commands = [] if written else [f"{again}{cluster} --write-policy {file}"]
     commands += [
         f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{helm_cluster} \\",
-        f"  --set image.registry=REGISTRY{layout} --set-file policyText={file}",
+        f"  --set image.registry=REGISTRY{layout}{drains} --set-file policyText={file}",
     ]
     if not layout:
         commands[-1] += " \\"

@@ -7,6 +7,7 @@ from typing import Any, Final
 import numpy as np
 from pydantic.alias_generators import to_camel
 
+from bayplan.assess.drains import DrainOutlook, preview_drains
 from bayplan.assess.fewer_nodes import find_fewer_nodes
 from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
 from bayplan.assess.inputs import AssessInputs, Basis
@@ -64,6 +65,7 @@ class Assessment:
     judged_by: ChosenPolicy = field(default_factory=default_choice)
     estimated_for: ChosenPolicy | None = None
     hot_now: list[Overload] | None = None
+    drains: DrainOutlook | None = None
 
     @property
     def knows_nodes(self) -> bool:
@@ -93,6 +95,7 @@ def assess_cluster(
         misplaced, waiting = (
             ([*find_misplaced(cluster)], [*find_waiting(cluster, occupancy)]) if real_nodes else ([], [])
         )
+        drains = preview_drains(cluster, policy, namespace=namespace, has_nodes=real_nodes)
     present = PresentCluster(cluster=cluster, occupancy=occupancy, workloads=Workloads(cluster), movable=movable)
     overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
     gain, estimated_for = None, chosen if _is_modelled(policy) else default_choice()
@@ -134,6 +137,7 @@ def assess_cluster(
         judged_by=chosen,
         estimated_for=estimated_for if gain else None,
         hot_now=inputs.hot_now,
+        drains=drains,
     )
 
 
@@ -178,11 +182,12 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict
         "estimate": gain and _members(gain) | {"start": rfc3339(gain.start), "end": rfc3339(gain.end)},
         "mobility": _members(assessment.mobility),
         "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
+        "drains": assessment.drains and _members(assessment.drains),
         "unknown": assessment.unknown,
         "policy": policy,
         "next": commands,
     }
 
 
-def _members(value: Overload | PodTrouble | Gain | Mobility) -> dict[str, Any]:
+def _members(value: Overload | PodTrouble | Gain | Mobility | DrainOutlook) -> dict[str, Any]:
     return asdict(value, dict_factory=lambda pairs: {to_camel(name): member for name, member in pairs})

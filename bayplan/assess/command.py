@@ -90,8 +90,9 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
-    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, an estimate of the gain, and the nodes
-    that could go. Use comes from Prometheus, else from metrics-server; without either, requests are shown.
+    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, an estimate of the gain, the nodes
+    that could go, and what drains would do. Use comes from Prometheus, else from metrics-server; without either,
+    requests are shown.
 
     Where Bayplan is installed, its policy, enrolment and measurements are used.
 

@@ -1,18 +1,20 @@
 """Says an assessment in words, the most important first. The terminal and the HTML report share them."""
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from itertools import zip_longest
 from typing import Final
 
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.overload import Cause, Overload
 from bayplan.assess.pods import Hold, PodTrouble
 from bayplan.assess.releases import Release
 from bayplan.consolidation import headline, pins_by_rail
+from policies.drains.preview import Outcome
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count, format_duration, format_number, format_quantity, format_share
 from policies.values.resources import CPU
@@ -65,6 +67,7 @@ def sections(assessment: Assessment) -> list[Section]:
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
         *([_releases(mobility.releases)] if mobility.releases else []),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
+        *([_drains(assessment.drains)] if assessment.drains and assessment.pods else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
 
@@ -183,6 +186,35 @@ def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
     for reason, count in Counter(stay.reason for stay in stays.values()).most_common(1):
         name = next(name for name, stay in stays.items() if stay.reason is reason)
         yield Detail(f"{format_count(count, 'node')} kept ({reason})", f", such as {name}: {stays[name].message}")
+
+
+def _drains(outlook: DrainOutlook) -> Section:
+    off, on = _harm(outlook.without_drains), _harm(outlook.with_drains)
+    if not outlook.saved:
+        title = off
+    elif outlook.why_off is None:
+        title = f"{on}; without Bayplan, {off}"
+    else:
+        title = f"{off}; with {'held evictions' if outlook.enabled else 'drains.enabled'}, {on}"
+    verbs = {Outcome.HANGS: "hangs", Outcome.GAP: "has a gap", Outcome.UNKNOWN: "is not known"}
+    details = [
+        Detail(one.pod, f" {verbs[one.with_drains.outcome]}: {one.with_drains.message}")
+        for one in outlook.pods
+        if one.with_drains.outcome in verbs
+    ]
+    if outlook.saved and outlook.why_off is not None:
+        example = next(one.pod for one in outlook.pods if one.with_drains.outcome is Outcome.SURGES)
+        step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
+        details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
+    return Section(f"Draining each node: {title}", details)
+
+
+def _harm(pods: Mapping[str, int]) -> str:
+    gaps, hangs, unknown = (pods[one] for one in (Outcome.GAP, Outcome.HANGS, Outcome.UNKNOWN))
+    if unknown and not gaps and not hangs:
+        return f"not known for {format_count(unknown, 'pod')}"
+    text = f"{format_count(gaps, 'pod') if gaps else 'no pod'} with a gap, {hangs or 'none'} hanging"
+    return text + (f", {unknown} not known" if unknown else "")
 
 
 def _hold(hold: Hold) -> Detail:

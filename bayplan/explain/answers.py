@@ -8,6 +8,7 @@ from typing import Final
 import click
 
 from bayplan.exits import ClusterUnreachable
+from bayplan.explain.drains import explain_drain
 from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
@@ -43,6 +44,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         raise click.UsageError(f"there is no pod {namespace}/{name}{hint}")
     placement = inputs.placement(pod)
     answer = _policy(inputs) | {"node": pod.node, "placement": placement}
+    answer["heldEvictions"] = inputs.holds(lambda one: pod.uid in {one.pod_uid, one.replacement_uid})
     if pod.node is None:
         rules = replacement_differences(pod, cluster, scheduler)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
@@ -70,7 +72,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
 
 
 def explain_node(inputs: Inputs, name: str) -> Json:
-    """Explain whether a node accepts new pods, and which of its pods could be evicted."""
+    """Explain whether a node accepts new pods, which of its pods could be evicted, and what a drain would do."""
     cluster = inputs.find("node", "", name)
     if name not in cluster.nodes:
         raise click.UsageError(f"there is no node {name}")
@@ -97,6 +99,8 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,
         "standing": standing,
+        "drain": explain_drain(inputs, case, pods),
+        "heldEvictions": inputs.holds(lambda one: one.node == name),
         "leftOut": case.context.view.left_out.get(name),
         "pods": _evictions(case, pods, ServiceFindings(inputs, case, scores)),
         "series": list(_node_series(case, name, pod=None, traces={})),
@@ -147,6 +151,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
         "series": [one for pod in bound for one in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(refs[0]), around=case.measured if case else ()),
+        "heldEvictions": inputs.holds(lambda one: one.workload == refs[0]),
         "records": _records(one for one in inputs.records if one.workload == refs[0]),
     }
 

@@ -79,7 +79,8 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     \b
     pod NAMESPACE/NAME       why it is Pending, evicted or left in place, what
                              would change that, and which nodes would accept it
-    node NAME                its load, who causes it, and which pods could go
+    node NAME                its load, who causes it, which pods could go, and
+                             what a drain would do
     workload NAMESPACE/NAME  its pods and evictions, and where a new pod may go
     eviction UID             why a pod was evicted, and whether that helped
     plan NAME                its steps, the reason for each, and the outcome

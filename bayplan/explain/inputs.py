@@ -4,7 +4,7 @@ In both cases, inputs that are unavailable are recorded as missing.
 """
 
 import threading
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
 from functools import cached_property
@@ -15,13 +15,17 @@ import click
 
 from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
 from bayplan.explain.load import LoadReader, LoadUnreadableError
+from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.live_signals import NoExtenderError, ask_extender, connect_prometheus
 from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
+from descheduler.drains.starting import SharedReads
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
+from policies.drains.eligibility import find_drain_halt
+from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.failed_starts import may_stop_cluster
@@ -36,12 +40,13 @@ from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.scope import next_scheduler, nodes_with_series
-from policies.values.cluster import RECORDS, Cluster, Node
+from policies.values.cluster import NODES, RECORDS, Cluster, Node
 from policies.values.controls import Controls
+from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
-from policies.values.pods import Pod
+from policies.values.pods import Owner, Pod
 from policies.values.resources import MEMORY
 from policies.values.sightings import Sightings
 from policies.values.signals import Traces
@@ -196,7 +201,8 @@ class LiveInputs:
         self._objects.read_nodes(nodes)
         unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
         self._read_for_cluster_stop()
-        if any(rule.scope.namespace_selector.compiled().requirements for rule in policy.rules.values()):
+        selectors = policy.drains.namespace_selector, *(rule.scope.namespace_selector for rule in policy.rules.values())
+        if any(one.compiled().requirements for one in selectors):
             self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
         wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
         if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
@@ -257,6 +263,44 @@ class LiveInputs:
                 unchecked += f", Services, NetworkPolicies and quotas ({error})"
         self.missing["surges"] = f"not checked: {unchecked}"
         return replace(context, surge_obstacle=lambda _: found)
+
+    def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
+        """Predict what a drain does to these pods. The API is asked about those that depend on a surge."""
+        found = [*map(DrainPreviewer(case.context, siblings_unknown=case.siblings_unknown).preview, pods)]
+        asked: dict[str, dict[Owner | None, Pod]] = {}
+        for one in found:
+            if one.held.outcome is Outcome.SURGES and one.pod.detached is None:
+                asked.setdefault(one.pod.namespace, {})[one.pod.owner] = one.pod
+        if asked:
+            self.missing["drain"] = (
+                "not checked: room for replacements (--snapshot does), and the webhook (doctor does)"
+            )
+        obstacles = dict(zip(asked, self._pool.map(self._find_obstacles, asked.values()), strict=True))
+        for at, one in enumerate(found):
+            why = obstacles.get(one.pod.namespace, {}).get(one.pod.owner)
+            if why and one.held.outcome is Outcome.SURGES and one.pod.detached is None:
+                found[at] = one.without_surge(f"no surge: {why}")
+        return found
+
+    def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:
+        """Return what keeps one pod of each ReplicaSet in a namespace from surging."""
+        finder = ObstacleFinder(SharedReads(self._api, SystemClock()), clock=SystemClock(), namespace=self.namespace)
+        try:
+            return {owner: finder.look(pod, patching=False) for owner, pod in pods.items()}
+        except (ApiError, MalformedObject) as error:
+            self.missing["drain's surges"] = f"not checked: Services, NetworkPolicies and quotas ({error})"
+            return {}
+
+    def holds(self, only: Callable[[EvictionHold], bool]) -> Json | None:
+        """Describe some of the held evictions. Return None if they are unknown, or drains are not in use."""
+        policy = self.loaded.policy
+        halted = not policy.drains.enabled or find_drain_halt(policy, self.controls) is not None
+        # A policy that is only tried says nothing about what the webhook does.
+        settings, halted = (policy.drains, halted) if self.chosen.installed else (None, False)
+        found, trouble = read_holds(self._api, self.namespace, settings, halted=halted, only=only)
+        if trouble is not None:
+            self.missing[HELD_EVICTIONS] = trouble
+        return found
 
     def _read_for_cluster_stop(self) -> None:
         """List all pods and controllers if the rail `pods-not-starting` may need them."""
@@ -390,6 +434,20 @@ class SavedInputs:
     def pod_use(self, _case: EvictionCase, _pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
         """Return the saved usage of a resource by pod UID."""
         return self.snapshot.use.get(resource, {})
+
+    def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
+        """Predict what a drain does to these pods."""
+        occupancy = None if NODES in self.missing else case.context.new_occupancy()
+        found = [*map(DrainPreviewer(case.context, occupancy=occupancy).preview, pods)]
+        if any(one.held.outcome is Outcome.SURGES for one in found):
+            self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
+        return found
+
+    def holds(self, _only: Callable[[EvictionHold], bool]) -> Json | None:
+        """Return None: a snapshot has no held evictions."""
+        if self.loaded.policy.drains.enabled:
+            self.missing[HELD_EVICTIONS] = "they are not saved in a snapshot"
+        return None
 
     def events(self, _pod: Pod) -> list[Json]:
         """Return nothing: a snapshot has no events."""

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from bayplan.explain.load import describe_load, describe_user
+from policies.drains.preview import Outcome
 from policies.model.fields import duration_text
-from policies.values.formatting import format_count
+from policies.values.formatting import format_count, format_duration
 
 _Json = Mapping[str, Any]
 _BARS: Final = "▁▂▃▄▅▆▇█"
@@ -16,6 +17,14 @@ _SHOWN: Final = 5  # nodes of a group, and records
 _PODS_OF_NODE: Final = 3
 _STEP: Final = ("action", "pod", "from", "to", "reason")
 _ACTIONS: Final = {None: "moved", "restart": "restarted", "clean-up": "removed"}
+_DRAINED: Final = {
+    Outcome.HANGS: "would hang",
+    Outcome.GAP: "with a gap",
+    Outcome.UNKNOWN: "unknown",
+    Outcome.SURGES: "without a gap by a surge",
+    Outcome.NO_GAP: "without a gap",
+    Outcome.STAYS: "would stay",
+}
 _VERDICTS: Final = {
     "stays": "it stays",
     "evictable": "it can be evicted if another node fits it",
@@ -34,6 +43,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if answer["kind"] == "node":
         yield from _section("Summary", columns([*_node_summary(answer)]))
+    yield from _section("Held evictions", _holds(answer.get("heldEvictions"), most))
     if pending := answer.get("pending"):
         yield from _section(
             f"kube-scheduler's status for {pending['pod']}", [pending["scheduler"] or "has not tried it yet"]
@@ -53,6 +63,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         yield from _section("Scores", columns([_node_cells(answer["standing"])]))
     yield from _section("Signals (^ marks values beyond the threshold)", _sparklines(answer.get("series", ())))
     yield from _section("Pods", _node_pods(answer, most) if answer["kind"] == "node" else _pods(answer.get("pods", ())))
+    yield from _section("If it were drained", _drain(answer.get("drain"), most))
     if placement:
         title = "Nodes according to Bayplan's filter (kube-scheduler's own filters run first)"
         yield from _section(title, _nodes(placement, answer.get("node"), most))
@@ -75,6 +86,51 @@ def _consolidation(found: _Json | None, most: int | None) -> Iterator[str]:
     yield from columns([("", one["pod"], rail, one["message"]) for one, rail in zip(pins[:most], rails, strict=False)])
     if most is not None and len(pins) > most:
         yield f"  and {len(pins) - most} more (--all)"
+
+
+def _holds(holds: _Json | None, most: int | None) -> Iterator[str]:
+    if holds is None:
+        return
+    rows = [
+        (one["pod"], one["node"], f"by {one['caller']}", f"{one['state']}: {one['message']}") for one in holds["open"]
+    ]
+    yield from columns(rows[:most])
+    if most is not None and len(rows) > most:
+        yield f"and {len(rows) - most} more (--all)"
+    if holds["ended"]:
+        yield f"ended: {holds['ended']['message']}"
+    for one in holds["last"][:most]:
+        gap = f"; no Ready pod for {format_duration(one['gapSeconds'])}" if one["gapSeconds"] else ""
+        yield f"  {one['requestedAt']} {one['pod']} by {one['caller']}: {one['message']}{gap}"
+
+
+def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
+    """Count a drain's outcomes, and name the pods; unless all are asked for, only the first troubled ones."""
+    if drain is None or not drain["pods"]:
+        return
+    on, off = (
+        ", ".join(f"{drain[key][outcome]} {text}" for outcome, text in _DRAINED.items() if drain[key][outcome])
+        for key in ("withDrains", "withoutDrains")
+    )
+    if drain["whyOff"]:
+        rows = [("now", f"{off} ({drain['whyOff']})"), ("with drains", on)]
+    else:
+        rows = [("now, with drains", on), ("without drains", off)]
+    yield from [on] if on == off else columns(rows)
+    needs = [(flag, one["pod"]) for one in drain["pods"] for flag in one["kubectlNeeds"]]
+    for flag in sorted({flag for flag, _ in needs}):
+        yield f"kubectl refuses without {flag}: {_some([pod for other, pod in needs if other == flag])}"
+    quiet = () if most is None else (Outcome.NO_GAP, Outcome.STAYS)
+    pods = [_drained_cells(one) for one in drain["pods"] if one["withDrains"]["outcome"] not in quiet]
+    yield from columns([("", "pod", "without", "with drains", "why"), *pods[:most]]) if pods else ()
+    if most is not None and len(pods) > most:
+        yield f"  and {len(pods) - most} more (--all)"
+
+
+def _drained_cells(one: _Json) -> tuple[str, ...]:
+    on, off = one["withDrains"], one["withoutDrains"]
+    why = on["message"] if on["outcome"] == off["outcome"] else f"{off['message']}; {on['message']}"
+    return "", one["pod"], off["outcome"], on["outcome"], why
 
 
 def _node_state(answer: _Json) -> str | None:
@@ -119,6 +175,13 @@ def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
 
 def _headline(answer: _Json) -> str:
     subject = f"{answer['kind']} {answer['name']}"
+    for hold in (answer.get("heldEvictions") or {}).get("open", ()) if answer["kind"] == "pod" else ():
+        if hold["pod"] == answer["name"]:
+            return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
+    return _verdict_headline(answer, subject)
+
+
+def _verdict_headline(answer: _Json, subject: str) -> str:
     if step := answer.get("planStep"):
         action = f"moves it to {step['to']}" if step["to"] else "evicts it"
         return f"{subject} on {answer['node']}: plan {step['plan']} {action} ({step['reason']})"

@@ -5,6 +5,7 @@ from typing import Any, Final, TypeAlias
 
 from bayplan.explain.load import describe_load, describe_user
 from bayplan.explain.printing import columns
+from bayplan.holds import HELD_EVICTIONS
 from bayplan.powers import describe_powers
 from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.status import STALE, State
@@ -42,6 +43,7 @@ def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     yield [*_head(status, now)]
     yield _hot_nodes(status["load"], most, users)
     yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
+    yield _held_evictions(status, most)
     yield _consolidation(status.get("consolidation"), now, most)
     yield [*_budgets(status["budgets"], now, most), *_refusals(status["refusals"], most)]
     causes: dict[str, list[str]] = {}
@@ -127,6 +129,29 @@ def _under_way(status: _Json, now: float, most: int) -> Iterator[str]:
         return
     rows = [(*_move_cells(one, now), one["message"]) for one in status["moves"]["underWay"]]
     yield from _section(f"Moves under way: {len(rows)}", rows, most) or ["Moves under way: none"]
+
+
+def _held_evictions(status: _Json, most: int) -> list[str]:
+    """Give each node a row, with the pod that it may wait longest for."""
+    if (holds := status.get("heldEvictions")) is None:
+        return ["Held evictions: unknown"] if HELD_EVICTIONS in status["missing"] else []
+    nodes: dict[str, list[_Json]] = {}
+    for one in sorted(holds["open"], key=lambda one: (not one["held"], -(one["secondsLeft"] or 0))):
+        nodes.setdefault(one["node"], []).append(one)
+    rows = [
+        (
+            node,
+            f"by {first['caller']}",
+            first["pod"] + (f" and {len(others)} more" if others else ""),
+            f"{first['state']}: {first['message']}",
+        )
+        for node, (first, *others) in nodes.items()
+    ]
+    held = sum(one["held"] for one in holds["open"])
+    passing = len(holds["open"]) - held
+    title = f"Held evictions: {held or 'none'}" + (f", {passing} let through" if passing else "")
+    ended = [f"  Ended: {holds['ended']['message']}"] if holds["ended"] else []
+    return [*(_section(title, rows, most) or [title]), *ended]
 
 
 def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:

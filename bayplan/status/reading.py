@@ -14,6 +14,7 @@ import click
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.explain.inputs import Json, LiveInputs
 from bayplan.explain.load import LoadUnreadableError, full_shares, measured_scores, reported_users
+from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.installations import has_leader
 from bayplan.powers import powers_of
 from bayplan.status.granted import enrolled_namespaces, granted_rights
@@ -23,12 +24,13 @@ from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
+from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
 from policies.model.policy import Policy
 from policies.scope import left_out_nodes
 from policies.scoring.resource_scores import above
 from policies.values.cluster import Cluster
-from policies.values.controls import Pause
+from policies.values.controls import Controls, Pause
 from policies.values.evictions import EvictionRecord
 from policies.values.status import STALE, State
 from sources.kube import leases, listing
@@ -81,6 +83,7 @@ class StatusReader:
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
+            "heldEvictions": self._holds(policy, state),
             "noPlan": (report or {}).get("noPlan"),
             "consolidation": (report or {}).get("consolidation"),
             "budgets": None if policy is None or records is None else _budgets(policy, records, now),
@@ -120,6 +123,15 @@ class StatusReader:
     def _plan(self) -> Json | None:
         plans = PlanStore(self._installation.api, namespace=self._namespace, clock=self._installation.clock).all()
         return next((describe_plan(plan) for plan in plans if not plan.phase.ended), None)
+
+    def _holds(self, policy: Policy | None, state: Json) -> Json | None:
+        halted = state["pause"] is not None or state["state"] == State.POLICY_REJECTED
+        halted |= policy is not None and find_drain_halt(policy, Controls()) is not None
+        settings = None if policy is None else policy.drains
+        found, trouble = read_holds(self._installation.api, self._namespace, settings, halted=halted)
+        if trouble is not None:
+            self._missing[HELD_EVICTIONS] = _brief(trouble)
+        return found
 
     def _powers(self, policy: Policy, *, paused: bool) -> Json:
         return powers_of(policy) | {

@@ -19,6 +19,7 @@ from bayplan.policy_choice import given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
+from policies.model.drains import Drains
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
 from simulator.page import PageRecorder, RunSummary, write_page
@@ -85,8 +86,13 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
         return
     refuse_overwriting(html, inputs=(path, policy, compare))
     scales = loaded.autoscaler is not None
-    first = _named_policy(policy, enforce=enforce) if policy else ("Bayplan", _default_policy(consolidates=scales))
+    first = (
+        _named_policy(policy, enforce=enforce)
+        if policy
+        else ("Bayplan", _default_policy(consolidates=scales, drains=loaded.has_drains))
+    )
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
+    holds = any(one is not None and one.drains.enabled for _, one in (first, second))
     report = TrialReport(
         source=scenario,
         seed=seed,
@@ -96,7 +102,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     )
 
     def open_trial(tried: Policy | None) -> Trial:
-        return ScenarioTrial(loaded, tried or first[1], seed=seed, installed=tried is not None)
+        return ScenarioTrial(loaded, tried or first[1], seed=seed, installed=tried is not None, downtime=holds)
 
     _run_and_print(report, [first, second], open_trial, html=html, output=output)
 
@@ -192,8 +198,9 @@ def _consolidating(policy: Policy) -> Policy:
     return policy.model_copy(update={"plan": policy.plan.model_copy(update={"consolidation": consolidation})})
 
 
-def _default_policy(*, consolidates: bool = False) -> Policy:
+def _default_policy(*, consolidates: bool = False, drains: bool = False) -> Policy:
     policy = _enforcing(load_preset(PRESET).policy, trigger="scheduling-failure")
+    policy = policy.model_copy(update={"drains": Drains(enabled=drains)})
     return _consolidating(policy) if consolidates else policy
 
 

@@ -16,8 +16,9 @@ from policies.model.differences import changed_settings
 from policies.model.fields import duration_text
 from policies.model.loading import content_hash
 from policies.model.reference import default_text
+from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
-from policies.values.formatting import format_count, format_number, format_share
+from policies.values.formatting import format_count, format_duration, format_number, format_share
 from policies.values.plans import Plan, PlanPhase
 from simulator.kube.objects import timestamp
 from simulator.replay.overload import OVERLOADED_ABOVE
@@ -55,6 +56,9 @@ _TOTALS: Final = {
     "nodesRemoved": "nodes removed by the autoscaler",
     "autoscalerEvictions": "pods evicted by the autoscaler",
     "belowWantedWorkloadSeconds": "workload-seconds short of Ready pods",
+    "noReadyPodWorkloadSeconds": "workload-seconds without a Ready pod",
+    "drainSeconds": "minutes of draining",
+    "unfinishedDrains": "drains that did not finish",
 }
 
 
@@ -204,6 +208,7 @@ def _outcome_as_dict(outcome: TrialOutcome) -> dict[str, Any]:
             "after": asdict(outcome.overload.after),
         },
         "evictions": [_eviction_as_dict(one, outcome) for one in outcome.evictions],
+        "heldEvictions": [_hold_as_dict(one, outcome) for one in outcome.holds.values()],
         "refusalsByRail": _refusals_by_rail(outcome),
         "refusals": [*map(asdict, outcome.refusals.values())],
         "plans": [{"at": outcome.elapsed(one.started_at), **plan_as_dict(one)} for one in outcome.plans.values()],
@@ -229,6 +234,19 @@ def _eviction_as_dict(record: EvictionRecord, outcome: TrialOutcome) -> dict[str
     }
 
 
+def _hold_as_dict(hold: EvictionHold, outcome: TrialOutcome) -> dict[str, Any]:
+    return {
+        "at": outcome.elapsed(hold.requested_at),
+        "pod": str(hold),
+        "node": hold.node,
+        "drainer": hold.drainer,
+        "phase": hold.phase,
+        "outcome": hold.outcome if hold.ended else None,
+        "message": hold.message,
+        "gapSeconds": hold.gap,
+    }
+
+
 def print_report(report: TrialReport, out: Console) -> None:
     """Print the totals side by side, the differences, each policy's decisions, and notes on the simulation."""
     since = "" if report.start is None else f" from {timestamp(report.start)}"
@@ -243,7 +261,8 @@ def print_report(report: TrialReport, out: Console) -> None:
     _section(out, "Settings that differ", settings)
     if report.compares:
         pods = [_both(one.pod, names, one.sides) for one in pod_differences(report.outcomes)]
-        _section(out, "Pods with different outcomes", pods or ["none"])
+        held = any(one.holds for one in report.outcomes)
+        _section(out, "Pods with different outcomes", pods or ["none, held evictions aside" if held else "none"])
     for outcome in report.outcomes:
         _print_decisions(outcome, out, brief=report.compares)
     _section(out, "Modelled", report.notes)
@@ -276,10 +295,16 @@ def _print_decisions(outcome: TrialOutcome, out: Console, *, brief: bool) -> Non
         f"Plans of {outcome.name}",
         plans + ([f"last attempt that found no plan: {outcome.no_plan}"] if outcome.no_plan else []),
     )
+    _section(out, f"Held evictions of {outcome.name}", [_hold_text(one, outcome) for one in outcome.holds.values()])
     first: dict[str, str] = {}
     for one in outcome.refusals.values():
         first.setdefault(one.rail, f"{format_elapsed(one.first)} {one.rail}: {one.subject}: {one.message}")
     _section(out, f"Refusals of {outcome.name} (first one per rail)", [*first.values()])
+
+
+def _hold_text(hold: EvictionHold, outcome: TrialOutcome) -> str:
+    gap = f"; no Ready pod for {format_duration(hold.gap)}" if hold.gap else ""
+    return f"{format_elapsed(outcome.elapsed(hold.requested_at))} {hold} on {hold.node}: {hold.message}{gap}"
 
 
 def _plan_text(plan: Plan, outcome: TrialOutcome) -> str:

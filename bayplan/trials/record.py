@@ -170,7 +170,7 @@ def _names_in(policy: Policy) -> Iterator[str]:
     yield from (*scope.namespaces.include, *scope.namespaces.exclude, *scope.scheduler_names)
     yield from policy.eviction.protected_namespaces
     yield from (name for slo in policy.slos for name in slo.namespaces)
-    for selector in (scope.pod_selector, *(slo.selector for slo in policy.slos)):
+    for selector in (scope.pod_selector, policy.drains.namespace_selector, *(slo.selector for slo in policy.slos)):
         yield from (name for one in selector.compiled().requirements for name in (one.key, *one.values))
 
 

@@ -12,6 +12,7 @@ from typing import Final, NamedTuple, TypeVar
 from extender.memory import ReplicaState
 from extender.page import timeline
 from extender.page.consolidation import describe_consolidation
+from extender.page.drains import HoldWatch
 from extender.page.timeline import Json, RefusalLog
 from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
@@ -51,9 +52,10 @@ class FrameReader:
     If `paced` is set, it pauses regularly to release the GIL to the webhook threads.
     """
 
-    def __init__(self, memory: ReplicaState, *, paced: bool = False) -> None:
+    def __init__(self, memory: ReplicaState, *, paced: bool = False, holds: HoldWatch | None = None) -> None:
         self.memory = memory
         self._paced = paced
+        self._holds = holds
         self._refusals = RefusalLog()
         self._refusals.add(memory.reports.status)
         memory.reports.listeners.append(self._refusals.add)
@@ -102,6 +104,7 @@ class FrameReader:
             "rails": timeline.describe_rails(report),
             "budgets": [*self._each(timeline.describe_budgets(policy, records, now=now, pods=len(memory.cache)))],
             "plans": [*map(timeline.describe_plan, self._each(plans))],
+            "drains": self._holds and self._holds.describe(now=now),
             "noPlan": report.no_plan,
             "consolidation": describe_consolidation(
                 report.consolidation, self._each(known), mode=policy.plan.consolidation.mode

@@ -25,6 +25,7 @@ from simulator.scheduling.scheduler import existing_objects
 
 TO_BE_DELETED: Final = "ToBeDeletedByClusterAutoscaler"
 _SCALE_DOWN_DISABLED: Final = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+_USER: Final = "system:serviceaccount:kube-system:cluster-autoscaler"
 _SCAN_INTERVAL: Final = 10.0
 _NEW_POD_AGE: Final = 2.0  # no node is added while all unschedulable pods are younger
 _RECHECK_AFTER: Final = 300.0  # --unremovable-node-recheck-timeout
@@ -207,7 +208,7 @@ class ClusterAutoscaler:
         return [info.raw for info in self._cache.standing.residents(node) if not is_daemon(info.raw)]
 
     def _drain(self, name: str, writer: Writer) -> None:
-        """Evict a node's pods, and delete it once they are gone. Give up if PDBs refuse for too long."""
+        """Evict a node's pods, and delete it once they are gone. Give up if evictions are refused for too long."""
         pods = self._workload_pods(name)
         running = [pod for pod in pods if "deletionTimestamp" not in pod["metadata"]]
         if writer.store.get(NODES, ("", name)) is None:  # somebody else has deleted it
@@ -222,7 +223,8 @@ class ClusterAutoscaler:
             _set_taint(name, TO_BE_DELETED, writer, present=False)
         else:
             for pod in running:
-                with suppress(Failure):  # refused by a PDB; the next scan tries again
+                with suppress(Failure):  # refused by the webhook or a PDB; the next scan tries again
+                    self._server.admit_eviction(key_of(pod), user=_USER, body={})
                     evict(writer, key_of(pod), pod, {})
                     self.log.evicted.add(pod["metadata"]["uid"])
 

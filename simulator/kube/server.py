@@ -86,13 +86,13 @@ class RequestRouter:
             case _:
                 raise _not_allowed(call)
 
-    def _admit_eviction(self, call: RecordedCall, target: Target) -> None:
+    def admit_eviction(self, key: tuple[str, str], *, user: str, body: Raw, dry_run: bool = False) -> None:
         """Ask the next replica of the webhook. Without one, the eviction goes on, as under `failurePolicy: Ignore`."""
         if not self.webhooks:
             return
         self.webhooks.rotate()
-        request = {"namespace": target.namespace, "name": target.name, "userInfo": {"username": call.user}}
-        response = self.webhooks[0]({**request, "object": call.body, "dryRun": "dryRun" in call.query})
+        request = {"namespace": key[0], "name": key[1], "userInfo": {"username": user}}
+        response = self.webhooks[0]({**request, "object": body, "dryRun": dry_run})
         if not response["allowed"]:
             status = response["status"]
             denied = 'admission webhook "evictions.bayplan.dev" denied the request'
@@ -103,7 +103,7 @@ class RequestRouter:
             raise _not_allowed(call)
         match target.subresource:
             case "eviction":
-                self._admit_eviction(call, target)
+                self.admit_eviction(_key(target), user=call.user, body=call.body, dry_run="dryRun" in call.query)
                 return 201, evict(self.writer, _key(target), call.body, dict(call.query))
             case "binding":
                 self.writer.bind(_key(target), call.body["target"]["name"])
@@ -172,6 +172,7 @@ class ApiServer:
         self._writer = Writer(store=self._store, clock=self, later=self._later)
         self._router = RequestRouter(lister=self._lister, writer=self._writer)
         self.eviction_webhooks = self._router.webhooks
+        self.admit_eviction = self._router.admit_eviction
         self.watches = Watches(store=self._store, clock=self.clock, changed=self._changed)
         self._controllers = controllers
         self._reaction_time = reaction_time

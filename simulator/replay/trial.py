@@ -92,6 +92,8 @@ class ReplayTrial:
                 f"{', '.join(sorted(self._enrolled))}. In the cluster, pods move for load only if Bayplan places them; "
                 "--keep-schedulers replays that"
             )
+        if self.policy.drains.enabled:
+            yield "drains happen as recorded, whatever `drains` says; try that section with `bayplan simulate`"
         yield from selection_warnings(self.policy, _pods_after_enrolment(self.policy, recording))
 
     def _install(self) -> None:

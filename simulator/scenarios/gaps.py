@@ -20,6 +20,8 @@ class GapMeter:
         self._ready: dict[str, set[str]] = defaultdict(set)
         self._short: set[str] = set()
         self.were_short: set[str] = set()
+        self._down: set[str] = set()
+        self._down_seconds = 0.0
         self._seconds, self._counted_until = 0.0, clock.monotonic()
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
@@ -36,6 +38,7 @@ class GapMeter:
         self._count()
         (self._short.add if len(self._ready[app]) < self._wanted.get(app, 0) else self._short.discard)(app)
         self.were_short |= self._short
+        (self._down.add if app in self._short and not self._ready[app] else self._down.discard)(app)
 
     def take(self) -> float:
         """Return the total seconds that workloads had too few Ready pods since the last call."""
@@ -43,7 +46,14 @@ class GapMeter:
         seconds, self._seconds = self._seconds, 0.0
         return seconds
 
+    def take_downtime(self) -> float:
+        """Return the total seconds that workloads had no Ready pod at all since the last call."""
+        self._count()
+        seconds, self._down_seconds = self._down_seconds, 0.0
+        return seconds
+
     def _count(self) -> None:
         now = self._clock.monotonic()
         self._seconds += len(self._short) * (now - self._counted_until)
+        self._down_seconds += len(self._down) * (now - self._counted_until)
         self._counted_until = now

@@ -29,7 +29,7 @@ from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
 _Amount = Annotated[Number, Field(ge=0, le=1e15)]
 
-_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi", "changeNode")
+_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi", "changeNode", "drain")
 
 
 class NodePool(Section):
@@ -109,11 +109,17 @@ class WorkloadSpec(Section):
     latency: ServiceLatency | None = None
     priority: Count = Field(default=0, le=1_000_000_000)
     max_unavailable: Count | None = None
+    min_available: Count | None = None
     spread: Flag = False
     node_selector: dict[LabelKey, LabelValue] = Field(default_factory=dict)
     strategy: Literal["RollingUpdate", "Recreate"] = "RollingUpdate"
     readiness: PodReadiness = Field(default_factory=PodReadiness)
     annotations: dict[LabelKey, str] = Field(default_factory=dict)
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject a PDB with both limits, as the API server does."""
+        if self.max_unavailable is not None and self.min_available is not None:
+            yield Remark(at=("minAvailable",), message="expected minAvailable or maxUnavailable, got both")
 
 
 class ScaleAction(Section):
@@ -150,6 +156,13 @@ class NodeChange(Section):
             yield Remark(at=(), message="expected taint, labels or condition, got none of them", about=about)
 
 
+class DrainAction(Section):
+    """Cordons a node and evicts its pods as `kubectl drain` does, which retries for ever if `timeout` is 0."""
+
+    node: Name = Field(examples=["node-1"])
+    timeout: Seconds = 0.0
+
+
 class ScenarioEvent(Section):
     """One action at a given time in the scenario. Without `for`, it lasts until the end."""
 
@@ -162,6 +175,7 @@ class ScenarioEvent(Section):
     stop_extender: Literal[True] | None = Field(default=None, examples=[True])
     throttle_api: Literal[True] | None = None
     change_node: NodeChange | None = None
+    drain: DrainAction | None = None
 
     def conflicts(self) -> Iterator[Remark]:
         """Require exactly one action, and allow `for` only with actions that can end."""
@@ -184,6 +198,11 @@ class ScenarioSpec(Section):
     autoscaler: AutoscalerSpec | None = None
     workloads: tuple[WorkloadSpec, ...] = Field(min_length=1, examples=[[{"name": "web", "replicas": 1}]])
     events: tuple[ScenarioEvent, ...] = ()
+
+    @property
+    def has_drains(self) -> bool:
+        """Whether an event drains a node."""
+        return any(event.drain for event in self.events)
 
     @property
     def uses_memory(self) -> bool:
@@ -221,6 +240,7 @@ class ScenarioSpec(Section):
             (*here, "loseNode"): event.lose_node,
             (*here, "loseScrapes"): event.lose_scrapes,
             (*here, "changeNode", "node"): None if event.change_node is None else event.change_node.node,
+            (*here, "drain", "node"): None if event.drain is None else event.drain.node,
         }
         for path, node in nodes.items():
             if node is not None and node not in self.nodes.names:

@@ -26,6 +26,7 @@ from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
 from simulator.preset_changes import describe_changes
 from simulator.prometheus import contentions, running
+from simulator.scenarios.drains import ScenarioDrains
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.scenarios.nodes import NodeChanges, describe_change
@@ -76,9 +77,14 @@ class _ProbeBlindDeployments(Deployments):
 
 
 class ScenarioTrial:
-    """A `Trial` of a policy on a scenario. If `installed` is false, kube-scheduler runs without Bayplan."""
+    """A `Trial` of a policy on a scenario. If `installed` is false, kube-scheduler runs without Bayplan.
 
-    def __init__(self, scenario: ScenarioSpec, policy: Policy, *, seed: int = 1, installed: bool = True) -> None:
+    With `downtime`, the time without a Ready pod is measured even if no event drains a node.
+    """
+
+    def __init__(
+        self, scenario: ScenarioSpec, policy: Policy, *, seed: int = 1, installed: bool = True, downtime: bool = False
+    ) -> None:
         self._scenario, self._given = scenario, policy
         self._workloads = {one.name: one for one in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
@@ -107,6 +113,10 @@ class ScenarioTrial:
         self.cluster.server.put(*_objects(scenario))
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
+        self._gaps.take_downtime()
+        self._drains = ScenarioDrains(self.cluster.server)
+        if downtime or scenario.has_drains:
+            self.measures["noReadyPodWorkloadSeconds"] = 0.0
         self._enforcer = MemoryEnforcer(self.cluster.server, self.cluster.memory) if scenario.uses_memory else None
         self._autoscaler = _start_autoscaler(self.cluster, scenario)
         if installed:
@@ -139,6 +149,10 @@ class ScenarioTrial:
             yield "the scenario has no `autoscaler`, so emptied nodes are not removed"
         elif self._autoscaler is not None and not self.policy.plan.consolidation.enabled:
             yield "plan.consolidation.mode is off, so no node is emptied for the autoscaler"
+        if self._scenario.has_drains and not self.policy.drains.enabled:
+            yield "drains.enabled is false, so no eviction waits for a replacement"
+        elif self.policy.drains.enabled and self.policy.drains.namespace_selector.compiled().requirements:
+            yield "a scenario's namespaces have none of your labels, so drains.namespaceSelector may select none"
         workloads = self._scenario.workloads
         template = Pod(namespace="", name="", uid="", scheduler_name=self.policy.scope.scheduler_names[0])
         pods = [
@@ -172,6 +186,9 @@ class ScenarioTrial:
         elif event.change_node is not None:
             self._nodes.change(event.change_node, lasts)
             text = describe_change(event.change_node)
+        elif event.drain is not None:
+            self._drains.start(event.drain, lasts)
+            text = f"{event.drain.node} is drained and cordoned"
         elif event.throttle_api:
             self.cluster.throttle(lasts)
             text = "the API server throttles Bayplan (HTTP 429)"
@@ -220,6 +237,10 @@ class ScenarioTrial:
         oversubscribed = sum(max(one.cpu, one.cache, one.bandwidth) > 1 for one in nodes.values())
         self.measures["oversubscribedNodeSeconds"] += seconds * oversubscribed
         self.measures["belowWantedWorkloadSeconds"] += self._gaps.take()
+        if "noReadyPodWorkloadSeconds" in self.measures:
+            self.measures["noReadyPodWorkloadSeconds"] += self._gaps.take_downtime()
+        if self._scenario.has_drains:
+            self.measures |= self._drains.measure()
         if self._enforcer is not None:
             self.measures |= {"kubeletEvictions": len(self._enforcer.evicted), "oomKills": len(self._enforcer.killed)}
         if self._autoscaler is not None:
@@ -299,6 +320,9 @@ def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
         yield merged(deployment, {"spec": {"strategy": {"type": one.strategy}}})
         if one.max_unavailable is not None:
             yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
+        elif one.min_available is not None:
+            limits = {"maxUnavailable": None, "minAvailable": one.min_available}
+            yield merged(cluster.budget(one.name, namespace=one.namespace), {"spec": limits})
 
 
 def _kept(given: Policy, adapted: Policy) -> Policy:

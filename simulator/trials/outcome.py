@@ -8,6 +8,7 @@ from typing import Protocol
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from policies.model.policy import Policy
 from policies.scope import PodScope
+from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import Plan
 from policies.values.pods import Pod
@@ -19,6 +20,7 @@ from simulator.replay.overload import OverloadMeter
 from simulator.scheduling.preemption import PREEMPTED
 from simulator.services import OWN
 from sources.kube.custom_resources import decode_plan, decode_record
+from sources.kube.holds import decode_hold
 
 
 class Trial(Protocol):
@@ -89,6 +91,7 @@ class TrialOutcome:
     missing_queries: Sequence[str] = ()
     warnings: Sequence[str] = ()
     overload: OverloadMeter | None = None
+    holds: dict[tuple[str, float], EvictionHold] = field(default_factory=dict)  # by pod UID and first request
 
     @property
     def evictions(self) -> list[EvictionRecord]:
@@ -113,7 +116,7 @@ class OutcomeCollector:
             cluster.descheduler.on_cycle(self._on_cycle)
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
-        """Record a change to a pod, an eviction record or a plan."""
+        """Record a change to a pod, an eviction record, a plan or a held eviction."""
         outcome, uid = self._outcome, change.now["metadata"]["uid"]
         if change.kind is PODS:
             self._on_pod(change.now, deleted=change.type == "DELETED")
@@ -121,6 +124,9 @@ class OutcomeCollector:
             outcome.records[uid] = decode_record(change.now)
         elif change.kind.name == "PlacementPlan" and (plan := decode_plan(change.now)).entries:
             outcome.plans[uid] = plan
+        elif change.kind.name == "EvictionHold":
+            hold = decode_hold(change.now)
+            outcome.holds[hold.pod_uid, hold.requested_at] = hold
 
     def finish(self) -> TrialOutcome:
         """Stop collecting and return the outcome. Call this before closing the cluster, which aborts any plan."""

@@ -15,6 +15,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any, Final
 
+from policies.drains.deadlines import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.model.loading import load_preset
@@ -24,6 +25,7 @@ from policies.plans.purposes.registry import PURPOSES
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
 from policies.values.data_stores import DATA_STORES
+from policies.values.drains import mark_of
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.evictions import REQUEST_PREFIX
 from policies.values.health import STANDARD_CONDITIONS
@@ -93,6 +95,7 @@ _WORDS: Final = frozenset(
         CLOSED_TAINT.key,
         *DRAIN_TAINTS,
         *DRAIN_PREFIXES,
+        *VANISHING_SIGNS,
         *TEMPORARY_PREFIXES,
         *TEMPORARY_NAMES,
         *VETO_KEYS,
@@ -231,11 +234,17 @@ class _Mask:
             return gate
         if member == "mounts":
             return "/".join(part if part in _scratch_segments() else self._token(part) for part in value.split("/"))
-        if member == "dra_resources":
-            return self.resource(value)
+        if member in {"dra_resources", "move"}:
+            return self._move(value) if member == "move" else self.resource(value)
         if member in _PROSE:
             return "masked" if value else ""
         return self.text(value)
+
+    def _move(self, mark: str) -> str:
+        """Mask a detached pod's mark. That of a held eviction still names its pod."""
+        namespace = mark.partition("/")[0]
+        uid = mark.removeprefix(mark_of("", namespace=namespace))
+        return self.text(mark) if uid == mark else mark_of(self.text(uid), namespace=self.text(namespace))
 
     def resource(self, name: str) -> str:
         """Mask a resource name. Standard names are kept, as is the prefix that marks a volume attach limit."""

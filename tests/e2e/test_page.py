@@ -1,6 +1,7 @@
 """The page in headless Chromium, as a file and live. Any script error or request to another host fails a test."""
 
 import json
+import math
 import re
 import subprocess
 import zipfile
@@ -15,15 +16,21 @@ from playwright.sync_api import expect
 from extender.memory import ReplicaState
 from extender.page.document import render_document
 from extender.page.timeline import describe_plan
+from extender.service import ExtenderService
 from extender.state import CompiledPolicy, ReportStatus
 from launching.browser import chromium
+from policies.model.loading import dump
 from policies.model.policy import Policy
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ConsolidationReport, StayingNode
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
 from simulator.clock import ManualClock
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure
 from simulator.page import PageRecorder
+from simulator.services import policy_file
 from tests.builders import make_node, make_pod
+from tests.drains.site import DrainSite
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 
 pytestmark = pytest.mark.together
@@ -317,3 +324,30 @@ def test_the_wheel_has_the_assets_and_their_licences(tmp_path):
         names = set(wheel.namelist())
     assert {str(file.relative_to(ROOT)) for file in ROOT.glob("extender/page/assets/**/*.*")} <= names
     assert sum(bool(re.search(r"dist-info/.*LICENSE\.(preact|htm)", name)) for name in names) == 2
+
+
+def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
+    site = DrainSite().add().start()
+    site.cluster.install_extender(policy_file(dump(site.policy.current.policy)))
+    service = ExtenderService(
+        replace(site.cluster.extender.service._around, page=True, admin_host="127.0.0.1", admin_port=0)
+    )
+
+    def look():
+        site.run(3)
+        service.step()
+        page.goto(url)
+        return panel(page, "Drains")
+
+    with closing(site.cluster), served(service.admin) as url:
+        expect(look()).to_contain_text("No eviction is held")
+        site.drain(user=f"system:serviceaccount:kube-system:upgrader{MARKUP}")
+        expect(look()).to_contain_text(re.compile(r"held, 8\d s left.*is not Ready"))
+        expect(panel(page, "Drains")).to_contain_text(MARKUP)
+        assert_accessible(page)
+        page.set_viewport_size({"width": 360, "height": 800})
+        assert page.evaluate("document.documentElement.scrollWidth") == 360
+        site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="*/evictionholds", times=math.inf)
+        site.run(10)  # the simulated watch is opened only after a change
+        expect(look()).to_contain_text("could not be read")
+        expect(panel(page, "Drains")).not_to_contain_text("No eviction")

@@ -85,7 +85,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <div class="columns">
         <div>
           <${Nodes} />
-          ${installed && html`<${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
+          ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
         </div>
         <div><${Workloads} /><${Decisions} /></div>
       </div>

@@ -1,0 +1,60 @@
+"""What draining the nodes, one at a time, would do to the cluster's pods."""
+
+from collections import Counter
+from dataclasses import dataclass
+
+from policies.drains.eligibility import find_drain_halt
+from policies.drains.preview import DrainPreviewer, Effect, Outcome
+from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
+from policies.values.cluster import Cluster
+from policies.values.pods import live_pods
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DrainedPod:
+    """A pod that a plain drain would, or might, interrupt or hang on."""
+
+    pod: str
+    node: str
+    with_drains: Effect
+    without_drains: Effect
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DrainOutlook:
+    """The number of pods by outcome, and the troubled ones. `why_off` is None if the policy holds evictions."""
+
+    enabled: bool
+    why_off: str | None
+    with_drains: dict[str, int]
+    without_drains: dict[str, int]
+    pods: tuple[DrainedPod, ...]
+
+    @property
+    def saved(self) -> int:
+        """For how many pods held evictions would prevent a gap or a hang."""
+        return self.with_drains[Outcome.SURGES]
+
+
+def preview_drains(cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool) -> DrainOutlook:
+    """Preview the drain of every node. Without `has_nodes`, each replacement is taken to fit."""
+    context = EvictionContext(cluster=cluster, policy=policy, observing=True, own_namespace=namespace)
+    previewer = DrainPreviewer(context, occupancy=context.new_occupancy() if has_nodes else None)
+    held, plain, troubled = Counter[Outcome](), Counter[Outcome](), []
+    for pod in live_pods(cluster.pods.values()):
+        if pod.node is None or pod.node not in cluster.nodes:
+            continue
+        one = previewer.preview(pod)
+        held[one.held.outcome] += 1
+        plain[one.plain.outcome] += 1
+        if one.plain.outcome not in {Outcome.NO_GAP, Outcome.STAYS}:
+            troubled.append(DrainedPod(pod=str(pod), node=pod.node, with_drains=one.held, without_drains=one.plain))
+    rank, halt = [*Outcome].index, find_drain_halt(policy, context.controls)
+    return DrainOutlook(
+        enabled=policy.drains.enabled,
+        why_off=None if halt is None else halt.message,
+        with_drains={one.value: held[one] for one in Outcome},
+        without_drains={one.value: plain[one] for one in Outcome},
+        pods=tuple(sorted(troubled, key=lambda one: (rank(one.with_drains.outcome), one.pod))),
+    )

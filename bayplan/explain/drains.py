@@ -1,0 +1,33 @@
+"""What a drain of a node would do, as JSON."""
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from bayplan.explain.inputs import Inputs, Json
+from policies.drains.eligibility import find_drain_halt
+from policies.drains.preview import Outcome, kubectl_flags
+from policies.eviction.obstacles import EvictionCase
+from policies.values.pods import Pod
+
+
+def explain_drain(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod]) -> Json:
+    """Explain what a drain would do to a node's pods, the worst first. `whyOff` is None if evictions are held now."""
+    rank, halt = [*Outcome].index, find_drain_halt(case.context.policy, inputs.controls)
+    found = inputs.preview_drain(case, pods)
+    found.sort(key=lambda one: (rank(one.held.outcome), rank(one.plain.outcome), str(one.pod)))
+    held, plain = Counter(one.held.outcome for one in found), Counter(one.plain.outcome for one in found)
+    return {
+        "whyOff": halt and halt.message,
+        "withDrains": {one.value: held[one] for one in Outcome},
+        "withoutDrains": {one.value: plain[one] for one in Outcome},
+        "pods": [
+            {
+                "pod": str(one.pod),
+                "withDrains": asdict(one.held),
+                "withoutDrains": asdict(one.plain),
+                "kubectlNeeds": [*kubectl_flags(one.pod)],
+            }
+            for one in found
+        ],
+    }

@@ -1,0 +1,196 @@
+"""Predicts what `kubectl drain` would do to each pod of a node, with held evictions and without them.
+
+Each node is taken alone, and each replacement as if no other needed room.
+"""
+
+from collections import Counter
+from collections.abc import Container, Iterator
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import Final
+
+from policies.drains import eligibility
+from policies.drains.deadlines import longest_hold
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.limits import check_pdb, pdb_never_allows
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import run_predicates
+from policies.feasibility.replacement import beside_original
+from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS, REPLICA_SETS, WorkloadRef
+from policies.values.drains import Drainer
+from policies.values.evictions import Candidate
+from policies.values.formatting import format_duration
+from policies.values.pods import Pod
+from policies.values.workload_kinds import REPLICA_SET, traits_of
+
+_LONGEST_START: Final = 1800.0  # seconds; arbitrary: a pod that became Ready later has been unready in between
+
+
+class Outcome(StrEnum):
+    """What a drain does to a pod, the worst first. In a gap, its workload has no Ready pod."""
+
+    HANGS = "hangs"
+    GAP = "gap"
+    UNKNOWN = "unknown"
+    SURGES = "surges"
+    NO_GAP = "no-gap"
+    STAYS = "stays"
+
+
+@dataclass(frozen=True, slots=True)
+class Effect:
+    """An outcome, and why."""
+
+    outcome: Outcome
+    message: str
+
+
+@dataclass(frozen=True, slots=True)
+class PodPreview:
+    """What becomes of a pod if its eviction is `held` where possible, and if it is a `plain` one."""
+
+    pod: Pod
+    held: Effect
+    plain: Effect
+
+    def without_surge(self, why: str) -> "PodPreview":
+        """Return the preview of a pod that no surge helps."""
+        return replace(self, held=Effect(self.plain.outcome, f"{self.plain.message}; {why}"))
+
+
+_SERVED: Final = Effect(Outcome.NO_GAP, "replicas on other nodes serve")
+
+
+def kubectl_flags(pod: Pod) -> Iterator[str]:
+    """Yield the flags without which `kubectl drain` refuses a pod's node, and evicts nothing."""
+    if pod.static or pod.ended:
+        return
+    if traits_of(pod.owner).per_node:
+        yield "--ignore-daemonsets"
+        return
+    if pod.owner is None:
+        yield "--force"
+    if any(not volume.host_path for volume in pod.node_volumes):
+        yield "--delete-emptydir-data"
+
+
+class DrainPreviewer:
+    """Previews drains as if the policy enabled and enforced them.
+
+    Whether a replacement fits is checked only with an `occupancy`, which needs the whole cluster. `siblings_unknown`
+    has the UIDs of the pods whose other replicas were not read.
+    """
+
+    def __init__(
+        self, context: EvictionContext, *, occupancy: Occupancy | None = None, siblings_unknown: Container[str] = ()
+    ) -> None:
+        self._context = context
+        self._occupancy = occupancy
+        self._siblings_unknown = siblings_unknown
+        self._serving: dict[WorkloadRef, Counter[str | None]] = {}
+        self._starts: dict[WorkloadRef | None, float] = {}
+
+    def preview(self, pod: Pod) -> PodPreview:
+        """Predict what a drain of its node does to a bound pod. One that needs no surge may still get one."""
+        plain = self._predict_plain(pod)
+        found = PodPreview(pod, plain, plain)
+        if plain.outcome not in {Outcome.GAP, Outcome.HANGS} or pod.owner is None:
+            return found
+        if unknown := self._find_unreadable(*self._kinds_for_surge(pod)):
+            return replace(found, held=unknown)
+        if why := eligibility.why_not_held(pod, self._context):
+            return found if why == plain.message else found.without_surge(f"no surge: {why}")
+        return self._predict_surge(found)
+
+    def _predict_plain(self, pod: Pod) -> Effect:
+        if pod.static or traits_of(pod.owner).per_node:
+            return Effect(Outcome.STAYS, "it is a static pod" if pod.static else "it belongs to a DaemonSet")
+        if pod.terminating or pod.ended:
+            return Effect(Outcome.NO_GAP, "it is ending already")
+        if effect := self._find_unreadable(PODS, PDBS) or self._find_hang(pod):
+            return effect
+        if why := eligibility.why_not_serving(pod, self._context):
+            return Effect(Outcome.NO_GAP, why)
+        return self._predict_gap(pod) if pod.owner else Effect(Outcome.GAP, "it has no controller, so it is lost")
+
+    def _find_hang(self, pod: Pod) -> Effect | None:
+        context = self._context
+        if not (pdbs := context.view.pdbs_of(pod)):
+            return None
+        candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="")
+        if (refusal := check_pdb(candidate, context)) is not None:
+            why = refusal.message + ("" if pdb_never_allows(candidate, context) else " for now")
+            return Effect(Outcome.HANGS, eligibility.why_never_evicted(pod, context) or why)
+        if self._leaves_in_turns(pod) and not self._fits_elsewhere(pod, surging=False):
+            return Effect(Outcome.HANGS, f"PDB {pdbs[0]} would wait for a replacement that stays Pending")
+        return None
+
+    def _predict_gap(self, pod: Pod) -> Effect:
+        if len(self._count_serving(pod)) > 1:
+            return _SERVED
+        if self._leaves_in_turns(pod):
+            return Effect(Outcome.NO_GAP, f"PDB {self._context.view.pdbs_of(pod)[0]} lets the replicas go in turns")
+        if pod.uid in self._siblings_unknown:
+            return Effect(Outcome.UNKNOWN, "its other replicas were not read")
+        if traits_of(pod.owner).finishes:
+            return Effect(Outcome.GAP, "its run is interrupted")
+        return Effect(Outcome.GAP, "no replica serves elsewhere")
+
+    def _predict_surge(self, found: PodPreview) -> PodPreview:
+        pod, settings = found.pod, self._context.policy.drains
+        longest = longest_hold(Drainer.KUBECTL, self._context.cluster.nodes.get(pod.node or ""), settings)
+        start, deadline = self._estimate_start(pod), format_duration(longest)
+        took = f"it took {format_duration(start)} to start"
+        if start > longest:
+            return found.without_surge(f"{took}, and the deadline is {deadline}")
+        if not self._fits_elsewhere(pod, surging=True):
+            return found.without_surge(f"its replacement fits on no other node, unless one is added within {deadline}")
+        message = "its replacement starts first"
+        if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
+            message += f"; {took}, too long for the {format_duration(shortest)} that Cluster Autoscaler gets"
+        return replace(found, held=Effect(Outcome.SURGES, message))
+
+    def _leaves_in_turns(self, pod: Pod) -> bool:
+        """Return whether a PDB keeps some of the node's replicas until the others are replaced."""
+        here = self._count_serving(pod)[pod.node]
+        return pod.ready and any((pdb.disruptions_allowed or 0) < here for pdb in self._context.view.pdbs_of(pod))
+
+    def _count_serving(self, pod: Pod) -> Counter[str | None]:
+        """Count the Ready pods of a pod's workload by node."""
+        if (ref := self._context.cluster.workload_of.get(pod.uid)) is None:
+            return Counter()
+        if (found := self._serving.get(ref)) is None:
+            pods = self._context.view.pods_of.get(ref, ())
+            found = self._serving[ref] = Counter([one.node for one in pods if one.ready and not one.terminating])
+        return found
+
+    def _estimate_start(self, pod: Pod) -> float:
+        """Return the seconds that the quickest replica took from its binding to Ready, or 0 if none shows that."""
+        ref = self._context.cluster.workload_of.get(pod.uid)
+        if ref not in self._starts:
+            steady = (one for one in self._context.view.pods_of.get(ref, ()) if one.ready and one.health is None)
+            spans = (one.ready_since - one.bound_at for one in steady if one.ready_since and one.bound_at)
+            self._starts[ref] = min((span for span in spans if span <= _LONGEST_START), default=0.0)
+        return self._starts[ref]
+
+    def _fits_elsewhere(self, pod: Pod, *, surging: bool) -> bool:
+        if self._occupancy is None or pod.detached is not None:  # that replacement has taken its room already
+            return True
+        new, others = self._context.replacements.of(pod), ~self._occupancy.rows.named([pod.node or ""])
+        sees_old = surging and (new.constraints.spread or new.constraints.anti_affinity)
+        # `beside_original` leaves out the constraints that do not see the old pod, so both forms must fit.
+        for form in (new, beside_original(new)) if sees_old else (new,):
+            others = run_predicates(form, self._occupancy, among=others).open
+        return bool(others.any())
+
+    def _kinds_for_surge(self, pod: Pod) -> Iterator[str]:
+        if traits_of(pod.owner) is REPLICA_SET:
+            yield from (REPLICA_SETS, DEPLOYMENTS, *([CLAIMS] if pod.claims else ()))
+            if self._context.policy.drains.namespace_selector.compiled().requirements:
+                yield NAMESPACES
+
+    def _find_unreadable(self, *kinds: str) -> Effect | None:
+        for kind in kinds:
+            if kind in self._context.cluster.unreadable:
+                return Effect(Outcome.UNKNOWN, f"{kind} could not be read")
+        return None

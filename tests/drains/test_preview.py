@@ -1,0 +1,113 @@
+"""The preview of a drain says what the simulated drain then does, with the webhook and without it."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.drains.preview import DrainPreviewer, kubectl_flags
+from policies.eviction.context import EvictionContext
+from policies.model.loading import load_preset
+from policies.values.pods import NodeVolume, Owner
+from simulator.cluster import budget, node
+from simulator.kube.objects import merged
+from sources.kube.listing import list_cluster
+from sources.snapshots.masking import mask
+from sources.snapshots.snapshot import Snapshot
+from tests.builders import make_cluster, make_node, make_pod
+
+RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
+PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
+
+
+def starts_in(seconds):
+    probe = {"tcpSocket": {"port": 80}, "initialDelaySeconds": seconds}
+    return {"spec": {"template": {"spec": {"containers": [{"name": "main", "readinessProbe": probe}]}}}}
+
+
+# A workload's settings, its outcome without drains and with them, and words of the reason.
+CASES = {
+    "single": ({}, "gap", "surges", "starts first"),
+    "guarded": ({"pdb": {"minAvailable": 1}}, "hangs", "surges", "starts first"),
+    "budgeted": ({"pdb": {"maxUnavailable": 1}}, "gap", "surges", "starts first"),
+    "together": ({"replicas": 2}, "gap", "surges", "starts first"),
+    "turns": ({"replicas": 2, "pdb": {"maxUnavailable": 1}}, "no-gap", "no-gap", "in turns"),
+    "apart": ({}, "no-gap", "no-gap", "on other nodes"),
+    "veto": ({"pdb": {"maxUnavailable": 0}}, "hangs", "hangs", "PDB default/veto never allows"),
+    "twice": ({"pdb": {"maxUnavailable": 1}}, "hangs", "hangs", "default/again, default/twice"),
+    "alone": ({"patch": RECREATE}, "gap", "gap", "strategy Recreate"),
+    "stuck": ({"patch": RECREATE, "pdb": {"minAvailable": 1}}, "hangs", "hangs", "default/stuck allows 0; no surge"),
+    "system": ({"namespace": "kube-system"}, "gap", "gap", "kube-system"),
+    "slowish": ({"patch": starts_in(20)}, "gap", "surges", "too long for the 15 s that Cluster Autoscaler gets"),
+    "slow": ({"patch": starts_in(100)}, "gap", "gap", "took 102 s to start, and the deadline is 30 s"),
+    "pinned": ({"pod": PINNED}, "gap", "gap", "fits on no other node"),
+    "pair": ({"pod": PINNED, "replicas": 2, "pdb": {"maxUnavailable": 1}}, "hangs", "hangs", "stays Pending"),
+}
+
+
+def preview(cluster, policy=None, **how):
+    context = EvictionContext(cluster=cluster, policy=policy or load_preset("standalone").policy, observing=False)
+    previewer = DrainPreviewer(context, occupancy=context.new_occupancy(), **how)
+    return [previewer.preview(pod) for pod in cluster.pods.values() if pod.node != "n2"]
+
+
+@pytest.mark.parametrize("held", [False, True])
+def test_the_drain_does_what_the_preview_said(new_site, held):
+    site = new_site(start_after=2.0, drains={"deadline": "15s", "longDeadline": "30s"})
+    for name, (settings, *_) in CASES.items():
+        site.add(name, **settings)
+    site.server.put(merged(budget("twice", namespace="default"), {"metadata": {"name": "again"}}))
+    site.start(leader=held).edit("deployments", "apart", {"spec": {"replicas": 2}})
+    site.run(4)
+    if not held:
+        site.kill_webhooks()
+    found = preview(list_cluster(site.server), site.policy.current.policy)
+
+    drain = site.drain()
+    site.run(45)
+
+    hanging = {name.partition("-")[0] for _, name in drain.left}
+    assert {one.pod.labels["app"] for one in found} == CASES.keys()
+    for one in found:
+        app = one.pod.labels["app"]
+        said = (one.held if held else one.plain).outcome
+        assert (app, app in hanging, app in site.gaps) == (app, said == "hangs", said == "gap")
+        assert (one.plain.outcome, one.held.outcome) == CASES[app][1:3]
+        assert CASES[app][3] in one.held.message
+
+
+def test_a_spot_node_has_the_short_deadline_also_when_masked(new_site):
+    site = new_site().add(patch=starts_in(100)).start(leader=False)
+    site.server.put(merged(node("n1"), {"metadata": {"labels": {"karpenter.sh/capacity-type": "spot"}}}))
+
+    (found,) = preview(mask(Snapshot(cluster=list_cluster(site.server)), salt="s").cluster)
+
+    assert (found.held.outcome, "the deadline is 90 s" in found.held.message) == ("gap", True)
+
+
+@pytest.mark.parametrize(
+    ("changes", "outcome", "flags"),
+    [
+        ({"owner": Owner("DaemonSet", "agent")}, "stays", ["--ignore-daemonsets"]),
+        ({"owner": None, "static": True}, "stays", []),
+        ({"owner": None}, "gap", ["--force"]),
+        ({"owner": Owner("Job", "run"), "node_volumes": (NodeVolume(name="tmp"),)}, "gap", ["--delete-emptydir-data"]),
+        ({"ready": False, "node_volumes": (NodeVolume(name="log", host_path=True),)}, "no-gap", []),
+        ({"terminating": True}, "no-gap", []),
+    ],
+)
+def test_pods_that_no_surge_concerns(changes, outcome, flags):
+    pod = replace(make_pod("one"), **changes)
+
+    (found,) = preview(make_cluster([make_node()], [pod]))
+
+    assert (found.plain.outcome, found.held.outcome, [*kubectl_flags(pod)]) == (outcome, outcome, flags)
+
+
+@pytest.mark.parametrize(("kind", "plain"), [("poddisruptionbudgets", "unknown"), ("deployments", "gap")])
+def test_what_cannot_be_read_is_unknown(kind, plain):
+    cluster = make_cluster([make_node()], [make_pod("one")])
+
+    (found,) = preview(replace(cluster, unreadable={kind: "forbidden"}))
+
+    assert (found.plain.outcome, found.held.outcome) == (plain, "unknown")
+    assert preview(cluster, siblings_unknown=cluster.pods)[0].plain.outcome == "unknown"

@@ -1,0 +1,224 @@
+"""What the commands and the page say about drains, before, during and after one."""
+
+import json
+from contextlib import nullcontext
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.explain.inputs import LiveInputs
+from policies.drains.holds import is_detached_for_drain
+from policies.model.loading import dump
+from simulator.prometheus import SimulatedPrometheus
+from simulator.services import OWN
+from sources.kube.api import ApiResponse, Forbidden, NotFound
+from sources.kube.listing import list_cluster
+from sources.snapshots.masking import mask
+from sources.snapshots.snapshot import Snapshot, write_snapshot
+from tests.bayplan.test_status import DEPLOYMENT, listed
+
+RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
+
+
+class Desk:
+    """Runs commands against a site. A path with a word of `failures` fails."""
+
+    def __init__(self, site):
+        self.site, self.failures = site, {}
+
+    def request(self, method, path, **options):
+        """Answer as the site's API server, with the objects of an installation."""
+        for word, failure in self.failures.items():
+            if word in path:
+                raise failure
+        if path == "/version" or "configmaps" in path:
+            return ApiResponse(200, {"data": {"policy.yaml": dump(self.site.policy.current.policy)}})
+        if path.endswith(f"{OWN}/deployments"):
+            return ApiResponse(200, listed(DEPLOYMENT))
+        if path.endswith("/serviceaccounts"):
+            return ApiResponse(200, listed({"metadata": {"name": "bayplan-descheduler", "namespace": OWN}}))
+        return self.site.server.request(method, path, **options)
+
+    def __call__(self, command):
+        """Return a command's output, without its padding."""
+        result = CliRunner().invoke(main, command.split(), catch_exceptions=False)
+        assert result.exit_code == 0, result.output
+        if "-ojson" in command:
+            return json.loads(result.stdout)
+        return "\n".join(" ".join(line.split()) for line in result.output.splitlines())
+
+
+@pytest.fixture
+def desk_at(monkeypatch):
+    def connect(site):
+        desk = Desk(site)
+        for module in ("status.command", "explain.command", "assess.command", "trials.record", "pause", "give_back"):
+            monkeypatch.setattr(f"bayplan.{module}.cluster_connection", lambda _: nullcontext(desk))
+        return desk
+
+    monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
+    return connect
+
+
+def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, desk_at):
+    site = new_site(drains={"namespaceSelector": {"matchLabels": {"team": "a"}}})
+    site.add(pdb={"minAvailable": 1}).add("canary", pod={"volumes": [{"name": "tmp", "emptyDir": {}}]}).start()
+    site.edit("namespaces", "default", {"metadata": {"labels": {"team": "a"}}})
+    labels = next(pod["metadata"]["labels"] for pod in site.pods() if pod["metadata"]["labels"]["app"] == "canary")
+    head = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "canary", "namespace": "default"}}
+    site.server.put(head | {"spec": {"selector": labels}})
+    run = desk_at(site)
+
+    text = run("explain node n1")
+
+    assert (
+        "now, with drains 1 with a gap, 1 without a gap by a surge\nwithout drains 1 would hang, 1 with a gap" in text
+    )
+    assert "no surge: Service canary selects on pod-template-hash" in text
+    assert "kubectl refuses without --delete-emptydir-data: default/canary-" in text
+    run.failures["services"] = Forbidden(403)
+    assert "drain's surges: not checked: Services" in run("explain node n1")
+
+
+def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_at, tmp_path):
+    site = new_site().add().add("pay", pdb={"minAvailable": 1}).add("db", patch=RECREATE).start(leader=False)
+    write_snapshot(Snapshot(cluster=list_cluster(site.server)), file := tmp_path / "saved.json")
+    run = desk_at(site)
+
+    node, text = (
+        run(f"explain node n1 --snapshot {file} -ojson")["drain"],
+        run(f"assess {file} --html {tmp_path}/a.html"),
+    )
+    found = run(f"assess {file} -ojson")
+
+    assert (node["whyOff"], node["withDrains"]["surges"]) == ("drains.enabled is false", 2)
+    assert all(found["drains"][key] == node[key] for key in ("withDrains", "withoutDrains"))
+    headline = "Draining each node: 2 pods with a gap, 1 hanging; with drains.enabled, 1 pod with a gap, none hanging"
+    for shown in (text, (tmp_path / "a.html").read_text()):
+        assert all(words in shown for words in (headline, "--set drains.enabled=true", "strategy Recreate"))
+    assert "drains: {enabled: true}" in found["policy"]
+
+
+@pytest.mark.parametrize(
+    ("policy", "patch", "words"),
+    [
+        ({"drains": {"enabled": False}}, {}, "with the chart value drains.enabled=true"),
+        ({"drains": {"enabled": False}}, RECREATE, "Draining each node: 1 pod with a gap, none hanging\n"),
+        ({"eviction": {"mode": "observe"}}, {}, ", but eviction.mode is observe"),
+        ({}, {}, "no pod with a gap, none hanging; without Bayplan, 1 pod with a gap"),
+    ],
+)
+def test_an_installation_is_advised_the_value_only_where_it_gains(new_site, desk_at, policy, patch, words):
+    text = desk_at(new_site(**policy).add(patch=patch).start())("assess")
+
+    assert words in text
+    assert ("drains.enabled" in text) == ("drains.enabled" in words)
+
+
+def test_a_held_eviction_is_shown_until_it_has_ended(new_site, desk_at):
+    site = new_site().add().start()
+    run, (pod,) = desk_at(site), site.names()
+    assert "Held evictions: none\n" in run("status")
+    site.drain()
+    site.run(4)
+    waits = f"held, 4.9 min left: its replacement {site.hold().replacement} is not Ready"
+
+    assert f"Held evictions: 1\nn1 by admin default/{pod} {waits}" in run("status")
+    for subject in (f"pod default/{pod}", "node n1", "workload default/web"):
+        assert f"Held evictions\ndefault/{pod} n1 by admin {waits}" in run(f"explain {subject}")
+    assert run(f"explain pod default/{pod}").startswith(f"pod default/{pod} on n1: admin is evicting it (held")
+    assert run("explain node n2 -ojson")["heldEvictions"]["open"] == []
+    site.run(50)
+    assert "Held evictions: none\nEnded: 1 replaced first in the past 54 s; no gap" in run("status")
+    assert "by admin: its replacement was Ready first" in run("explain workload default/web")
+
+
+def test_without_a_leader_a_hold_is_not_shown_as_held_past_its_deadline(new_site, desk_at):
+    site = new_site(drains={"deadline": "5s"}).add(pdb={"minAvailable": 1}).start(leader=False)
+    site.drain()
+    site.run(8)
+
+    assert "may go: the descheduler has not taken it up yet" in desk_at(site)("status")
+
+
+@pytest.mark.parametrize(
+    ("deadline", "words"), [("60s", "s; enforcing would have saved 1 gap ("), ("5s", "s; 1 gap (")]
+)
+def test_observing_shows_the_gaps_that_a_hold_would_have_saved(new_site, desk_at, deadline, words):
+    site = new_site(eviction={"mode": "observe"}, drains={"deadline": deadline, "longDeadline": deadline}).add().start()
+    site.drain()
+    site.run(15)
+
+    assert words in desk_at(site)("status")
+
+
+@pytest.mark.parametrize("failure", [Forbidden(403), NotFound(404)])
+@pytest.mark.parametrize("enabled", [False, True])
+def test_unreadable_holds_are_unknown_and_harmless(new_site, desk_at, failure, enabled):
+    run = desk_at(new_site(drains={"enabled": enabled}).add().start())
+    run.failures["evictionholds"] = failure
+
+    assert [line for line in run("status").splitlines() if "Held" in line] == ["Held evictions: unknown"] * enabled
+    for found in (run("status -ojson"), run("explain node n1 -ojson")):
+        assert (found["heldEvictions"], "held evictions" in found["missing"]) == (None, enabled)
+    assert "drain" not in run("pause --wait 0")
+
+
+def test_pause_says_what_becomes_of_the_held_pods(new_site, desk_at):
+    site = new_site().add().add("pay", pdb={"minAvailable": 1}).start(spare=())
+    run, drain = desk_at(site), site.drain()
+    site.run(3)
+
+    text = run("pause --wait 0")
+
+    assert "2 pods on n1 may now be evicted without a Ready replacement" in text
+    assert "given back after about 45 s" in text
+    assert "Held evictions: none, 2 let through" in run("status")
+    site.run(40)
+    assert (len(drain.left), len(site.detached()), [*site.gaps]) == (1, 1, ["web"])
+    site.run(12)
+    assert not site.detached()
+
+
+def test_give_back_says_that_the_drain_goes_on(new_site, desk_at):
+    site = new_site().add().start()
+    (pod,), drain = site.names(), site.drain()
+    site.run(3)
+
+    text = desk_at(site)("give-back")
+
+    assert f"default/{pod} was given back\nwarning: this does not stop the drain of n1" in text
+    assert site.names() == [pod]
+    site.run(3)
+    assert site.detached()
+    site.run(55)
+    assert (drain.left, site.gaps) == ([], {})
+
+
+def test_a_masked_snapshot_keeps_the_mark_of_a_hold_and_no_name(new_site):
+    site = new_site().add().start()
+    site.drain(user="alice", taint="karpenter.sh/disrupted")
+    site.run(3)
+
+    masked = mask(Snapshot(cluster=list_cluster(site.server)), salt="s")
+
+    assert sum(is_detached_for_drain(pod, OWN) for pod in masked.cluster.pods.values()) == 1
+    assert not any(name in repr(masked) for name in ("alice", "web", site.hold().pod_uid))
+
+
+def test_a_drain_is_recorded_masked_and_replayed(new_site, desk_at, tmp_path, monkeypatch):
+    selector = {"matchExpressions": [{"key": "team", "operator": "NotIn", "values": ["secret"]}]}
+    site = new_site(drains={"namespaceSelector": selector, "patientCallers": ["alice"]}).add().start()
+    site.drain(user="alice")
+    site.run(3)
+    run, file = desk_at(site), tmp_path / "r.jsonl"
+    source = SimulatedPrometheus(site.policy.current.policy, site.cluster.scraper)
+    monkeypatch.setattr(LiveInputs, "prometheus", lambda *_, **__: source)
+    (tmp_path / "p.yaml").write_text(dump(site.policy.current.policy))
+
+    assert run(f"record {file} --mask --past 30s -ojson")["maskedNames"].keys() >= {"team", "secret"}
+    (replayed,) = run(f"replay {file} --policy {tmp_path}/p.yaml -ojson")["runs"]
+
+    assert ("/hold-" in file.read_text(), "alice" in file.read_text()) == (True, False)
+    assert any(one.startswith("drains happen as recorded") for one in replayed["warnings"])
