@@ -1,6 +1,7 @@
 """What the commands and the page say about drains, before, during and after one."""
 
 import json
+import threading
 from contextlib import nullcontext
 
 import pytest
@@ -8,8 +9,13 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.explain.inputs import LiveInputs
+from extender.memory import ReplicaState
+from extender.page.drains import HoldWatch
+from extender.state import CompiledPolicy
 from policies.drains.holds import is_detached_for_drain
 from policies.model.loading import dump
+from simulator.kube.rbac import rights_of
+from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import SimulatedPrometheus
 from simulator.services import OWN
 from sources.kube.api import ApiResponse, Forbidden, NotFound
@@ -17,6 +23,7 @@ from sources.kube.listing import list_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.test_status import DEPLOYMENT, listed
+from tests.manifests import DEPLOY, documents
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 
@@ -222,3 +229,25 @@ def test_a_drain_is_recorded_masked_and_replayed(new_site, desk_at, tmp_path, mo
 
     assert ("/hold-" in file.read_text(), "alice" in file.read_text()) == (True, False)
     assert any(one.startswith("drains happen as recorded") for one in replayed["warnings"])
+
+
+def page_of(site, roles):
+    memory = ReplicaState.under(CompiledPolicy.of(site.policy.current.policy, digest="", own_namespace=OWN))
+    api = NonBlockingApi(site.server, "page", rights_of(roles, namespace=OWN, account="bayplan-extender"))
+    watch = HoldWatch(api, memory, namespace=OWN, clock=site.server.clock)
+    watch.step(threading.Event())
+    return watch.describe(now=site.server.now())
+
+
+def test_the_page_reads_holds_only_with_drains_and_their_right(new_site):
+    site = new_site().add().start()
+    site.drain()
+    site.run(3)
+
+    (shown,) = page_of(site, documents(DEPLOY / "components/drains/page-rbac.yaml"))["open"]
+
+    assert (shown["node"], shown["held"]) == ("n1", True)
+    assert "403" in page_of(site, [])["unreadable"]
+    site.set_policy(drains={"enabled": False})
+    site.server.calls.clear()
+    assert (page_of(site, []), site.server.calls.of("list", "evictionholds")) == (None, [])

@@ -35,6 +35,8 @@ def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values
     assert after.model_dump(exclude={"drains"}) == before.model_dump(exclude={"drains"})
     assert {CONFIGURATION, WEBHOOK, ("PodDisruptionBudget", NAMESPACE, "bayplan-descheduler")} <= on.keys() - off.keys()
     assert "CronJob" not in {key[0] for key in on}
+    for_page = ("RoleBinding", NAMESPACE, "bayplan-drains-page")
+    assert (for_page in off, for_page in on) == (False, values.get("layout") != "descheduler")
     assert is_extended(on["ValidatingAdmissionPolicy", None, FENCE])
 
 

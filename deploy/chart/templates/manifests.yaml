@@ -34,6 +34,7 @@
   {{- range $path, $_ := $.Files.Glob (printf "files/%s/**" .) -}}
     {{- if and $extended (eq $path "files/components/surge/fence.yaml") }}{{ continue }}{{ end -}}
     {{- if and $certManager (hasPrefix "files/components/drains/certificates-" $path) }}{{ continue }}{{ end -}}
+    {{- if and $alone (eq $path "files/components/drains/page-rbac.yaml") }}{{ continue }}{{ end -}}
     {{- range $.Files.Get $path | replace "bayplan-system" $.Release.Namespace | splitList "\n---\n" -}}
       {{- $object := fromYaml . -}}
       {{- if or (has $object.kind $omitted) (and $alone (eq $object.metadata.name "bayplan-extender")) }}{{ continue }}{{ end -}}

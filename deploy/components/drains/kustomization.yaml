@@ -8,6 +8,7 @@ labels:
 resources:
 - crd.yaml
 - rbac.yaml
+- page-rbac.yaml
 - certificates-fence.yaml
 - certificates-rbac.yaml
 - certificates-secret.yaml
