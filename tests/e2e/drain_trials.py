@@ -81,7 +81,7 @@ class Trial:
         figures |= {
             "gap_seconds": round(sum(gaps.values())),
             "workloads_with_gap": len(gaps),
-            "evicted": len(self.scene.evicted()),
+            "evicted": len({(call.name, call.uid) for call in calls if call.granted}),
             "evicting_seconds": round(calls[-1].at - calls[0].at),
         }
         print(os.environ["PYTEST_CURRENT_TEST"].partition("::")[2], figures)  # noqa: T201  # shown by -rP

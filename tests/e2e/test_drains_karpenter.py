@@ -81,7 +81,8 @@ def play(run, version, disturb, *, annotations=None):
             disturb(run, program)
 
             def is_at_rest():
-                return claims.deleted() and run.is_whole() and time.time() - claims.changes[-1].at > AT_REST
+                done = len(first & set(claims.newest())) <= (0 if disturb in {drift, expiry, unlimited} else 1)
+                return done and run.is_whole() and time.time() - claims.changes[-1].at > AT_REST
 
             wait_until(is_at_rest, "Karpenter to come to rest", timeout=600, interval=1, seen=program.tail)
     bought = {change.body["metadata"]["name"] for change in claims.changes} - first
