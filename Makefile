@@ -90,10 +90,23 @@ e2e-surge: $(INSTALLED) debian-packages build-control-plane ## the end-to-end te
 e2e-drain-faults: $(INSTALLED) debian-packages build-control-plane ## drain with every fault of the webhook, and a kill after every write (15 min)
 	E2E_EVERY_WRITE=1 $(BIN)/pytest -m e2e tests/e2e/test_drain_faults.py
 
+# These tests mostly wait, each on a control plane of its own, and print their figures.
+PYTEST_SIDE_BY_SIDE = $(BIN)/pytest -n 4 -rfEP
+
 .PHONY: e2e-autoscaler
-e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the tests with Cluster Autoscaler (7 min, and 4 to build it)
+e2e-autoscaler: $(INSTALLED) debian-packages build-control-plane ## run the tests with Cluster Autoscaler (35 min, and 4 to build it)
 	$(BIN)/python -m controlplane.autoscaler
-	$(BIN)/pytest -m 'e2e and autoscaler' tests/e2e
+	$(BIN)/pytest -m 'e2e and autoscaler' tests/e2e/test_autoscaler.py
+	$(PYTEST_SIDE_BY_SIDE) -m 'e2e and autoscaler' tests/e2e/test_drains_autoscaler.py
+
+.PHONY: e2e-karpenter
+e2e-karpenter: $(INSTALLED) debian-packages build-control-plane ## run the drains of two Karpenter releases (40 min, and 8 to build them)
+	$(BIN)/python -m controlplane.karpenter
+	$(PYTEST_SIDE_BY_SIDE) -m 'e2e and karpenter' tests/e2e
+
+.PHONY: e2e-node-upgrade
+e2e-node-upgrade: $(INSTALLED) debian-packages build-control-plane ## drain 20 nodes in turn, with and without Bayplan (25 min)
+	$(BIN)/pytest -rfEP -m 'e2e and node_upgrade' tests/e2e
 
 .PHONY: e2e-rollouts
 e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (2 min, and 5 to build it)
