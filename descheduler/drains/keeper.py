@@ -74,10 +74,15 @@ class HoldKeeper:
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
 
     def watch(self, stop: threading.Event) -> None:
-        """Watch the holds, from the moment that the policy enables drains until `stop` is set."""
-        while not self._deps.policy().drains.enabled and not stop.wait(_LOOK_EVERY):
-            pass
-        self.reflector.run(stop)
+        """Watch the holds until `stop` is set. With drains off, that ends when their CRD or the right to it goes."""
+
+        def is_enabled() -> bool:
+            return self._deps.policy().drains.enabled
+
+        while not stop.is_set():
+            if is_enabled():
+                self.reflector.run(stop, needed=is_enabled)
+            stop.wait(_LOOK_EVERY)
 
     def run(self, stop: threading.Event) -> None:
         """Advance the holds until `stop` is set."""

@@ -117,13 +117,16 @@ class Reflector(Generic[T]):
         """
         return self._clock.monotonic() - self._alive_at
 
-    def run(self, stop: threading.Event) -> None:
-        """List and watch until `stop` is set, retrying after API errors."""
+    def run(self, stop: threading.Event, *, needed: Callable[[], bool] = lambda: True) -> None:
+        """List and watch until `stop` is set, retrying after API errors while the objects are `needed`."""
         failures = 0
         self._version = None
         while not stop.is_set():
             began = self._clock.monotonic()
             self.step(stop)
+            if self.problem and not needed():
+                self._finish_list(set(), set())
+                return
             lived = self._clock.monotonic() - began >= _MIN_WATCH_DURATION
             failures = 0 if lived and not self.problem else failures + 1
             if failures:

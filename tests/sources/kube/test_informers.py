@@ -148,6 +148,14 @@ def test_refused_list_says_why_and_recovers(
     assert caplog.text.count("403 Forbidden: may not list") == 1
 
 
+def test_refused_list_is_not_retried_if_it_is_no_longer_needed(api, nodes):
+    api.faults.add(Fail(Failure(403, "Forbidden", "may not list")), path="/api/v1/nodes", times=1)
+
+    nodes.run(threading.Event(), needed=lambda: False)
+
+    assert (nodes.values(), nodes.problem) == ({}, "")
+
+
 @pytest.mark.parametrize(("refusals", "warnings"), [(3, 0), (4, 2), (9, 2)])
 def test_throttled_watch_warns_once_each_time_that_it_lasts(caplog, refusals, warnings):
     status = {"code": 429, "reason": "TooManyRequests", "message": "storage is (re)initializing"}
