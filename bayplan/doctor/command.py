@@ -76,7 +76,13 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         rules.check_rule_scopes,
     ),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
-    "drains": (drains.check_component, drains.check_fences, drain_probe.check_calls, drains.check_holds),
+    "drains": (
+        drains.check_component,
+        drains.check_fences,
+        drain_probe.check_calls,
+        drains.check_karpenter,
+        drains.check_holds,
+    ),
 }
 
 # These concern the extender, its scheduler and its signals, which the descheduler alone does without.

@@ -1,15 +1,20 @@
-"""The annotations that keep autoscalers from buying room for a held pod. docs/design/drains.md has the reasons."""
+"""Keeps autoscalers from buying room for a held pod. docs/design/drains.md has the reasons."""
 
 import math
+from collections.abc import Iterable
 from typing import Final
 
+from policies.eviction.context import EvictionContext
 from policies.values.drains import DAEMON_POD, NOTE_EVERY, OWN_DURATION, UNCOUNTED, Drainer, EvictionHold, HoldPhase
+from policies.values.formatting import format_duration
 from policies.values.pods import DO_NOT_DISRUPT, Pod
 
 # Karpenter's waits double from 0.1 s to 6.4 s, which takes 12.7 s, and then stay at 10 s.
 _BACKED_OFF_AFTER: Final = 12.7
 _RETRIES_EVERY: Final = 10.0
 _PATCH_TAKES: Final = 2.0  # seconds; arbitrary
+_LOOP_ROUNDS: Final = 3  # one more than a drift and the consolidation after it
+_LOOP_WITHIN: Final = 1200.0  # seconds; four rounds at the default `drains.longDeadline`
 
 
 def uncounting_annotations(hold: EvictionHold, pod: Pod, *, has_pdb: bool) -> dict[str, str]:
@@ -48,3 +53,16 @@ def shorter_veto(pod: Pod, *, until: float) -> str | None:
     if new is None or pod.detached is None or seconds == old or not seconds.isdecimal():
         return None
     return new if float(new.removesuffix(OWN_DURATION)) < float(seconds) else None
+
+
+def why_looping(hold: EvictionHold, pod: Pod, others: Iterable[EvictionHold], context: EvictionContext) -> str | None:
+    """Return why one more surge may feed a loop, in which Karpenter consolidates the room it bought for the last."""
+    if hold.drainer is not Drainer.KARPENTER or any(not pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod)):
+        return None
+    drained = (one for one in others if one.drainer is Drainer.KARPENTER and one.phase is HoldPhase.DONE)
+    since, until = context.now - _LOOP_WITHIN, (pod.created_at or 0.0) + 1  # creation times are whole seconds
+    nodes = {one.node for one in drained if since <= one.requested_at < until and not one.observed}
+    if len(nodes) < _LOOP_ROUNDS:
+        return None
+    within = format_duration(_LOOP_WITHIN)
+    return f"Karpenter has taken the workload off {len(nodes)} nodes within {within}, and surges may keep that going"

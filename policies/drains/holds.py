@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 from policies.drains import eligibility
-from policies.drains.autoscalers import end_of_veto
+from policies.drains.autoscalers import end_of_veto, why_looping
 from policies.drains.deadlines import deadline_of, longest_hold
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import UNSCHEDULABLE_FOR
@@ -163,6 +163,8 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
         leaving = {one.pod_uid for one in state.others if not one.ended}
         if why := eligibility.why_not_needed(pod, context, leaving=leaving):
             yield PassCause.NOT_NEEDED, why
+        if why := why_looping(hold, pod, state.others, context):
+            yield PassCause.CANNOT_SURGE, why
 
 
 def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:

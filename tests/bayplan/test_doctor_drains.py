@@ -6,6 +6,8 @@ import pytest
 
 from bayplan.doctor import drain_probe
 from policies.values.drains import EvictionHold, HoldPhase
+from simulator.cluster import deployment
+from simulator.kube.objects import merged
 from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, TooManyRequests
 from sources.kube.holds import encode_hold
 from tests.bayplan.test_doctor import FakeInstallation
@@ -133,3 +135,14 @@ def test_installation_without_drains_needs_no_further_right():
     installation.forbidden = {"validatingwebhookconfigurations", "validatingadmissionpolicies", "evictionholds"}
 
     assert installation.report("drains").startswith("No problems found.")
+
+
+@pytest.mark.parametrize(("version", "warns"), [("1.9.2", True), ("v0.37.0", True), ("1.12.0", False), ("", False)])
+def test_karpenter_that_ignores_the_veto_is_reported(version, warns):
+    installation = Draining()
+    labels = {"app.kubernetes.io/name": "karpenter", "app.kubernetes.io/version": version}
+    installation.objects.append(
+        merged(deployment("karpenter", namespace="kube-system", replicas=2, cores=1), {"metadata": {"labels": labels}})
+    )
+
+    assert (f"Karpenter {version} counts a held pod" in installation.report("drains")) == warns

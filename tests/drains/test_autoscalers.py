@@ -85,3 +85,23 @@ def test_cluster_autoscaler_does_not_count_a_pod_without_a_pdb_while_it_is_held(
     site.run(55)
     (after,) = site.pods()
     assert (after["metadata"]["uid"], after["metadata"].get("annotations") or {}) == (pod["metadata"]["uid"], own)
+
+
+@pytest.mark.parametrize(
+    ("taint", "pdb", "pause", "fourth"),
+    [
+        (TAINT, None, 0, "cannot-surge"),
+        (TAINT, None, 500, "replaced"),
+        (TAINT, {"minAvailable": 1}, 0, "replaced"),
+        (None, None, 0, "replaced"),
+    ],
+)
+def test_a_workload_that_karpenter_keeps_moving_stops_surging(new_site, taint, pdb, pause, fourth):
+    site = new_site(start_after=1, eviction={"readyFor": "1s"}).add(pdb=pdb).start(spare=("n2", "n3", "n4", "n5"))
+    for _ in range(4):
+        site.cluster.clock.advance(pause)
+        site.run(3)
+        site.drain(site.pods()[0]["spec"]["nodeName"], taint=taint)
+        site.run(12)
+    holds = sorted(site.holds(), key=lambda one: one.requested_at)
+    assert [one.outcome for one in holds] == ["replaced", "replaced", "replaced", fourth]

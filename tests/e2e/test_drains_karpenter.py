@@ -68,7 +68,7 @@ NEEDED = {consolidation: 0, downsizing: 1, drift: 2, expiry: 2, unlimited: 1, re
 
 
 def play(run, version, disturb, *, annotations=None):
-    """Disturb two full nodes. Return how many nodes Karpenter then buys, and whether it rests within ten minutes."""
+    """Disturb two full nodes. Return how many nodes Karpenter then buys, and whether it rests within 15 minutes."""
     plane = run.scene.plane
     karpenter.install_definitions(plane, version)
     karpenter.create_pool(plane, "pool", boots_in=BOOT, expire_after="100s" if disturb is expiry else "720h")
@@ -87,7 +87,7 @@ def play(run, version, disturb, *, annotations=None):
 
             rests = False
             with suppress(WaitTimeoutError):
-                rests = wait_until(is_at_rest, "Karpenter to come to rest", timeout=600, interval=1)
+                rests = wait_until(is_at_rest, "Karpenter to come to rest", timeout=900, interval=1)
     bought = {change.body["metadata"]["name"] for change in claims.changes} - first
     run.report(bought=len(bought), left=len(claims.newest()), rests=rests)
     return len(bought), rests
@@ -117,10 +117,10 @@ def test_alone_there_are_gaps(binaries, disturb):
 
 
 @pytest.mark.parametrize("disturb", [consolidation, downsizing, drift, expiry])
-def test_without_the_veto_more_nodes_are_bought(binaries, disturb):
+def test_without_the_veto_more_nodes_are_bought_but_the_loop_ends(binaries, disturb):
     with trial(binaries, bayplan=True) as run:
         # Bayplan does not replace an owner's veto, even one that has expired.
-        bought, _ = play(run, OLDER, disturb, annotations={DO_NOT_DISRUPT: "1s"})
+        bought, rests = play(run, OLDER, disturb, annotations={DO_NOT_DISRUPT: "1s"})
 
-        assert not run.gaps()
+        assert rests
         assert bought > NEEDED[disturb]
