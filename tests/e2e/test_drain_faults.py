@@ -52,14 +52,14 @@ def kill(webhook):
 def expire(webhook):
     """Take the right to renew the certificate, and wait until handshakes fail."""
     webhook.plane.kubectl("delete", "-f", str(DEPLOY / "components/drains/certificates-rbac.yaml"))
-    wait_until(lambda: webhook.forwarder.hang_up() or not webhook.probe(), "the certificate to expire", interval=1)
     log = webhook.plane.programs["kube-apiserver"].log
-    wait_until(
-        lambda: not webhook.probe() and "certificate has expired" in log.read_text(),
-        "the expiry",
-        timeout=90,
-        interval=1,
-    )
+
+    def has_expired():
+        webhook.probe()
+        webhook.forwarder.hang_up()  # an open connection outlives its certificate
+        return "certificate has expired" in log.read_text()
+
+    wait_until(has_expired, "the expiry", timeout=90, interval=1)
 
 
 FAULTS = {
