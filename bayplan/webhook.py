@@ -69,7 +69,11 @@ def serve(  # noqa: PLR0913  # one parameter an option, all by keyword
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     settings = WebhookSettings(
-        namespace=process.namespace, tls_dir=tls_dir, client_ca=tls_client_ca, lifetime=certificate_lifetime
+        namespace=process.namespace,
+        pod_name=process.pod_name or "",
+        tls_dir=tls_dir,
+        client_ca=tls_client_ca,
+        lifetime=certificate_lifetime,
     )
     listeners = Listeners(host=host, port=port, admin_port=admin_port, linger=linger)
     with closing(api):

@@ -26,8 +26,8 @@ class SimulatedWebhook:
         api = NonBlockingApi(server, name, rights)
         self.registry = CollectorRegistry()
         self._server, self._trigger = server, WatchPollTrigger(server)
-        self._caches = Caches(api, policy, namespace=OWN, clock=server.clock, health=Health())
-        self._reviewer = EvictionReviewer(api, self._caches, clock=server.clock, registry=self.registry)
+        self.caches = Caches(api, policy, namespace=OWN, clock=server.clock, health=Health())
+        self._reviewer = EvictionReviewer(api, self.caches, clock=server.clock, registry=self.registry)
         self.step()
         server.eviction_webhooks.append(self._reviewer.review)
 
@@ -35,7 +35,7 @@ class SimulatedWebhook:
         """Write the notes, and poll the watches if that is due."""
         self._reviewer.notes.flush()
         if self._trigger.any():
-            self._caches.watch.step(threading.Event())
+            self.caches.watch.step(threading.Event())
 
     def close(self) -> None:
         """Stop as SIGKILL would: notes that are not written yet are lost."""

@@ -55,16 +55,17 @@ class Caches:
 
         The other replicas may be thousands, so they are added only if they may make the replacement needless.
         """
-        context = self._context(pod, [hold.replacement_uid] if hold and hold.replacement_uid else [])
+        context = self.context_with(pod, [hold.replacement_uid] if hold and hold.replacement_uid else [])
         workload = context.cluster.workloads.get(hold.workload) if hold and hold.workload else None
         if hold is None or workload is None or pod.detached is None or why_waiting(hold, pod, context) is None:
             return context
         seconds = steady_after(hold, workload, context)
         before = context.now - seconds + _ROUNDING if seconds else math.inf
         whole = self.index.count_ready(pod.namespace, workload_name(pod), before=before) >= (workload.wanted or 0)
-        return self._context(pod, None) if whole else context
+        return self.context_with(pod, None) if whole else context
 
-    def _context(self, pod: Pod, siblings: Iterable[str] | None) -> EvictionContext:
+    def context_with(self, pod: Pod, siblings: Iterable[str] | None) -> EvictionContext:
+        """Return a context whose cluster has a pod, its workload and the siblings of these UIDs (None: all)."""
         policy = self.policy.current.policy
         cluster = self.index.cut_pod(pod, siblings)
         return EvictionContext(

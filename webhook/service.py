@@ -12,6 +12,7 @@ from typing import Final
 from sources.kube.api import ApiError, KubeApi, TimedApi
 from sources.policy_file import PolicyFile
 from sources.runtime import Clock, Health, SystemClock, supervise
+from webhook.budget import OwnBudget
 from webhook.caches import Caches
 from webhook.metrics import StateCollector, WebhookMetrics
 from webhook.reviews import ReviewEndpoint
@@ -30,6 +31,7 @@ class WebhookSettings:
     """How a replica is set up. Without `tls_dir` it makes certificates that last `lifetime` seconds."""
 
     namespace: str
+    pod_name: str = ""
     tls_dir: Path | None = None
     client_ca: Path | None = None
     lifetime: float = LIFETIME
@@ -49,6 +51,7 @@ class WebhookService:
         self._stop = threading.Event()
         self._writers: list[threading.Thread] = []
         self._caches = Caches(api, policy, namespace=settings.namespace, clock=settings.clock, health=self._health)
+        self._budget = OwnBudget(self._caches, settings.pod_name)
         self._certificates = self._choose_certificates(api, settings)
         self._certificate_trouble = ""
         reviewers = {
@@ -86,7 +89,7 @@ class WebhookService:
         if not self._certificates.trusted:
             return "the certificate's CA is not in the caBundle"
         # A blind replica would let evictions pass that the other one holds.
-        return "the caches are not synced" if watch.troubles() else None
+        return "the caches are not synced" if watch.troubles() else self._budget.why_stepping_down()
 
     def troubles(self) -> list[str]:
         """Return everything that is wrong, whether or not it makes the replica unready."""

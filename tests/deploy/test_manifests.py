@@ -165,7 +165,7 @@ def test_webhook_fails_open_and_its_broken_replicas_may_be_evicted() -> None:
     budgets = [raw["spec"] for raw in rendered("components/drains") if raw["kind"] == "PodDisruptionBudget"]
 
     assert (entry["failurePolicy"], entry["sideEffects"], entry["timeoutSeconds"]) == ("Ignore", "NoneOnDryRun", 3)
-    assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")] * 2
+    assert [(one["maxUnavailable"], one["unhealthyPodEvictionPolicy"]) for one in budgets] == [(1, "AlwaysAllow")]
 
 
 @every_layout

@@ -29,6 +29,7 @@ PODS = f"/api/v1/namespaces/{SHOP}/pods"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
 SECRET = f"/api/v1/namespaces/{NAMESPACE}/secrets/bayplan-webhook-tls"
+WEBHOOKS = "app.kubernetes.io/component=webhook"
 ENFORCE = f"{command(ON, 'helm upgrade')} {command(ON, 'mode=enforce')}"
 
 
@@ -59,7 +60,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
     with subtests.test("the webhook may change only the caBundle"):
         check_fence(installation.cluster.plane)
     with subtests.test("the replicas are on different nodes, and one may leave at a time"):
-        check_budgets(installation.api)
+        check_budget(installation.api)
     with subtests.test("the descheduler's evictions are not sent"), connect(installation, "descheduler") as api:
         assert "not found" in evict(api, PROBE_POD, dryRun="All")
     with subtests.test("kubectl drain leaves no gap, and the dashboard shows it"), scraping(installation.cluster):
@@ -82,6 +83,19 @@ def test_helm_turns_drains_off_during_a_hold(installation):
         installation.checkout.run(f"{ENFORCE} {command(OFF, 'enabled=false')}")
 
     installation.checkout.run(command("11.", "helm uninstall"))
+
+
+def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
+    kubectl, every_node = installation.cluster.plane.kubectl, "--selector=kubernetes.io/hostname"
+    installation.checkout.run(f"{ENFORCE} --set policy.drains.deadline=10s,policy.eviction.readyFor=1s")
+    try:
+        kubectl("drain", every_node, f"--pod-selector={WEBHOOKS}", "--timeout=90s")
+
+        pods = installation.api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=WEBHOOKS)
+        assert {pod["spec"].get("nodeName") for pod in pods} == {None}
+    finally:
+        kubectl("uncordon", every_node)
+        installation.checkout.run(command("11.", "helm uninstall"))
 
 
 def test_kustomize_turns_drains_off_during_a_hold(installation):
@@ -164,11 +178,10 @@ def scraping(cluster):
         wait_until(lambda: all(map(prometheus.query, queries)), "data in every panel")
 
 
-def check_budgets(api):
-    for name in ("webhook", "descheduler"):
-        pods = api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=f"app.kubernetes.io/component={name}")
-        budget = api.get(f"/apis/policy/v1/namespaces/{NAMESPACE}/poddisruptionbudgets/bayplan-{name}")
-        assert (len({pod["spec"]["nodeName"] for pod in pods}), budget["status"]["disruptionsAllowed"]) == (2, 1)
+def check_budget(api):
+    pods = api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=WEBHOOKS)
+    budget = api.get(f"/apis/policy/v1/namespaces/{NAMESPACE}/poddisruptionbudgets/bayplan-webhook")
+    assert (len({pod["spec"]["nodeName"] for pod in pods}), budget["status"]["disruptionsAllowed"]) == (2, 1)
 
 
 def check_fence(plane):

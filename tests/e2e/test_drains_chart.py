@@ -33,7 +33,7 @@ def test_one_value_turns_drains_on_and_changes_nothing_else_in_the_policy(values
     before, after = (load(one[POLICY]["data"]["policy.yaml"], file="").policy for one in (off, on))
     assert (before.drains.enabled, after.drains.enabled) == (False, True)
     assert after.model_dump(exclude={"drains"}) == before.model_dump(exclude={"drains"})
-    assert {CONFIGURATION, WEBHOOK, ("PodDisruptionBudget", NAMESPACE, "bayplan-descheduler")} <= on.keys() - off.keys()
+    assert {CONFIGURATION, WEBHOOK, ("PodDisruptionBudget", NAMESPACE, "bayplan-webhook")} <= on.keys() - off.keys()
     assert "CronJob" not in {key[0] for key in on}
     for_page = ("RoleBinding", NAMESPACE, "bayplan-drains-page")
     assert (for_page in off, for_page in on) == (False, values.get("layout") != "descheduler")

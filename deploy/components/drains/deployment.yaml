@@ -36,6 +36,8 @@ spec:
         env:
         - name: BAYPLAN_NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+        - name: POD_NAME
+          valueFrom: {fieldRef: {fieldPath: metadata.name}}
         ports:
         - {name: webhook, containerPort: 10250}  # the kubelet's, so firewalls let the control plane through
         - {name: admin, containerPort: 8080}

@@ -13,7 +13,7 @@ resources:
 - certificates-rbac.yaml
 - certificates-secret.yaml
 - deployment.yaml
-- budgets.yaml
+- budget.yaml
 - service.yaml
 - flow-schema.yaml
 - webhook-configuration.yaml
