@@ -3,6 +3,7 @@
 The PDB keeps the last Ready replica until another has started, which may be never. It lets an unready one go.
 """
 
+from policies.drains.eligibility import is_evictable
 from policies.eviction.context import EvictionContext
 from policies.values.pods import Pod
 from webhook.caches import Caches
@@ -25,7 +26,7 @@ class OwnBudget:
             return None
         if self._kept_since is not None and context.now - self._kept_since >= context.policy.drains.deadline:
             return f"no other replica is Ready, and the PDB would keep this one on {pod.node}, which is being drained"
-        kept = pod.ready and any(not pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod))
+        kept = pod.ready and not is_evictable(pod, context)
         self._kept_since = (self._kept_since or context.now) if kept else None
         return None
 

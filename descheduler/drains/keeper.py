@@ -153,6 +153,7 @@ class HoldKeeper:
             of_workload[hold.workload].append(uid)
         opened = sorted((one for one in known.values() if not one.ended), key=lambda one: (one.requested_at, one.pod))
         surges, controls, read_at = sum(map(self._surges, opened)), Controls(), None
+        requested = Counter(hold.caller for hold in opened)
         for hold in opened:
             if not deps.leads():
                 return
@@ -161,7 +162,10 @@ class HoldKeeper:
             others = [known[uid] for uid in of_workload[hold.workload] if uid != hold.pod_uid]
             surges -= self._surges(hold)
             try:
-                self._step(hold, replace(self._read_state(hold, controls), others=others, surges=surges), starter)
+                state = self._read_state(hold, controls)
+                self._step(
+                    hold, replace(state, others=others, surges=surges, requested=requested[hold.caller]), starter
+                )
             except Conflict:
                 _LOG.debug("the hold of %s has changed; the next look takes it up", hold)
             except (ApiError, MalformedObject) as error:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
+from http import HTTPStatus
 from typing import Any, Final
 
 from descheduler.moves import detaching
@@ -12,12 +13,14 @@ from policies.model.drains import Drains
 from policies.values.drains import Drainer, EvictionHold, mark_of
 from policies.values.pods import Pod
 from policies.values.surges import SURGE
-from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound
+from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound, StatusError
 from sources.kube.decode import decode_node
 from sources.kube.decode_fields import decode_checked
 from sources.runtime import Clock
 
 _SHARED_FOR: Final = 2.0  # seconds
+# With these, webhooks, RBAC and admission policies deny a request.
+_DENIALS: Final = frozenset({HTTPStatus.BAD_REQUEST, HTTPStatus.FORBIDDEN, HTTPStatus.UNPROCESSABLE_ENTITY})
 
 
 class SharedReads:
@@ -86,6 +89,8 @@ class SurgeStarter:
                     stand_in=stand_in,
                     uncounting=uncounting_annotations(hold, pod, has_pdb=has_pdb) if stand_in else None,
                 )
-        except Forbidden as error:
+        except StatusError as error:
+            if error.status not in _DENIALS:
+                raise
             return f"the patch was refused: {error}"
         return None

@@ -82,8 +82,7 @@ def _answer_first(request: EvictionRequest, pod: Pod, last: EvictionHold | None,
 def _never_waits(last: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
     """Return whether a caller would be refused in each of its runs. That costs it nothing if a PDB refuses it too."""
     asked_once = last.drainer is Drainer.UNKNOWN and not last.retried_at
-    evictable = all(pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod))
-    return last.attempt >= _MOST_ATTEMPTS or (asked_once and evictable)
+    return (asked_once or last.attempt >= _MOST_ATTEMPTS) and eligibility.is_evictable(pod, context)
 
 
 def _answer_retry(request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext) -> Answer:

@@ -4,6 +4,7 @@ import math
 from collections.abc import Iterable
 from typing import Final
 
+from policies.drains.eligibility import is_evictable
 from policies.eviction.context import EvictionContext
 from policies.values.drains import DAEMON_POD, NOTE_EVERY, OWN_DURATION, UNCOUNTED, Drainer, EvictionHold, HoldPhase
 from policies.values.formatting import format_duration
@@ -57,7 +58,7 @@ def shorter_veto(pod: Pod, *, until: float) -> str | None:
 
 def why_looping(hold: EvictionHold, pod: Pod, others: Iterable[EvictionHold], context: EvictionContext) -> str | None:
     """Return why one more surge may feed a loop, in which Karpenter consolidates the room it bought for the last."""
-    if hold.drainer is not Drainer.KARPENTER or any(not pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod)):
+    if hold.drainer is not Drainer.KARPENTER or not is_evictable(pod, context):
         return None
     drained = (one for one in others if one.drainer is Drainer.KARPENTER and one.phase is HoldPhase.DONE)
     since, until = context.now - _LOOP_WITHIN, (pod.created_at or 0.0) + 1  # creation times are whole seconds

@@ -25,6 +25,8 @@ _SPOT_LABELS: Final = {
 }
 VANISHING_SIGNS: Final = frozenset({*_NOTICE_TAINTS, *_SPOT_LABELS, *_SPOT_LABELS.values()})  # masking keeps them
 _PATIENT: Final = frozenset({Drainer.KUBECTL, Drainer.KARPENTER, Drainer.PATIENT})
+_PODS_PER_ROUND: Final = 100  # kubectl sends five requests a second
+_MOST_SLOWDOWN: Final = 5
 
 
 def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: str) -> Drainer:
@@ -49,6 +51,11 @@ def longest_hold(drainer: Drainer, node: Node | None, settings: Drains) -> float
 def deadline_of(hold: EvictionHold, settings: Drains) -> float:
     """Return when a hold ends. Until a leader has told who drains, it has the shortest deadline."""
     return min(hold.deadline or hold.requested_at + settings.deadline, hold.requested_at + settings.long_deadline)
+
+
+def slowdown_of(pods: int) -> int:
+    """Return how many times longer than usual a caller may be silent about each of so many pods."""
+    return min(1 + pods // _PODS_PER_ROUND, _MOST_SLOWDOWN)
 
 
 def _may_vanish(node: Node) -> bool:

@@ -11,16 +11,18 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
 from policies.eviction.rails import surge
 from policies.eviction.rails.pod import check_protected
-from policies.eviction.rails.state import find_second_writer
+from policies.eviction.rails.state import find_second_writer, is_single, opts_in
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.controls import Controls
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 from policies.values.status import State
+from policies.values.surges import SURGE
 from policies.values.workload_kinds import ROLLOUT, kind_by_hash, traits_of
 
 _HOSTNAME: Final = "kubernetes.io/hostname"
+_CORDONED: Final = "node.kubernetes.io/unschedulable"
 
 
 def find_drain_halt(policy: Policy, controls: Controls) -> Halt | None:
@@ -62,6 +64,8 @@ def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
         return f"{ref} is not a Deployment, and eviction.surge.argoRollouts is false"
     if workload is None or kind_by_hash(pod.labels) is not traits_of(ref):
         return f"{ref} was not read"
+    if workload.wanted == 0:
+        return f"{ref} is scaled to zero"
     # The ReplicaSets of a paused workload still replace its pods.
     settings = (
         surge.strategy_objections(workload, replace(workload.strategy, paused=False)) if workload.strategy else ()
@@ -90,23 +94,52 @@ def why_budget_is_short(pod: Pod, context: EvictionContext) -> str | None:
     return next(filter(None, map(surge.why_unhealthy, context.view.pdbs_of(pod))), None)
 
 
+def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
+    """Name a PDB that would let another workload's pod go for this pod's replacement. It needs all of the replicas."""
+    for pdb in context.view.pdbs_of(pod):
+        own = context.view.pods_in(context.cluster.workload_of.get(pod.uid))
+        # A workload that meets the budget alone leaves the others unprotected anyway.
+        if sum(one.ready and not one.terminating for one in own) < min(pdb.healthy, pdb.desired_healthy):
+            return f"PDB {pdb} also protects other workloads, and one more pod would let one of theirs go"
+    return None
+
+
+def why_host_path_is_shared(pod: Pod, context: EvictionContext, *, closed: bool) -> str | None:
+    """Name a single replica's hostPath if the replacement may start beside it. `closed`: a drainer has the node."""
+    workload = context.workload(_candidate(pod))
+    volume = next((one.name for one in pod.node_volumes if one.host_path), None)
+    if volume is None or workload is None or not is_single(workload) or opts_in(SURGE, pod, workload):
+        return None
+    tolerant = any(one.key in {"", _CORDONED} for one in pod.constraints.tolerations)
+    if (closed or pod.node in context.view.unusable) and not tolerant:
+        return None
+    return f"the replacement may start on the same node, and share the hostPath {volume}"
+
+
+def is_evictable(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a pod's PDBs would let it go now."""
+    return all(pdb.disruptions_allowed for pdb in context.view.pdbs_of(pod))
+
+
 def why_not_held(pod: Pod, context: EvictionContext) -> str | None:
     """Return why a first request to evict a pod is left to the API server, or None if it is held."""
     checks = (why_out_of_scope, why_not_serving, why_cannot_surge, why_budget_is_short)
     return next(filter(None, (check(pod, context) for check in checks)), None)
 
 
-def why_not_needed(pod: Pod, context: EvictionContext, *, leaving: Container[str]) -> str | None:
-    """Return why a surge would cost more than it gains, or None. This may ask the API.
+def can_be_spared(pod: Pod, context: EvictionContext, *, leaving: Container[str]) -> bool:
+    """Return whether another replica keeps serving, and the PDBs allow the eviction.
 
-    That takes another replica that keeps serving, and a PDB that can spare a pod. `leaving` has the UIDs of all pods
-    whose eviction is asked for.
+    `leaving` has the UIDs of all pods whose eviction is asked for.
     """
-    view = context.view
     others = (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving and one.detached is None)
-    if not any(one.ready and not one.terminating and one.node not in view.unusable for one in others):
-        return None
-    if any(not pdb.disruptions_allowed for pdb in view.pdbs_of(pod)):
+    served = any(one.ready and not one.terminating and one.node not in context.view.unusable for one in others)
+    return served and is_evictable(pod, context)
+
+
+def why_not_needed(pod: Pod, context: EvictionContext, *, leaving: Container[str]) -> str | None:
+    """Return why a surge would cost more than it gains for a pod that can be spared, or None. This may ask the API."""
+    if not can_be_spared(pod, context, leaving=leaving):
         return None
     why = why_in_the_way(pod) or next(_skews(pod), None) or surge.why_replica_is_added(_candidate(pod), context)
     return None if why is None else f"other replicas serve, and {why}"
@@ -114,11 +147,18 @@ def why_not_needed(pod: Pod, context: EvictionContext, *, leaving: Container[str
 
 def why_in_the_way(pod: Pod) -> str | None:
     """Return how a detached pod would keep its replacement off nodes other than its own, or None."""
-    labels = surge.detached_labels(pod)
-    for term in pod.constraints.anti_affinity:
-        if term.topology_key != _HOSTNAME and term.selector is not None and term.selector.matches(labels):
-            return f"the pod's anti-affinity keeps its replacement out of its {term.topology_key}"
-    return None
+    key = next((one for one in _exclusive_topologies(pod) if one != _HOSTNAME), None)
+    return None if key is None else f"the pod's anti-affinity keeps its replacement out of its {key}"
+
+
+def needs_own_node(pod: Pod) -> bool:
+    """Return whether a pod's anti-affinity keeps its other replicas off its node."""
+    return _HOSTNAME in _exclusive_topologies(pod)
+
+
+def _exclusive_topologies(pod: Pod) -> list[str]:
+    labels, terms = surge.detached_labels(pod), pod.constraints.anti_affinity
+    return [term.topology_key for term in terms if term.selector is not None and term.selector.matches(labels)]
 
 
 def _skews(pod: Pod) -> Iterator[str]:

@@ -10,7 +10,7 @@ from typing import Final, TypeAlias
 
 from policies.drains import eligibility
 from policies.drains.autoscalers import end_of_veto, why_looping
-from policies.drains.deadlines import deadline_of, longest_hold
+from policies.drains.deadlines import deadline_of, longest_hold, slowdown_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.failed_starts import why_broken
@@ -25,6 +25,7 @@ from policies.values.surges import Cause, Surge, SurgePhase
 _Reason: TypeAlias = tuple[PassCause, str]
 _SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
+_TRY_AGAIN_AFTER: Final = 10.0
 _KEEP_ENDED: Final = 8 * 86_400.0  # seconds; until after a weekly run of the same caller
 _KEEP_CANCELLED: Final = 900.0  # seconds; arbitrary: long enough to count the attempts of a script
 _MOST_ENDED: Final = 1000
@@ -35,12 +36,14 @@ class HoldState:
     """The inputs needed to advance a hold by one step.
 
     The context's cluster contains only the workload and what its pods refer to. `others` are the workload's other
-    holds. `surges` counts all pods that surge for drains. `failure` is why the ReplicaSet cannot create a pod.
+    holds. `surges` counts all pods that surge for drains, and `requested` the open holds of the same caller.
+    `failure` is why the ReplicaSet cannot create a pod.
     """
 
     context: EvictionContext
     others: Sequence[EvictionHold] = ()
     surges: int = 0
+    requested: int = 1
     failure: str | None = None
 
 
@@ -51,7 +54,9 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     if pod is None or pod.terminating or pod.ended:
         return _after_leaving(hold, state)
     longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
-    hold = replace(hold, deadline=hold.requested_at + longest)
+    hold = replace(
+        hold, deadline=hold.requested_at + longest, slowdown=max(hold.slowdown, slowdown_of(state.requested))
+    )
     hold = replace(hold, veto_until=end_of_veto(hold, context.now))
     if pod.detached is not None and hold.started_at:
         hold = _with_replacement(hold, state)
@@ -151,7 +156,7 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
         yield PassCause.OBSERVING, "it would have been held, but eviction.mode is observe"
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_cannot_surge(pod, context):
         yield PassCause.CANNOT_SURGE, why
-    if hold.cause is not None and hold.cause is not PassCause.HALTED:
+    if hold.cause is not None and hold.cause is not PassCause.HALTED and not _is_tried_again(hold, pod, context):
         yield hold.cause, hold.message
     if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
         yield PassCause.HALTED, halt.message
@@ -160,11 +165,25 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
     if pod.detached is not None:
         yield from ((PassCause.FAILED, why) for why in _failures(hold, pod, state))
     elif hold.phase is not HoldPhase.SURGING:
-        leaving = {one.pod_uid for one in state.others if not one.ended}
-        if why := eligibility.why_not_needed(pod, context, leaving=leaving):
+        if why := eligibility.why_not_needed(pod, context, leaving=_leaving(state)):
             yield PassCause.NOT_NEEDED, why
-        if why := why_looping(hold, pod, state.others, context):
-            yield PassCause.CANNOT_SURGE, why
+        objections = (
+            eligibility.why_budget_is_shared(pod, context),
+            eligibility.why_host_path_is_shared(pod, context, closed=hold.drainer is not Drainer.UNKNOWN),
+            why_looping(hold, pod, state.others, context),
+        )
+        yield from ((PassCause.CANNOT_SURGE, why) for why in objections if why)
+
+
+def _leaving(state: HoldState) -> set[str]:
+    return {one.pod_uid for one in state.others if not one.ended}
+
+
+def _is_tried_again(hold: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
+    """Return whether to see if an obstacle, such as a full quota, has gone. That delays nobody while a PDB refuses."""
+    due = hold.changed_at + _TRY_AGAIN_AFTER <= context.now < deadline_of(hold, context.policy.drains)
+    refused = hold.cause is PassCause.CANNOT_SURGE and pod.detached is None
+    return due and refused and not eligibility.is_evictable(pod, context)
 
 
 def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
@@ -172,13 +191,16 @@ def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
     context = state.context
     new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
     if new is None:
-        yield from [f"the ReplicaSet cannot create a pod: {state.failure}"] if state.failure else ()
+        if state.failure and eligibility.is_evictable(pod, context):  # otherwise its next try is the only way out
+            yield f"the ReplicaSet cannot create a pod: {state.failure}"
         return
     if why := why_broken(new, context.now):
         yield why
     stuck = new.node is None and context.now - (new.unschedulable_since or context.now) >= UNSCHEDULABLE_FOR
     if stuck and len(context.view.ready_in(hold.workload)) > 0 and (why := eligibility.why_in_the_way(pod)):
         yield why
+    if stuck and eligibility.needs_own_node(pod) and eligibility.can_be_spared(pod, context, leaving=_leaving(state)):
+        yield "other replicas serve, each needs a node of its own, and none is left for the replacement"
     if workload is not None and not new.ready and (workload.wanted or 0) > hold.replicas + _MOST_ADDED:
         autoscaler = context.autoscaler_of(workload.ref)
         if autoscaler is not None and autoscaler.memory_ratio:

@@ -100,6 +100,9 @@ class DrainPreviewer:
             return replace(found, held=unknown)
         if why := eligibility.why_not_held(pod, self._context):
             return found if why == plain.message else found.without_surge(f"no surge: {why}")
+        shared = None if pod.uid in self._siblings_unknown else eligibility.why_budget_is_shared(pod, self._context)
+        if why := shared or eligibility.why_host_path_is_shared(pod, self._context, closed=True):
+            return found.without_surge(f"no surge: {why}")
         return self._predict_surge(found)
 
     def _predict_plain(self, pod: Pod) -> Effect:

@@ -76,7 +76,8 @@ class EvictionHold:
     `attempt` counts the drains in a row that have asked for the pod. `deadline` is 0 until the leader has told who
     drains. `started_at` is when the surge began, and `replicas` the workload's size then. `gap` is for how many
     seconds the workload had no Ready pod after this one left, or None if that is not known. Until `veto_until`,
-    Karpenter buys no room for the pod, and may not ask for it either.
+    Karpenter buys no room for the pod, and may not ask for it either. `slowdown` is a factor for a caller whose
+    rate limit is shared by many pods.
     """
 
     pod_uid: str
@@ -94,6 +95,7 @@ class EvictionHold:
     changed_at: float = 0.0
     drainer: Drainer = Drainer.UNKNOWN
     deadline: float = 0.0
+    slowdown: int = 1
     cause: PassCause | None = None
     message: str = ""
     started_at: float = 0.0
@@ -126,9 +128,9 @@ class EvictionHold:
     def retries_within(self) -> float:
         """The seconds of silence after which the caller is taken to have stopped.
 
-        Known drainers retry every 10 s unless their rate limit slows them; others as rarely as once a minute.
+        Known drainers retry every 10 s, and others as rarely as once a minute. One that comes back may be such another.
         """
-        return 45.0 if self.drainer in _RETRY_OFTEN else 90.0
+        return self.slowdown * (45.0 if self.drainer in _RETRY_OFTEN and self.attempt == 1 else 90.0)
 
     def is_silent(self, now: float) -> bool:
         """Return whether the caller has stopped retrying, although no veto keeps it from that."""

@@ -108,8 +108,33 @@ def test_a_script_of_short_drains_gets_the_pod_in_the_end(new_site):
     site = new_site().add().start()
     for _ in range(3):
         assert site.drain(timeout=1).took is None
-        site.run(55)
+        site.run(100)
     assert site.drain(timeout=1).took == 0
+
+
+def test_short_drains_do_not_make_a_later_one_hang(new_site):
+    site = new_site().add(pdb={"minAvailable": 1}).start()
+    for _ in range(3):
+        site.drain(timeout=1)
+        site.run(100)
+    drain = site.drain()
+    site.run(50)
+    assert drain.took
+
+
+def test_a_caller_that_is_slower_than_it_seemed_gets_more_time(new_site):
+    site = new_site().add().start()
+    drain = site.drain(retry_every=55)
+    site.run(111)
+    assert (drain.took, site.gaps) == (110, {})
+
+
+def test_a_caller_whose_many_pods_share_a_rate_limit_is_not_taken_to_have_stopped(new_site, monkeypatch):
+    monkeypatch.setattr("policies.drains.deadlines._PODS_PER_ROUND", 3)
+    site = new_site().add(replicas=3).start()
+    drain = site.drain(retry_every=48)
+    site.run(49)
+    assert (drain.took, site.gaps) == (48, {})
 
 
 def test_a_pause_lets_everything_pass_and_undoes_what_a_pdb_keeps(new_site):

@@ -78,6 +78,7 @@ spec:
               cause: {type: string, description: "Why the eviction passes without a Ready replacement, in one word."}
               message: {type: string, description: "What it waits for, or why it ended."}
               startedAt: {type: number, description: When the surge began.}
+              slowdown: {type: integer, minimum: 1, description: How many times longer than usual a caller with many pods may take to retry.}
               vetoUntil: {type: number, description: Until when Karpenter is kept from buying room for the pod.}
               replicas: {type: integer, description: The workload's size then.}
               replacement:
