@@ -77,4 +77,8 @@ def serve(  # noqa: PLR0913  # one parameter an option, all by keyword
     )
     listeners = Listeners(host=host, port=port, admin_port=admin_port, linger=linger)
     with closing(api):
-        asyncio.run(serve_until_signalled(WebhookService(api, policy, settings), listeners))
+        try:
+            service = WebhookService(api, policy, settings)
+        except ValueError as error:
+            raise click.BadParameter(str(error), param_hint="--tls-client-ca") from error
+        asyncio.run(serve_until_signalled(service, listeners))

@@ -74,6 +74,7 @@ properties:
       certManager: {type: boolean}
       port: {type: integer, minimum: 1024, maximum: 65534}
       hostNetwork: {type: boolean}
+      allowFrom: {type: array, items: {type: object}}
       <<: *workload
   diagnosticsAccess: {enum: [loopback, any]}
   fixedUser: {type: boolean}

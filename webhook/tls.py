@@ -36,7 +36,10 @@ class ServerTls:
         context.num_tickets = 0  # the API server resumes no session
         if self._client_ca is not None:
             context.verify_mode = ssl.CERT_REQUIRED
-            context.load_verify_locations(self._client_ca)
+            try:
+                context.load_verify_locations(self._client_ca)
+            except ssl.SSLError as error:
+                raise ValueError(f"expected a PEM certificate in {self._client_ca}, got none") from error
         return context
 
     def _choose(self, connection: ssl.SSLSocket | ssl.SSLObject, _name: str | None, _context: object) -> None:

@@ -75,11 +75,13 @@ consolidation:  # Kubernetes 1.30; the policy needs plan.consolidation.mode: enf
   enabled: false  # the right to taint nodes, and the admission policy that fences it; makes the descheduler a Deployment
 
 # Everybody's evictions wait for a Ready replacement (docs/drains.md), once the policy enforces.
+# Deadlines and namespaces are set under policy.drains.
 drains:
   enabled: false  # the webhook, the policy's drains.enabled and the extended fence; makes the descheduler a Deployment
   certManager: false  # cert-manager issues the webhook's certificate; otherwise it makes its own
   port: 10250  # the control planes of EKS and GKE reach it; on Fargate and the host's network, the kubelet has it
   hostNetwork: false  # for an overlay network on EKS; takes `port` and the next one on the node
+  allowFrom: []  # who may call it, as the peers of a NetworkPolicy: {ipBlock: {cidr: 172.16.0.0/28}}; default: anyone
   replicas: 2
   resources: {}
   nodeSelector: {}

@@ -45,12 +45,12 @@ def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: 
 def longest_hold(drainer: Drainer, node: Node | None, settings: Drains) -> float:
     """Return for how many seconds an eviction from a node may be held."""
     patient = drainer in _PATIENT and node is not None and not _may_vanish(node)
-    return settings.long_deadline if patient else settings.deadline
+    return settings.longest if patient else settings.deadline
 
 
 def deadline_of(hold: EvictionHold, settings: Drains) -> float:
     """Return when a hold ends. Until a leader has told who drains, it has the shortest deadline."""
-    return min(hold.deadline or hold.requested_at + settings.deadline, hold.requested_at + settings.long_deadline)
+    return min(hold.deadline or hold.requested_at + settings.deadline, hold.requested_at + settings.longest)
 
 
 def slowdown_of(pods: int) -> int:

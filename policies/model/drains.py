@@ -1,10 +1,8 @@
 """The `drains` section: whose evictions are held until a replacement is Ready, and for how long."""
 
-from collections.abc import Iterator
-
 from pydantic import Field
 
-from policies.model.fields import Flag, Remark, Seconds, Section, duration_text
+from policies.model.fields import Flag, Seconds, Section
 from policies.model.scope import Selector
 
 
@@ -32,8 +30,9 @@ class Drains(Section):
         default=300.0,
         gt=0,
         le=3600,
-        description="The deadline for `kubectl drain`, Karpenter and `patientCallers`, except on spot nodes. Default "
-        "5m: enough to buy a node and start a pod, and a third of what an upgrade on EKS waits.",
+        description="The deadline for `kubectl drain`, Karpenter and `patientCallers`, except on spot nodes, if it "
+        "is longer than `deadline`. Default 5m: enough to buy a node and start a pod, and a third of what an "
+        "upgrade on EKS waits.",
     )
     patient_callers: tuple[str, ...] = Field(
         default=("eks:node-manager", "aksService", "*@container-engine-robot.iam.gserviceaccount.com"),
@@ -48,9 +47,7 @@ class Drains(Section):
         "Default 250, the pods of a very large node.",
     )
 
-    def conflicts(self) -> Iterator[Remark]:
-        """Reject a long deadline that is the shorter one."""
-        if self.long_deadline < self.deadline:
-            least, got = duration_text(self.deadline), duration_text(self.long_deadline)
-            message = f"expected at least deadline ({least}), got {got}"
-            yield Remark(at=("longDeadline",), message=message, about=(("deadline",), ("longDeadline",)))
+    @property
+    def longest(self) -> float:
+        """The deadline of patient drainers, which is never the shorter one."""
+        return max(self.deadline, self.long_deadline)

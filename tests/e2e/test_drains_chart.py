@@ -114,3 +114,12 @@ def test_webhook_takes_its_own_values_and_no_credentials_for_signals():
 def test_contradictions_are_refused(values, message):
     with pytest.raises(RuntimeError, match=message):
         render(**{"drains": ON} | values)
+
+
+def test_callers_can_be_narrowed_and_the_webhook_gets_no_extra_variable():
+    peers = [{"ipBlock": {"cidr": "172.16.0.0/28"}}]
+    found = render(drains=ON | {"allowFrom": peers}, extraEnv=[{"name": "PROMETHEUS_TOKEN", "value": "x"}])
+
+    rules = found["NetworkPolicy", NAMESPACE, "bayplan-webhook"]["spec"]["ingress"]
+    assert {one["ports"][0]["port"]: one.get("from") for one in rules} == {"webhook": peers, "admin": None}
+    assert "PROMETHEUS_TOKEN" not in str(found[WEBHOOK])

@@ -31,6 +31,7 @@ from webhook.evictions import EvictionReviewer
 from webhook.routes import ROUTES
 from webhook.server import Listeners, serve
 from webhook.service import WebhookService, WebhookSettings
+from webhook.tls import ServerTls
 
 JSON = {"Content-Type": "application/json"}
 
@@ -193,6 +194,11 @@ def test_client_ca_turns_away_a_caller_without_a_certificate():
             ask(connection, review())
         with connect(served.port, bundle(served.server), files / "client.pem", files / "client-key.pem") as connection:
             assert ask(connection, review())["status"]["code"] == 429
+
+
+def test_client_ca_that_is_no_certificate_is_named():
+    with pytest.raises(ValueError, match=f"expected a PEM certificate in {__file__}"):
+        ServerTls(Path(__file__))
 
 
 def test_closing_writes_the_last_notes():

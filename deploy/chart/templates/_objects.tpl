@@ -28,7 +28,7 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
   {{- if eq .object.metadata.name "bayplan-webhook" -}}
     {{- $own = include "bayplan.drainValues" .root | fromJson -}}
     {{- /* It reads no signals, so it gets none of their credentials. */ -}}
-    {{- $values = omit $values "sidecars" "extraVolumes" "extraVolumeMounts" -}}
+    {{- $values = omit $values "sidecars" "extraVolumes" "extraVolumeMounts" "extraEnv" -}}
   {{- end -}}
   {{- $spec := .object.spec -}}
   {{- if eq .object.kind "CronJob" -}}
@@ -129,6 +129,9 @@ bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha2
       {{- $ports = append $ports (dict "port" (float64 $port) "protocol" "TCP") -}}
     {{- end -}}
     {{- $_ := set . "ports" (uniq $ports) -}}
+  {{- end -}}
+  {{- if and (eq .object.metadata.name "bayplan-webhook") (.root.Values.drains).allowFrom -}}
+    {{- $_ := set (first .object.spec.ingress) "from" .root.Values.drains.allowFrom -}}
   {{- end -}}
   {{- if eq .object.metadata.name "bayplan-egress" }}{{ include "bayplan.apiServerEgress" . }}{{ end -}}
 {{- end -}}

@@ -21,4 +21,5 @@ spec:
   ingress:
   - ports:
     - {port: webhook, protocol: TCP}
+  - ports:
     - {port: admin, protocol: TCP}
