@@ -67,7 +67,7 @@ def check_karpenter(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_holds(installation: InstallationReader) -> Iterator[Finding]:
-    """Report holds that still wait for a replacement after their deadline."""
+    """Report holds that still wait for a replacement after their deadline, and undos that do not end."""
     if not installation.serves_drains:
         return
     try:
@@ -80,4 +80,9 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         yield error(
             f"holds are past their deadline, so no descheduler advances them: {first_and_count(overdue)}",
             f"{installation.kubectl} logs -l app.kubernetes.io/component=descheduler",
+        )
+    if stuck := sorted(str(one) for one in holds if one.phase is HoldPhase.GIVING_BACK and one.changed_at < latest):
+        yield warning(
+            f"pods have waited for over a minute to return to their ReplicaSet: {first_and_count(stuck)}",
+            "run `bayplan give-back`, which returns them or says what they wait for",
         )

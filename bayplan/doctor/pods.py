@@ -123,6 +123,8 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
     if policy.eviction.paused:
         yield note("evictions are paused", "to resume, set `eviction.paused: false` in the policy")
+    if policy.drains.enabled and not policy.needs_extender and not policy.unsteered_rules:
+        return  # only others evict
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
     context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=installation.namespace)
     pods = [pod for pod in _live(installation) if pod.node is not None]

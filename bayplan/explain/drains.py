@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict
 
-from bayplan.explain.inputs import Inputs, Json
+from bayplan.explain.inputs import ROOM, Inputs, Json
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import Outcome, kubectl_flags
 from policies.eviction.obstacles import EvictionCase
@@ -18,7 +18,8 @@ def explain_drain(inputs: Inputs, case: EvictionCase, pods: Sequence[Pod]) -> Js
     found.sort(key=lambda one: (rank(one.held.outcome), rank(one.plain.outcome), str(one.pod)))
     held, plain = Counter(one.held.outcome for one in found), Counter(one.plain.outcome for one in found)
     return {
-        "whyOff": halt and halt.message,
+        "whyOff": halt.message if halt else inputs.why_nothing_holds(),
+        "roomChecked": ROOM not in inputs.missing,
         "withDrains": {one.value: held[one] for one in Outcome},
         "withoutDrains": {one.value: plain[one] for one in Outcome},
         "pods": [

@@ -7,9 +7,9 @@ import threading
 from collections.abc import Callable, Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import click
 
@@ -40,7 +40,7 @@ from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.scope import next_scheduler, nodes_with_series
-from policies.values.cluster import NODES, RECORDS, Cluster, Node
+from policies.values.cluster import NODES, PODS, RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
@@ -56,7 +56,7 @@ from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
-from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
@@ -69,6 +69,8 @@ from sources.signals.reader import Inventory
 from sources.snapshots.snapshot import Snapshot
 
 Json: TypeAlias = dict[str, Any]
+ROOM: Final = "room for replacements"
+_MOST_NODES_LISTED: Final = 100  # with all of their pods
 
 
 def _context(
@@ -266,21 +268,42 @@ class LiveInputs:
 
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
         """Predict what a drain does to these pods. The API is asked about those that depend on a surge."""
-        found = [*map(DrainPreviewer(case.context, siblings_unknown=case.siblings_unknown).preview, pods)]
+        previewer = partial(DrainPreviewer, case.context, siblings_unknown=case.siblings_unknown)
+        found = [*map(previewer().preview, pods)]
+        if any(one.held.outcome is Outcome.SURGES or case.context.view.pdbs_of(one.pod) for one in found):
+            found = [*map(previewer(occupancy=self._read_occupancy(case.context)).preview, pods)]
         asked: dict[str, dict[Owner | None, Pod]] = {}
         for one in found:
             if one.held.outcome is Outcome.SURGES and one.pod.detached is None:
                 asked.setdefault(one.pod.namespace, {})[one.pod.owner] = one.pod
-        if asked:
-            self.missing["drain"] = (
-                "not checked: room for replacements (--snapshot does), and the webhook (doctor does)"
-            )
         obstacles = dict(zip(asked, self._pool.map(self._find_obstacles, asked.values()), strict=True))
         for at, one in enumerate(found):
             why = obstacles.get(one.pod.namespace, {}).get(one.pod.owner)
             if why and one.held.outcome is Outcome.SURGES and one.pod.detached is None:
                 found[at] = one.without_surge(f"no surge: {why}")
         return found
+
+    def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:
+        """Return the room on all nodes, or None if a list of all pods is forbidden or not worth its cost."""
+        if not context.policy.drains.enabled or len(context.cluster.nodes) > _MOST_NODES_LISTED:
+            self.missing[ROOM] = f"checked with --snapshot, or with drains.enabled on up to {_MOST_NODES_LISTED} nodes"
+            return None
+        self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS), ObjectQuery(listing.NAMESPACES)])
+        cluster = self._objects.cluster()
+        if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
+            self.missing[ROOM] = why
+            return None
+        return _context(cluster, context.policy, (), self.namespace, measured=cluster.nodes).new_occupancy()
+
+    def why_nothing_holds(self) -> str | None:
+        """Name a service that drains need and that is not Ready, unless the policy is only tried."""
+        if not self.chosen.installed:
+            return None
+        listed = self._get("Bayplan's pods", f"/api/v1/namespaces/{self.namespace}/pods")
+        pods = (decode_checked(listing.PODS.decode, raw) for raw in listed.get("items") or ())
+        ready = {pod.labels.get("app.kubernetes.io/component") for pod in pods if pod.ready}
+        absent = [name for name in ("webhook", "descheduler") if listed and name not in ready]
+        return f"no {' or '.join(absent)} is Ready; run `bayplan doctor`" if absent else None
 
     def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:
         """Return what keeps one pod of each ReplicaSet in a namespace from surging."""
@@ -442,6 +465,10 @@ class SavedInputs:
         if any(one.held.outcome is Outcome.SURGES for one in found):
             self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
         return found
+
+    def why_nothing_holds(self) -> str | None:
+        """Return None: a snapshot is judged by the policy alone."""
+        return None
 
     def holds(self, _only: Callable[[EvictionHold], bool]) -> Json | None:
         """Return None: a snapshot has no held evictions."""

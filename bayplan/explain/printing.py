@@ -25,6 +25,10 @@ _DRAINED: Final = {
     Outcome.NO_GAP: "without a gap",
     Outcome.STAYS: "would stay",
 }
+_AFTER_HOLD: Final = (
+    "once its replacement is Ready, or the time is up, the caller's next try evicts it, if its PDB allows that",
+    "if the caller stops retrying, the pod stays and its replacement goes",
+)
 _VERDICTS: Final = {
     "stays": "it stays",
     "evictable": "it can be evicted if another node fits it",
@@ -50,7 +54,9 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         )
         yield from _section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from _section("Plans", pending["plans"])
-    if eviction:
+    if hold := _own_hold(answer):  # no rule or rail has a say
+        yield from _section("What comes next", _AFTER_HOLD if hold["held"] else ())
+    elif eviction:
         yield from _section("Rules", _rules(eviction) + _other_rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
         yield from _section("Surge", _surge(eviction.get("surge")))
@@ -112,6 +118,8 @@ def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
         ", ".join(f"{drain[key][outcome]} {text}" for outcome, text in _DRAINED.items() if drain[key][outcome])
         for key in ("withDrains", "withoutDrains")
     )
+    if drain["withDrains"][Outcome.SURGES] and not drain["roomChecked"]:
+        on += ", if the replacements find room"
     if drain["whyOff"]:
         rows = [("now", f"{off} ({drain['whyOff']})"), ("with drains", on)]
     else:
@@ -173,11 +181,16 @@ def _node_pods(answer: _Json, most: int | None) -> Iterator[str]:
     yield f"and {format_count(len(pods) - _PODS_OF_NODE, 'other pod')} (--all)"
 
 
+def _own_hold(answer: _Json) -> _Json | None:
+    """Return the open hold of the pod that is explained."""
+    holds = (answer.get("heldEvictions") or {}).get("open", ()) if answer["kind"] == "pod" else ()
+    return next((one for one in holds if one["pod"] == answer["name"]), None)
+
+
 def _headline(answer: _Json) -> str:
     subject = f"{answer['kind']} {answer['name']}"
-    for hold in (answer.get("heldEvictions") or {}).get("open", ()) if answer["kind"] == "pod" else ():
-        if hold["pod"] == answer["name"]:
-            return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
+    if hold := _own_hold(answer):
+        return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
     return _verdict_headline(answer, subject)
 
 
@@ -272,6 +285,8 @@ def _what_if(changes: Iterable[_Json]) -> Iterator[str]:
 def _pods(pods: Iterable[_Json]) -> Iterator[str]:
     for one in pods:
         yield f"{one['pod']} on {one['node']}: {_verdict(one)}"
+        if (one.get("surge") or {}).get("detachedUntil"):
+            continue
         yield from (f"  {line}" for line in (*(() if one["proposed"] is None else _rules(one)), *_rails(one)))
 
 

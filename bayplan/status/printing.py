@@ -136,7 +136,7 @@ def _held_evictions(status: _Json, most: int) -> list[str]:
     if (holds := status.get("heldEvictions")) is None:
         return ["Held evictions: unknown"] if HELD_EVICTIONS in status["missing"] else []
     nodes: dict[str, list[_Json]] = {}
-    for one in sorted(holds["open"], key=lambda one: (not one["held"], -(one["secondsLeft"] or 0))):
+    for one in sorted(holds["open"], key=lambda one: not one["held"]):
         nodes.setdefault(one["node"], []).append(one)
     rows = [
         (

@@ -24,7 +24,7 @@ from policies.values.controls import Controls
 from policies.values.drains import EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.pods import Pod
 from sources.kube import listing
-from sources.kube.api import ApiError, Conflict, KubeApi
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.holds import HoldStore, holds_of
 from sources.kube.informers import ClusterWatch, ObjectChange, Reflector, ReflectorTiming
@@ -234,7 +234,10 @@ class HoldKeeper:
     def _reattach(self, hold: EvictionHold) -> str:
         deps, move = self._deps, mark_of(hold.pod_uid, namespace=self._namespace)
         record, now = holds.as_record(hold) if hold.started_at else None, deps.watch.server_time.now
-        return reattach(deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads).obstacle
+        try:
+            return reattach(deps.api, _pod_of(hold), move=move, record=record, now=now, leads=deps.leads).obstacle
+        except Forbidden as error:  # as when its namespace has left the scope
+            return f"{error}; run `bayplan give-back`"
 
     def _write(self, hold: EvictionHold, step: EvictionHold) -> EvictionHold:
         if step == hold:

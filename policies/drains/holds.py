@@ -23,6 +23,8 @@ from policies.values.pods import Pod
 from policies.values.surges import Cause, Surge, SurgePhase
 
 _Reason: TypeAlias = tuple[PassCause, str]
+NOT_READY: Final = "is not Ready"
+NOT_SCHEDULED: Final = "is not scheduled"
 _SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
 _TRY_AGAIN_AFTER: Final = 10.0
@@ -111,7 +113,7 @@ def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str |
     if new is None or new.terminating:
         return "its replacement is not Ready"
     if not new.ready:
-        return f"its replacement {new.name} is not {'Ready' if new.node else 'scheduled'}"
+        return f"its replacement {new.name} {NOT_READY if new.node else NOT_SCHEDULED}"
     return f"its replacement {new.name} has been Ready for less than {format_duration(ready_for)}"
 
 

@@ -177,7 +177,10 @@ class DrainPreviewer:
         return self._starts[ref]
 
     def _fits_elsewhere(self, pod: Pod, *, surging: bool) -> bool:
-        if self._occupancy is None or pod.detached is not None:  # that replacement has taken its room already
+        if pod.detached is not None:  # the scheduler has judged that replacement already
+            siblings = self._context.view.pods_in(self._context.cluster.workload_of.get(pod.uid))
+            return not any(one.node is None and one.unschedulable_since for one in siblings)
+        if self._occupancy is None:
             return True
         new, others = self._context.replacements.of(pod), ~self._occupancy.rows.named([pod.node or ""])
         sees_old = surging and (new.constraints.spread or new.constraints.anti_affinity)

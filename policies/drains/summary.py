@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from policies.drains.deadlines import deadline_of
+from policies.drains.holds import NOT_READY, NOT_SCHEDULED
 from policies.model.drains import Drains
 from policies.values.drains import EvictionHold, HoldPhase, PassCause
 from policies.values.formatting import format_count, format_duration
@@ -29,13 +30,18 @@ def describe_holds(
 
     `settings` is None if the policy is unknown. While `halted`, every eviction passes, whatever its hold still says.
     """
-    opened = sorted((one for one in holds if not one.ended), key=lambda one: (one.node, one.requested_at, str(one)))
+    opened = sorted((one for one in holds if not one.ended), key=_worst_first)
     ended = sorted((one for one in holds if one.ended), key=lambda one: -one.changed_at)
     return {
         "open": [_describe(one) | _progress(one, settings, now=now, halted=halted) for one in opened],
         "last": [_describe(one) | {"outcome": one.outcome, "gapSeconds": one.gap} for one in ended[:_MOST_ENDED]],
         "ended": _sum_up(ended, settings or Drains(), now=now) if ended else None,
     }
+
+
+def _worst_first(hold: EvictionHold) -> tuple[str, bool, bool, float, str]:
+    message = hold.message
+    return hold.node, not message.endswith(NOT_SCHEDULED), not message.endswith(NOT_READY), hold.requested_at, str(hold)
 
 
 def _describe(hold: EvictionHold) -> dict[str, Any]:
@@ -98,4 +104,4 @@ def _in_words(totals: dict[str, Any], *, age: float) -> Iterator[str]:
     if totals["unmeasured"]:
         yield f"{totals['unmeasured']} not seen Ready again"
     elif not totals["gaps"]["count"] and not totals["avoidableGaps"]["count"]:
-        yield "no gap"
+        yield "none of these had a gap"

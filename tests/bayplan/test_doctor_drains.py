@@ -146,3 +146,21 @@ def test_karpenter_that_ignores_the_veto_is_reported(version, warns):
     )
 
     assert (f"Karpenter {version} counts a held pod" in installation.report("drains")) == warns
+
+
+@pytest.mark.parametrize("enabled", [False, True])
+def test_policy_that_only_serves_drains_need_not_evict(enabled):
+    policy = {"signals": {"source": "none"}, "eviction": {"mode": "enforce"}, "scope": {"schedulerNames": ["other"]}}
+    installation = FakeInstallation("overlays/descheduler", drains={"enabled": enabled}, **policy)
+
+    assert ("could ever be evicted" in installation.report("eviction")) != enabled
+
+
+def test_undo_that_does_not_end_is_reported():
+    installation = Draining()
+    hold = EvictionHold(
+        pod_uid="u", pod="web", namespace="shop", node="n", phase=HoldPhase.GIVING_BACK, changed_at=NOW - 99
+    )
+    installation.objects.append(encode_hold(hold, NAMESPACE))
+
+    assert "to return to their ReplicaSet: shop/web" in installation.report("drains")

@@ -6,7 +6,7 @@ import pytest
 
 from simulator.cluster import deployment
 from simulator.kube.faults import Fail
-from simulator.kube.objects import too_many_requests
+from simulator.kube.objects import Failure, too_many_requests
 from simulator.services import OWN
 
 NEVER = 1000.0  # seconds until a pod is Ready
@@ -214,3 +214,20 @@ def test_one_stray_eviction_does_not_make_a_later_drain_hang(new_site):
     drain = site.drain()
     site.run(50)
     assert drain.took
+
+
+def test_a_deadline_above_the_long_one_holds_for_every_drainer(new_site):
+    site = new_site(drains={"deadline": "10m"}).add().start()
+    site.drain()
+    site.run(1)
+    assert site.hold().deadline == site.hold().requested_at + 600
+
+
+def test_an_undo_that_has_lost_its_right_says_what_to_do(new_site):
+    site = new_site().add().start()
+    site.drain(timeout=1)
+    site.run(3)
+    site.server.faults.add(Fail(Failure(403, "Forbidden", "no")), method="PATCH", path="*/pods/*", times=math.inf)
+    site.run(50)
+    (event,) = (one for one in site.server.all("events") if one["reason"] == "UndoWaiting")
+    assert "run `bayplan give-back`" in event["message"]

@@ -26,6 +26,7 @@ from tests.bayplan.test_status import DEPLOYMENT, listed
 from tests.manifests import DEPLOY, documents
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
+PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
 
 
 class Desk:
@@ -68,9 +69,44 @@ def desk_at(monkeypatch):
     return connect
 
 
+def add_services(site, *names):
+    for name in names:
+        template = {"metadata": {"labels": {"app.kubernetes.io/component": name}}, "spec": {"nodeName": "n2"}}
+        site.add(name, namespace=OWN, patch={"spec": {"template": template}})
+    site.run(12)
+
+
+def test_explain_node_promises_nothing_without_a_webhook(new_site, desk_at):
+    site = new_site().add().start()
+    add_services(site, "descheduler")
+
+    assert "now 1 with a gap (no webhook is Ready; run `bayplan doctor`)" in desk_at(site)("explain node n1")
+
+
+def test_explain_node_checks_for_room_or_says_that_it_has_not(new_site, desk_at, monkeypatch):
+    run = desk_at(new_site().add(pod=PINNED, pdb={"minAvailable": 1}).start())
+
+    assert "hangs hangs PDB default/web allows 0; its replacement fits on no other node" in run("explain node n1")
+    monkeypatch.setattr("bayplan.explain.inputs._MOST_NODES_LISTED", 1)
+    assert "1 without a gap by a surge, if the replacements find room" in run("explain node n1")
+
+
+def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
+    site = new_site().add("a").add("z", pod=PINNED).start()
+    run, (_, stuck) = desk_at(site), site.names()
+    site.drain()
+    site.run(4)
+
+    assert f"{stuck} and 1 more" in run("status")
+    assert f"{stuck} gap gap" in run("explain node n1")
+    text = run(f"explain pod default/{stuck}")
+    assert ("the caller's next try evicts it" in text, "Rails that protect it" in text) == (True, False)
+
+
 def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, desk_at):
     site = new_site(drains={"namespaceSelector": {"matchLabels": {"team": "a"}}})
     site.add(pdb={"minAvailable": 1}).add("canary", pod={"volumes": [{"name": "tmp", "emptyDir": {}}]}).start()
+    add_services(site, "webhook", "descheduler")
     site.edit("namespaces", "default", {"metadata": {"labels": {"team": "a"}}})
     labels = next(pod["metadata"]["labels"] for pod in site.pods() if pod["metadata"]["labels"]["app"] == "canary")
     head = {"apiVersion": "v1", "kind": "Service", "metadata": {"name": "canary", "namespace": "default"}}
@@ -137,7 +173,7 @@ def test_a_held_eviction_is_shown_until_it_has_ended(new_site, desk_at):
     assert run(f"explain pod default/{pod}").startswith(f"pod default/{pod} on n1: admin is evicting it (held")
     assert run("explain node n2 -ojson")["heldEvictions"]["open"] == []
     site.run(50)
-    assert "Held evictions: none\nEnded: 1 replaced first in the past 54 s; no gap" in run("status")
+    assert "Held evictions: none\nEnded: 1 replaced first in the past 54 s; none of these had a gap" in run("status")
     assert "by admin: its replacement was Ready first" in run("explain workload default/web")
 
 
