@@ -4,7 +4,8 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import asdict
 
-from bayplan.explain.inputs import ROOM, Inputs, Json
+from bayplan.explain.inputs import Inputs, Json
+from bayplan.explain.live_drains import ROOM
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import Outcome, kubectl_flags
 from policies.eviction.obstacles import EvictionCase

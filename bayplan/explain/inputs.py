@@ -7,18 +7,18 @@ import threading
 from collections.abc import Callable, Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
-from functools import cached_property, partial
+from functools import cached_property
 from pathlib import Path
-from typing import Any, Final, TypeAlias
+from typing import Any, TypeAlias
 
 import click
 
 from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable, NotInstalled
+from bayplan.explain.live_drains import LiveDrainPreviewer
 from bayplan.explain.load import LoadReader, LoadUnreadableError
 from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.live_signals import NoExtenderError, ask_extender, connect_prometheus
 from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
-from descheduler.drains.starting import SharedReads
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.plans.store import PlanStore
@@ -40,13 +40,13 @@ from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.scope import next_scheduler, nodes_with_series
-from policies.values.cluster import NODES, PODS, RECORDS, Cluster, Node
+from policies.values.cluster import NODES, RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
 from policies.values.evictions import EvictionRecord
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
-from policies.values.pods import Owner, Pod
+from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.sightings import Sightings
 from policies.values.signals import Traces
@@ -69,8 +69,6 @@ from sources.signals.reader import Inventory
 from sources.snapshots.snapshot import Snapshot
 
 Json: TypeAlias = dict[str, Any]
-ROOM: Final = "room for replacements"
-_MOST_NODES_LISTED: Final = 100  # with all of their pods
 
 
 def _context(
@@ -267,33 +265,11 @@ class LiveInputs:
         return replace(context, surge_obstacle=lambda _: found)
 
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
-        """Predict what a drain does to these pods. The API is asked about those that depend on a surge."""
-        previewer = partial(DrainPreviewer, case.context, siblings_unknown=case.siblings_unknown)
-        found = [*map(previewer().preview, pods)]
-        if any(one.held.outcome is Outcome.SURGES or case.context.view.pdbs_of(one.pod) for one in found):
-            found = [*map(previewer(occupancy=self._read_occupancy(case.context)).preview, pods)]
-        asked: dict[str, dict[Owner | None, Pod]] = {}
-        for one in found:
-            if one.held.outcome is Outcome.SURGES and one.pod.detached is None:
-                asked.setdefault(one.pod.namespace, {})[one.pod.owner] = one.pod
-        obstacles = dict(zip(asked, self._pool.map(self._find_obstacles, asked.values()), strict=True))
-        for at, one in enumerate(found):
-            why = obstacles.get(one.pod.namespace, {}).get(one.pod.owner)
-            if why and one.held.outcome is Outcome.SURGES and one.pod.detached is None:
-                found[at] = one.without_surge(f"no surge: {why}")
-        return found
-
-    def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:
-        """Return the room on all nodes, or None if a list of all pods is forbidden or not worth its cost."""
-        if not context.policy.drains.enabled or len(context.cluster.nodes) > _MOST_NODES_LISTED:
-            self.missing[ROOM] = f"checked with --snapshot, or with drains.enabled on up to {_MOST_NODES_LISTED} nodes"
-            return None
-        self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS), ObjectQuery(listing.NAMESPACES)])
-        cluster = self._objects.cluster()
-        if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
-            self.missing[ROOM] = why
-            return None
-        return _context(cluster, context.policy, (), self.namespace, measured=cluster.nodes).new_occupancy()
+        """Predict what a drain does to these pods."""
+        previewer = LiveDrainPreviewer(
+            api=self._api, pool=self._pool, objects=self._objects, namespace=self.namespace, missing=self.missing
+        )
+        return previewer.preview(case, pods)
 
     def why_nothing_holds(self) -> str | None:
         """Name a service that drains need and that is not Ready, unless the policy is only tried."""
@@ -304,15 +280,6 @@ class LiveInputs:
         ready = {pod.labels.get("app.kubernetes.io/component") for pod in pods if pod.ready}
         absent = [name for name in ("webhook", "descheduler") if listed and name not in ready]
         return f"no {' or '.join(absent)} is Ready; run `bayplan doctor`" if absent else None
-
-    def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:
-        """Return what keeps one pod of each ReplicaSet in a namespace from surging."""
-        finder = ObstacleFinder(SharedReads(self._api, SystemClock()), clock=SystemClock(), namespace=self.namespace)
-        try:
-            return {owner: finder.look(pod, patching=False) for owner, pod in pods.items()}
-        except (ApiError, MalformedObject) as error:
-            self.missing["drain's surges"] = f"not checked: Services, NetworkPolicies and quotas ({error})"
-            return {}
 
     def holds(self, only: Callable[[EvictionHold], bool]) -> Json | None:
         """Describe some of the held evictions. Return None if they are unknown, or drains are not in use."""

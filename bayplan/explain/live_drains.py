@@ -1,0 +1,76 @@
+"""Reads what the preview of a drain needs beyond one node: room, and the objects that forbid a surge."""
+
+from collections.abc import Mapping, Sequence
+from concurrent.futures import Executor
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from descheduler.drains.starting import SharedReads
+from descheduler.moves.obstacles import ObstacleFinder
+from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
+from policies.eviction.context import EvictionContext
+from policies.eviction.obstacles import EvictionCase
+from policies.feasibility.occupancy import Occupancy
+from policies.values.cluster import NODES, PODS
+from policies.values.pods import Owner, Pod
+from sources.kube import listing
+from sources.kube.api import ApiError
+from sources.kube.client import KubeClient
+from sources.kube.decode_fields import MalformedObject
+from sources.kube.related import ObjectQuery, RelatedObjects
+from sources.runtime import SystemClock
+
+ROOM: Final = "room for replacements"
+_MOST_NODES_LISTED: Final = 100  # with all of their pods
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class LiveDrainPreviewer:
+    """Previews a drain on a live cluster, and adds what it could not check to `missing`."""
+
+    api: KubeClient
+    pool: Executor
+    objects: RelatedObjects
+    namespace: str
+    missing: dict[str, str]
+
+    def preview(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
+        """Predict what a drain does to these pods. The API is asked about those that depend on a surge."""
+        previewer = partial(DrainPreviewer, case.context, siblings_unknown=case.siblings_unknown)
+        found = [*map(previewer().preview, pods)]
+        if any(one.held.outcome is Outcome.SURGES or case.context.view.pdbs_of(one.pod) for one in found):
+            found = [*map(previewer(occupancy=self._read_occupancy(case.context)).preview, pods)]
+        asked: dict[str, dict[Owner | None, Pod]] = {}
+        for one in found:
+            if one.held.outcome is Outcome.SURGES and one.pod.detached is None:
+                asked.setdefault(one.pod.namespace, {})[one.pod.owner] = one.pod
+        obstacles = dict(zip(asked, self.pool.map(self._find_obstacles, asked.values()), strict=True))
+        for at, one in enumerate(found):
+            why = obstacles.get(one.pod.namespace, {}).get(one.pod.owner)
+            if why and one.held.outcome is Outcome.SURGES and one.pod.detached is None:
+                found[at] = one.without_surge(f"no surge: {why}")
+        return found
+
+    def _read_occupancy(self, context: EvictionContext) -> Occupancy | None:
+        """Return the room on all nodes, or None if a list of all pods is forbidden or not worth its cost."""
+        if not context.policy.drains.enabled or len(context.cluster.nodes) > _MOST_NODES_LISTED:
+            self.missing[ROOM] = f"checked with --snapshot, or with drains.enabled on up to {_MOST_NODES_LISTED} nodes"
+            return None
+        self.objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS), ObjectQuery(listing.NAMESPACES)])
+        cluster = self.objects.cluster()
+        if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
+            self.missing[ROOM] = why
+            return None
+        return EvictionContext(
+            cluster=cluster, policy=context.policy, observing=False, measured=cluster.nodes
+        ).new_occupancy()
+
+    def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:
+        """Return what keeps one pod of each ReplicaSet in a namespace from surging."""
+        finder = ObstacleFinder(SharedReads(self.api, SystemClock()), clock=SystemClock(), namespace=self.namespace)
+        try:
+            return {owner: finder.look(pod, patching=False) for owner, pod in pods.items()}
+        except (ApiError, MalformedObject) as error:
+            self.missing["drain's surges"] = f"not checked: Services, NetworkPolicies and quotas ({error})"
+            return {}
