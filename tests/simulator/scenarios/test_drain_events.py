@@ -57,6 +57,18 @@ def test_the_autoscaler_retries_a_held_eviction_and_removes_the_node(installed, 
     assert [one.drainer for one in outcome.holds.values()] == ["cluster-autoscaler"] * installed
 
 
+def test_drains_leave_no_gap_beside_consolidation_plans_and_the_autoscaler():
+    workloads = [{"name": f"web-{at}", "replicas": 1} | ({"minAvailable": 1} if at % 2 else {}) for at in range(6)]
+    events = [{"at": f"{130 * at}s", "for": "2m", "drain": {"node": f"node-{at}"}} for at in range(1, 5)]
+    parts = {"nodes": {"count": 4}, "duration": "11m", "autoscaler": {}, "workloads": workloads, "events": events}
+    policy = _default_policy(consolidates=True, drains=True)
+
+    outcome = run(ScenarioTrial(ScenarioSpec.model_validate(HEAD | parts), policy, installed=True, downtime=True))
+
+    assert (outcome.measures["noReadyPodWorkloadSeconds"], outcome.measures["unfinishedDrains"]) == (0, 0)
+    assert {one.outcome for one in outcome.holds.values()} == {"replaced"}
+
+
 def test_an_unknown_node_and_a_pdb_with_both_limits_are_refused(tmp_path):
     workloads = [{"name": "web", "replicas": 1, "minAvailable": 1, "maxUnavailable": 1}]
     events = [{"at": "0s", "drain": {"node": "node-9"}}]
