@@ -66,6 +66,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
     with subtests.test("kubectl drain leaves no gap, and the dashboard shows it"), scraping(installation.cluster):
         check_drain(installation)
     with subtests.test("neither doctor nor a log has anything to say"):
+        wait_for_cycle(installation)
         assert findings(installation, "error", "warning", "unchecked", "note") == []
         assert installation.warnings() == []
     with subtests.test("doctor finds a firewall"), firewall():
@@ -135,6 +136,15 @@ def refusal(api, *request, **options):
 def evict(api, name, **query):
     eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
     return refusal(api, "POST", f"{PODS}/{name}/eviction", eviction, **query)
+
+
+def wait_for_cycle(installation):
+    """A drain needs no cycle, so it can end before the first one under a new policy."""
+
+    def has_run():
+        return not any("last run used policy" in one for one in findings(installation, "error", "warning", "note"))
+
+    wait_until(has_run, "a cycle under the new policy", timeout=180, interval=2)
 
 
 def wait_for_probe(installation, state):
