@@ -153,6 +153,10 @@ e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves C
 e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
 	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
 
+.PHONY: e2e-kernels
+e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel, on an idle machine (hours); filter with ONLY=WORD
+	$(BIN)/pytest -rfEP -m kernels -k '$(ONLY)' tests/kernels
+
 .PHONY: demo
 demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
 	@mkdir -p build
@@ -163,7 +167,7 @@ demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo o
 	$(BIN)/python -m demo
 
 .PHONY: bench
-bench: $(INSTALLED) chromium build-control-plane ## benchmark speed and memory, and update docs/; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
+bench: $(INSTALLED) chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
 	$(BIN)/python -m bench $(ROW)
 
 .PHONY: evaluate
@@ -246,6 +250,11 @@ build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (
 .PHONY: build-nodes
 build-nodes: debian-packages build-control-plane ## build and cache kubelet and kube-proxy, and fetch containerd (3 more minutes)
 	$(BIN)/python -m controlplane.nodes
+
+.PHONY: build-virtual-nodes
+build-virtual-nodes: build-nodes ## install QEMU, and fetch Debian's kernel for nodes that have their own
+	@$(MAKE) --no-print-directory debian-packages DEBIAN="qemu-system-x86_64:qemu-system-x86 openssl:openssl /sbin/mke2fs:e2fsprogs"
+	$(BIN)/python -m controlplane.nodes virtual
 
 .PHONY: install-prerequisites
 install-prerequisites: images $(HELM) $(KUBEADM)

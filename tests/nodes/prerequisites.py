@@ -15,7 +15,8 @@ from controlplane import objects
 from controlplane.exporter import Exporter, memory_gauges
 from controlplane.nodes import software
 from controlplane.nodes.images import ProgramImage
-from controlplane.nodes.node import GATEWAY, RealNodeShape, from_pods
+from controlplane.nodes.namespaced import NamespacedShape
+from controlplane.nodes.node import GATEWAY, from_pods
 from controlplane.processes import Command
 from controlplane.programs import kubernetes, prometheus
 from controlplane.waiting import wait_until
@@ -25,7 +26,7 @@ HOST = "node-1"
 WORKERS = ("node-2", "node-3")
 ROLE = "node-role.kubernetes.io/control-plane"
 TOLERATIONS = [{"key": ROLE, "effect": "NoSchedule"}]
-SHAPE = RealNodeShape(cores=1.5, kubelet_flags=(f"--cluster-dns={GATEWAY}", "--cluster-domain=cluster.local"))
+SHAPE = NamespacedShape(cores=1.5, kubelet_flags=(f"--cluster-dns={GATEWAY}", "--cluster-domain=cluster.local"))
 NEXT_TAG = "next"
 KUBEADM = guide.ROOT / "build/kubeadm/bin/kubeadm"
 _PROMETHEUS = "10.96.0.90"

@@ -10,14 +10,14 @@ import pytest
 
 from controlplane import objects
 from controlplane.nodes import machine
-from controlplane.nodes.node import RealNodeShape
+from controlplane.nodes.namespaced import NamespacedShape
 from controlplane.waiting import never
 from tests.e2e.placing import SCHEDULER
 from tests.e2e.services import preset
 from tests.nodes.sites import FAST_KUBELET, wait, watched
 from tests.nodes.workloads import workload
 
-SMALL = RealNodeShape(cores=0.2, pinned=True, kubelet_flags=FAST_KUBELET)
+SMALL = NamespacedShape(cores=0.2, pinned=True, kubelet_flags=FAST_KUBELET)
 HOT, OTHER = "node-1", "node-2"
 
 
@@ -67,7 +67,7 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
     """The load is one job of that pod, which its replacement does not resume: the nodes share disk and memory."""
     if resource == "memory" and not machine.enforces_limits():
         pytest.skip("memory pressure needs enforced limits: cgroup v2 lacks the cpu, memory or pids controller")
-    shape = RealNodeShape(kubelet_flags=FAST_KUBELET)
+    shape = NamespacedShape(kubelet_flags=FAST_KUBELET)
     with watched(start_cluster(2, shape, scheduler=None), record_property, interval="3s") as site:
         site.deploy("indexer", [HOT, OTHER, OTHER], limits={"memory": "32Mi"})
         site.deploy("search", [HOT, OTHER, OTHER])
@@ -101,7 +101,7 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
 
 @pytest.mark.timeout(30 * 60)
 def test_cautious_preset_sits_out_twenty_minutes_of_bursts(start_cluster, record_property):
-    cluster = start_cluster(2, RealNodeShape(cores=0.2, pinned=True), scheduler=None)
+    cluster = start_cluster(2, NamespacedShape(cores=0.2, pinned=True), scheduler=None)
     with watched(cluster, record_property, interval="15s") as site:
         taker = crowd(site, encoders=4)
         signals = {"prometheus": {"url": site.prometheus.url}}

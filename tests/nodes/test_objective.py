@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from controlplane.exporter import Exporter
-from controlplane.nodes.node import RealNodeShape
+from controlplane.nodes.namespaced import NamespacedShape
 from controlplane.programs.prometheus import scrape
 from controlplane.waiting import never
 from tests.nodes.latency import LoadGenerator, draw
@@ -50,7 +50,7 @@ def pin(processes, cpus):
 
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="each of the two nodes needs a CPU of its own")
 def test_p99_recovers_after_the_move(start_cluster, record_property, request):
-    cluster = start_cluster(2, RealNodeShape(pinned=True, kubelet_flags=FAST_KUBELET), scheduler=None)
+    cluster = start_cluster(2, NamespacedShape(pinned=True, kubelet_flags=FAST_KUBELET), scheduler=None)
     request.addfinalizer(partial(pin, [os.getpid()], os.sched_getaffinity(0)))
     load = LoadGenerator("web")
     with (

@@ -13,7 +13,8 @@ import pytest
 from playwright.sync_api import expect
 
 from bayplan.exits import Exit
-from controlplane.nodes.node import RealNodeShape, from_pods
+from controlplane.nodes.namespaced import NamespacedShape
+from controlplane.nodes.node import from_pods
 from launching.browser import chromium
 from tests.e2e.charts import CHART, helm
 from tests.manifests import DEPLOY, NAMESPACE
@@ -26,7 +27,7 @@ PATIENCE = 180_000  # milliseconds
 def plane(start_cluster):
     """One real node with the chart installed and the page switched on."""
     subprocess.run(["/usr/bin/env", "make", "images", "chart", "chromium"], cwd=DEPLOY.parent, check=True)
-    cluster = start_cluster(1, RealNodeShape(cores=2))
+    cluster = start_cluster(1, NamespacedShape(cores=2))
     plane = cluster.plane
     for name in ("bayplan-extender", "bayplan-descheduler"):
         cluster.import_image(DEPLOY.parent / f"build/images/{name}.tar", f"{name}:{version('bayplan')}")

@@ -9,7 +9,7 @@ import time
 import pytest
 
 from controlplane import objects
-from controlplane.nodes.node import RealNodeShape
+from controlplane.nodes.namespaced import NamespacedShape
 from tests.manifests import NAMESPACE
 from tests.nodes import guide, prerequisites
 from tests.nodes.deployments import wait
@@ -19,8 +19,8 @@ pytestmark = pytest.mark.timeout(1800)  # it may have to build the images
 
 HOT, OTHER = "node-1", "node-2"
 AS_ON_KUBEADM = ("--anonymous-auth=false", "--authentication-token-webhook", "--authorization-mode=Webhook")
-SMALL = RealNodeShape(cores=0.2, pinned=True, kubelet_flags=AS_ON_KUBEADM)  # as in test_contention.py
-LARGE = RealNodeShape(cores=2, kubelet_flags=AS_ON_KUBEADM)
+SMALL = NamespacedShape(cores=0.2, pinned=True, kubelet_flags=AS_ON_KUBEADM)  # as in test_contention.py
+LARGE = NamespacedShape(cores=2, kubelet_flags=AS_ON_KUBEADM)
 SHOP_ONLY = {"key": "example.com/shop", "effect": "NoSchedule"}  # Bayplan's own pods would fill the small node
 
 

@@ -14,13 +14,13 @@ REQUESTS_PER_SECOND = 20
 PRE_STOP = {"preStop": {"sleep": {"seconds": 5}}}
 
 
-def workload(*flags, cpu="10m", image=WORKLOAD_IMAGE, limits=None, lifecycle=None, **spec):
+def workload(*flags, cpu="10m", memory="16Mi", image=WORKLOAD_IMAGE, limits=None, lifecycle=None, **spec):
     """Return the shape of a pod that serves with these flags; `spec` are further fields of its spec."""
     container = {
         "name": "main",
         "image": image,
         "args": ["-serve", *flags],
-        "resources": {"requests": {"cpu": cpu, "memory": "16Mi"}, "limits": limits or {}},
+        "resources": {"requests": {"cpu": cpu, "memory": memory}, "limits": limits or {}},
         "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
         "lifecycle": lifecycle,
     }

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Final, Literal, Self
+from urllib.parse import urlsplit
 
 import requests
 import yaml
@@ -14,7 +15,9 @@ from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
 
 from controlplane import waiting
+from controlplane.cluster import ControlPlane
 from controlplane.processes import Command, Program, RunSandbox
+from launching.cluster_objects import OWN
 
 # The `bayplan` executable of the current virtual environment.
 BAYPLAN: Final = str(Path(sys.executable).with_name("bayplan"))
@@ -27,6 +30,7 @@ Policy = str | Mapping[str, Any]
 _HTTP_TIMEOUT = 10.0
 
 _CYCLE_TIMEOUT: Final = 100.0
+_DAY: Final = 86_400
 _LOG_TAIL_CHARS: Final = 4_000
 _COMMANDS: Final = {
     "extender": ("extender", "run"),
@@ -42,14 +46,14 @@ class Launch:
 
     `pod_name` defaults to `name`. `options` are extra flags, `launcher` replaces the `bayplan` executable, and
     `environment` is added to the inherited one. `within` is the readiness timeout and `grace` the time between SIGTERM
-    and SIGKILL, both in seconds.
+    and SIGKILL, both in seconds. Without a `kubeconfig`, the launcher must provide a ServiceAccount (see `as_in_pod`).
     """
 
     run: RunSandbox
     kind: Kind
     name: str
     policy: Policy
-    kubeconfig: Path
+    kubeconfig: Path | None
     pod_name: str = ""
     options: tuple[str, ...] = ()
     launcher: tuple[str, ...] = (BAYPLAN,)
@@ -94,7 +98,7 @@ class Launch:
         return [
             *self.launcher,
             *_COMMANDS[self.kind],
-            f"--kubeconfig={self.kubeconfig}",
+            *([f"--kubeconfig={self.kubeconfig}"] if self.kubeconfig else []),
             f"--policy={self.write(self.policy)}",
             f"--pod-name={self.pod_name or self.name}",
             *options,
@@ -115,6 +119,19 @@ class Launch:
     @property
     def _admin_port(self) -> int:
         return self.run.port(f"{self.name}-admin")
+
+
+def as_in_pod(plane: ControlPlane, account: str) -> tuple[str, ...]:
+    """Return a launcher whose process finds one of Bayplan's ServiceAccounts where a pod would. It needs root."""
+    token = plane.run.write(f"{account}.token", plane.service_account_token(OWN, account, seconds=_DAY))
+    folder, (host, _, port) = "/run/secrets/kubernetes.io/serviceaccount", urlsplit(plane.server).netloc.partition(":")
+    steps = (
+        "mount -t tmpfs tmpfs /run",
+        f"install -D {token} {folder}/token",
+        f"install {plane.admin.ca_file} {folder}/ca.crt",
+        f'exec env KUBERNETES_SERVICE_HOST={host} KUBERNETES_SERVICE_PORT={port} HOME=/run "$0" "$@"',
+    )
+    return "unshare", "--mount", "sh", "-ec", "; ".join(steps), BAYPLAN
 
 
 class AdminClient:

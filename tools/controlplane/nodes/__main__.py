@@ -1,4 +1,7 @@
-"""`python -m controlplane.nodes`: build and fetch what real nodes run, unless this machine cannot run them."""
+"""`python -m controlplane.nodes`: build and fetch what real nodes run, unless this machine cannot run them.
+
+With the argument `virtual`, it also fetches the kernel of virtual nodes.
+"""
 
 import functools
 import sys
@@ -13,8 +16,11 @@ def main() -> int:
     if reason := machine.unsupported():
         print(reason)
         return 0
+    say = functools.partial(print, flush=True)
     try:
-        built = software.ensure(functools.partial(print, flush=True))
+        built = software.ensure(say)
+        if sys.argv[1:] == ["virtual"]:
+            software.ensure_guest(say)
     except (build.BuildError, build.ToolchainError, ProgramError) as error:
         print(f"nodes: {error}", file=sys.stderr)
         return 1

@@ -5,7 +5,6 @@ It changes none of the machine's own mounts, sysctls or firewall rules: all happ
 
 import contextlib
 import secrets
-import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -13,13 +12,16 @@ from pathlib import Path
 
 from controlplane import build, configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
-from controlplane.exporter import Exporter, memory_gauges
+from controlplane.exporter import Exporter
 from controlplane.nodes import images, machine, software
-from controlplane.nodes.node import BRIDGE, GATEWAY, RealNode, RealNodeShape
+from controlplane.nodes.namespaced import NamespacedNode, NamespacedShape, NodeUsage
+from controlplane.nodes.node import BRIDGE, GATEWAY, RealNode
+from controlplane.nodes.virtual import VirtualNode, VirtualShape
 from controlplane.processes import ProgramError
 from controlplane.programs.prometheus import PrometheusProcess, scrape
 from controlplane.waiting import wait_until
 
+Shape = NamespacedShape | VirtualShape
 _APISERVER_FLAGS = (
     f"--advertise-address={GATEWAY}",
     "--endpoint-reconciler-type=lease",
@@ -57,8 +59,7 @@ class RealCluster:
             return set(self.nodes) - {node["metadata"]["name"] for node in listed if objects.takes_pods(node)}
 
         for node in self.nodes.values():
-            for program in node.programs.values():
-                program.wait_ready()
+            node.wait_running()
         wait_until(lambda: not waiting(), "the nodes to become schedulable", timeout=180, interval=0.5, seen=waiting)
 
     @contextlib.contextmanager
@@ -76,14 +77,17 @@ class RealCluster:
 
     @contextlib.contextmanager
     def prometheus(self, *, interval: str = "5s", jobs: Sequence[objects.Object] = ()) -> Iterator[PrometheusProcess]:
-        """Run a Prometheus that scrapes the kubelets' cAdvisor, each node's `NodeUsage`, and further jobs."""
+        """Run a Prometheus that scrapes the kubelets' cAdvisor, node_exporter or its stand-in, and further jobs."""
         with Exporter() as exporter:
-            scraped = [scrape("node-exporter", exporter.address), *self.cadvisor_jobs(), *jobs]
-            usages = {name: NodeUsage(node) for name, node in self.nodes.items()}
+            exporters = scrape("node-exporter", exporter.address)
+            usages = {name: NodeUsage(node) for name, node in self.nodes.items() if isinstance(node, NamespacedNode)}
+            own = [node.exporter_address for node in self.nodes.values() if isinstance(node, VirtualNode)]
+            exporters["static_configs"][0]["targets"] += own
             exporter.put(
                 "nodes",
                 lambda _: "".join(one.exposition() for name, one in usages.items() if name not in self._cut_off),
             )
+            scraped = [exporters, *self.cadvisor_jobs(), *jobs]
             with PrometheusProcess(self.plane.run, scraped, interval=interval) as started:
                 yield started
 
@@ -91,7 +95,8 @@ class RealCluster:
         """Yield Prometheus' scrape job for each kubelet's cAdvisor."""
         for name, node in self.nodes.items():
             job = scrape(name, f"{node.address}:10250", path="/metrics/cadvisor", labels={"node": name})
-            yield job | {"scheme": "https", "tls_config": {"insecure_skip_verify": True}}
+            access = {"tls_config": {"insecure_skip_verify": True}, "bearer_token": self.plane.admin.token}
+            yield job | {"scheme": "https", **access}
 
     def _route_services(self) -> None:
         """Let the control plane, which has no kube-proxy, reach ClusterIPs through a connected node."""
@@ -99,48 +104,18 @@ class RealCluster:
             machine.execute(["ip", "route", "replace", "10.96.0.0/16", "via", connected[0].address])
 
 
-class NodeUsage:
-    """The kernel's CPU time and pressure of a node's pods, under node_exporter's names.
-
-    node_exporter itself would show the whole machine on every node, since they share its kernel.
-    """
-
-    def __init__(self, node: RealNode) -> None:
-        self._node = node
-        self._pods = node.cgroup / "kubepods"
-        self._idle = 0.0
-        self._unused = self._read_unused()
-
-    def exposition(self) -> str:
-        """Return the current values in Prometheus' text format."""
-        before, self._unused = self._unused, self._read_unused()
-        self._idle += max(0, self._unused - before)  # pods can use more than the node's share
-        label = f'node="{self._node.name}"'
-        lines = [f'node_cpu_seconds_total{{{label},cpu="0",mode="idle"}} {self._idle}\n']
-        for resource in ("cpu", "memory", "io"):
-            some = (self._pods / f"{resource}.pressure").read_text().splitlines()[0]
-            seconds = int(some.rpartition("total=")[2]) / 1e6
-            lines.append(f"node_pressure_{resource}_waiting_seconds_total{{{label}}} {seconds}\n")
-        lines += (f"{metric}{{{label}}} {value}\n" for metric, value in memory_gauges(0.0).items())
-        return "".join(lines)
-
-    def _read_unused(self) -> float:
-        counters = dict(line.split() for line in (self._pods / "cpu.stat").read_text().splitlines())
-        return time.monotonic() - int(counters["usage_usec"]) / 1e6 / self._node.shape.cores
-
-
 @contextlib.contextmanager
 def real_cluster(
     count: int = 2,
     *,
-    shape: RealNodeShape | Sequence[RealNodeShape] | None = None,
+    shape: Shape | Sequence[Shape] | None = None,
     options: ControlPlaneOptions | None = None,
 ) -> Iterator[RealCluster]:
     """Start a control plane with the real nodes `node-1` to `node-<count>`, and remove it all on exit.
 
     Within the block, the calling thread and what it starts are in the cluster's network namespace: they reach nodes,
     pods and ClusterIPs, and nothing else. The nodes that `options` asks for are KWOK's, named `kwok-1` and so on.
-    `shape` is that of all nodes, or a list with one for each.
+    `shape` is that of all nodes, or a list with one for each; its type decides whether a node has its own kernel.
 
     Raises:
         ProgramError: the machine cannot run real nodes, their programs are not built, or one of them failed.
@@ -152,13 +127,20 @@ def real_cluster(
         raise ProgramError("the node binaries are not built: run `make build-nodes`")
     options = options or ControlPlaneOptions(kwok=False, scheduler=configs.without_extender())
     numbers = range(1, count + 1)
-    shapes = shape if isinstance(shape, Sequence) else [shape or RealNodeShape()] * count
+    shapes = shape if isinstance(shape, Sequence) else [shape or NamespacedShape()] * count
     with bridged_network(), ControlPlane(binaries, _admitting(numbers, options)) as plane:
         cgroups = plane.run.cgroup(hierarchy)
         machine.delegate_controllers(cgroups)
-        nodes = [RealNode(number, plane, shape=shapes[number - 1], cgroups=cgroups) for number in numbers]
+        nodes = [
+            VirtualNode(number, plane, shape=its)
+            if isinstance(its, VirtualShape)
+            else NamespacedNode(number, plane, shape=its, cgroups=cgroups)
+            for number, its in zip(numbers, shapes, strict=True)
+        ]
         for node in nodes:
-            node.boot(programs, peers=nodes)
+            node.boot(peers=nodes)
+        for node in nodes:
+            node.wait_running()
         cluster = RealCluster(plane, nodes)
         cluster.import_program(programs.workload.path("workload"), images.WORKLOAD_IMAGE)
         for node in nodes:

@@ -1,6 +1,8 @@
-"""The cached programs of real nodes: kubelet and kube-proxy, Debian's container runtime, and the test workload."""
+"""The cached programs of real nodes: kubelet, kube-proxy, Debian's container runtime and kernel, and the workload."""
 
+import re
 import tempfile
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -21,19 +23,22 @@ WORKLOAD = build.BuildTarget(
 )
 # Unpacked, not installed: installing would start a containerd on the machine, or replace Docker's.
 RUNTIME_PACKAGES = ("containerd", "runc", "containernetworking-plugins")
+# It has the drivers for NVMe and ext4 built in, so it boots without an initial RAM disk.
+_KERNEL_PACKAGE = "linux-image-cloud-amd64"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NodeSoftware:
-    """Where the programs are; `runtime` holds the unpacked Debian packages."""
+    """Where the programs are; `runtime` and `guest` hold unpacked Debian packages."""
 
     kubernetes: build.Binaries
     workload: build.Binaries
     runtime: Path
+    guest: Path
 
     @property
     def complete(self) -> bool:
-        """Whether everything is there."""
+        """Whether everything is there, except for what only virtual nodes need."""
         return self.kubernetes.complete and self.workload.complete and self.runtime.exists()
 
 
@@ -43,6 +48,7 @@ def current() -> NodeSoftware:
         kubernetes=build.current(target=KUBERNETES),
         workload=build.current(target=WORKLOAD),
         runtime=build.cache_root() / f"runtime-{build.build_key({}, RUNTIME_PACKAGES)}",
+        guest=build.cache_root() / f"guest-{build.build_key({}, [_KERNEL_PACKAGE])}",
     )
 
 
@@ -53,18 +59,29 @@ def ensure(say: build.Say = print) -> NodeSoftware:
         build.ensure(say, target=target)
     if not wanted.runtime.exists():
         say(f"unpacking Debian's {', '.join(RUNTIME_PACKAGES)} into {wanted.runtime}")
-        _unpack_runtime(wanted.runtime)
+        _unpack(lambda: RUNTIME_PACKAGES, into=wanted.runtime)
     return wanted
 
 
-def _unpack_runtime(into: Path) -> None:
+def ensure_guest(say: build.Say = print) -> None:
+    """Fetch what virtual nodes need besides, unless it is in the cache."""
+    if not (folder := current().guest).exists():
+        say(f"unpacking Debian's kernel and BusyBox into {folder}")
+        _unpack(lambda: ["busybox-static", *_dependencies(_KERNEL_PACKAGE)], into=folder)
+
+
+def _dependencies(package: str) -> list[str]:
+    return re.findall(r"Depends: (\S+)", execute(["apt-cache", "depends", package]))
+
+
+def _unpack(packages: Callable[[], Sequence[str]], *, into: Path) -> None:
     with tempfile.TemporaryDirectory(prefix=".unpacking-", dir=into.parent) as name:
-        folder, download = Path(name), ["apt-get", "download", *RUNTIME_PACKAGES]
+        folder = Path(name)
         try:
-            execute(download, cwd=folder)
+            execute(["apt-get", "download", *packages()], cwd=folder)
         except ProgramError:  # the package lists are missing or out of date
             execute(["apt-get", "update"])
-            execute(download, cwd=folder)
+            execute(["apt-get", "download", *packages()], cwd=folder)
         for package in folder.glob("*.deb"):
             execute(["dpkg-deb", "--extract", package, folder / "root"])
         if not into.exists():

@@ -7,6 +7,10 @@
 //	/load?cores=X    from now on use X cores, at most 1
 //	/load?io=X       from now on wait for the disk for the share X of the time, rewriting one block of a file
 //	/load?memory=N   from now on keep reading a file of N MiB through the page cache
+//	/load?hold=N     from now on hold at least N MiB of anonymous memory
+//	/load?grow=N     from now on take N MiB more of it every minute
+//	/load?write=N    write a file of N MiB once, which leaves it in the page cache
+//	/load?read=N     read a file of N MiB twice, which makes it active page cache
 package main
 
 import (
@@ -27,8 +31,12 @@ import (
 // All pods begin their work at multiples of the period, so those on one CPU wait for each other even at a low load.
 const period = 250 * time.Millisecond
 
-var loads = map[string]func(float64){"cores": useCPU, "io": useDisk, "memory": useMemory}
+var loads = map[string]func(float64){
+	"cores": useCPU, "io": useDisk, "memory": useMemory,
+	"hold": hold, "grow": grow, "write": writeOnce, "read": readTwice,
+}
 var amounts sync.Map
+var held, wanted float64 // MiB of anonymous memory
 
 func check(err error) {
 	if err != nil {
@@ -77,6 +85,58 @@ func useMemory(mebibytes float64) {
 	check(err)
 }
 
+func hold(mebibytes float64) {
+	for wanted = max(wanted, mebibytes); held+1 <= wanted; held++ {
+		flags := syscall.MAP_ANON | syscall.MAP_PRIVATE | syscall.MAP_POPULATE
+		_, err := syscall.Mmap(-1, 0, 1<<20, syscall.PROT_READ|syscall.PROT_WRITE, flags)
+		check(err)
+	}
+}
+
+func grow(perMinute float64) {
+	hold(wanted + perMinute*period.Minutes())
+}
+
+func writeOnce(mebibytes float64) {
+	amounts.Delete("write")
+	file, err := os.Create("/scratch/pages")
+	check(err)
+	defer file.Close()
+	for block := make([]byte, 1<<20); mebibytes > 0; mebibytes-- {
+		_, err = file.Write(block)
+		check(err)
+	}
+}
+
+func readTwice(mebibytes float64) {
+	amounts.Delete("read")
+	useMemory(mebibytes)
+	useMemory(mebibytes)
+}
+
+// waitInRing waits for ever in io_uring for a pipe that stays empty, as an idle server waits for its sockets.
+func waitInRing() {
+	const setup, enter, pollAdd, getEvents, entriesOffset = 425, 426, 6, 1, 0x10000000
+	var parameters [30]uint32 // struct io_uring_params
+	ring, _, errno := syscall.Syscall(setup, 1, uintptr(unsafe.Pointer(&parameters)), 0)
+	if errno != 0 {
+		log.Fatal(errno)
+	}
+	shared := func(offset int64) []byte {
+		memory, err := syscall.Mmap(int(ring), offset, 4096, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED)
+		check(err)
+		return memory
+	}
+	queue, entry := shared(0), shared(entriesOffset)
+	var pipe [2]int
+	check(syscall.Pipe(pipe[:]))
+	entry[0], entry[4], entry[28] = pollAdd, byte(pipe[0]), syscall.EPOLLIN
+	queue[parameters[11]] = 1 // its tail
+	for {
+		syscall.Syscall6(enter, ring, 1, 1, getEvents, 0, 0)
+	}
+}
+
 // keepLoading makes up for up to two seconds of delay, so that a busy machine does not lower the average load.
 func keepLoading() {
 	for due := time.Now().Truncate(period); ; due = due.Add(period) {
@@ -109,7 +169,7 @@ func serve(ready time.Time) {
 		for name := range r.URL.Query() {
 			amount, err := strconv.ParseFloat(r.FormValue(name), 64)
 			if err != nil || loads[name] == nil {
-				http.Error(w, "expected a number for cores, io or memory", http.StatusBadRequest)
+				http.Error(w, "expected a number for cores, io, memory, hold, grow, write or read", http.StatusBadRequest)
 				return
 			}
 			amounts.Store(name, amount)
@@ -122,6 +182,9 @@ func main() {
 	serving := flag.Bool("serve", false, "serve on port 8080 and generate load")
 	cores := flag.Float64("cores", 0, "cores to use from the start")
 	disk := flag.Float64("io", 0, "share of the time to wait for the disk from the start")
+	mebibytes := flag.Float64("hold", 0, "MiB to hold from the start")
+	growth := flag.Float64("grow", 0, "MiB to take every minute from the start")
+	ring := flag.Bool("ring", false, "wait in io_uring")
 	readyAfter := flag.Duration("ready-after", 0, "time from the start until /ready succeeds")
 	linger := flag.Duration("linger", 0, "time from SIGTERM until it exits")
 	flag.Parse()
@@ -130,6 +193,11 @@ func main() {
 	if *serving {
 		amounts.Store("cores", *cores)
 		amounts.Store("io", *disk)
+		amounts.Store("hold", *mebibytes)
+		amounts.Store("grow", *growth)
+		if *ring {
+			go waitInRing()
+		}
 		go keepLoading()
 		go serve(time.Now().Add(*readyAfter))
 	}
