@@ -10,7 +10,6 @@ import numpy as np
 
 from policies.model.signals import ResourceSignal
 from policies.values.resources import MEMORY, whole
-from policies.values.signals import Floats
 from simulator.controllers.standard import set_ready
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
@@ -29,10 +28,17 @@ _bytes: Final = lru_cache(whole)
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MemoryProfile:
-    """The working set of a workload's pods in bytes, and how many seconds a new pod takes to grow to it."""
+    """The working set of a workload's pods in bytes, and how many seconds a new pod takes to grow to it.
+
+    `cache` is active page cache besides. It counts in the working set, but the kernel frees it before a pod is lost.
+    """
 
     size: float = 0.0
     warm_up: float = 0.0
+    cache: float = 0.0
+
+
+_NO_MEMORY: Final = MemoryProfile()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -61,8 +67,8 @@ class MemoryModel:
     started: dict[str, float] = field(default_factory=dict)
 
     def of(self, pod: RunningPod, now: float) -> float:
-        """Return a pod's working set in bytes. A pod counts as started when it is first measured."""
-        started, usual = self.started.setdefault(pod.name, now), self.profiles.get(pod.app) or MemoryProfile()
+        """Return a pod's memory in bytes, without cache. A pod counts as started when it is first measured."""
+        started, usual = self.started.setdefault(pod.name, now), self.profiles.get(pod.app, _NO_MEMORY)
         growth = self.growth.get(pod.name, ())
         size = usual.size + sum(one.size * _progress(now - one.since, one.over) for one in growth)
         leaked = sum(one.leak * (now - max(started, one.since)) for one in growth)
@@ -70,15 +76,18 @@ class MemoryModel:
 
     def samples(self, targets: ScrapeTargets, nodes: Iterable[Raw], now: float) -> dict[str, Samples]:
         """Return one scrape's samples by metric. They have no noise, since the working set is a gauge."""
-        sizes: Floats = np.zeros(len(targets.pods))
+        sizes, cached = np.zeros((2, len(targets.pods)))
         if self.profiles or self.growth:
             sizes = np.array([self.of(pod, now) for pod in targets.pods], np.float64)
+            cached = np.array([self.profiles.get(pod.app, _NO_MEMORY).cache for pod in targets.pods], np.float64)
         allocatable, used = {raw["metadata"]["name"]: _allocatable(raw) for raw in nodes}, targets.by_node(sizes)
-        available = np.array([allocatable[name] for name in targets.nodes], np.float64) - used - self.system
+        free = np.array([allocatable[name] for name in targets.nodes], np.float64) - used - self.system
+        cache = np.minimum(targets.by_node(cached), np.maximum(free, 0.0))
         return {
-            f"{WORKING_SET}.pod": Samples(targets.names, sizes),
-            f"{WORKING_SET}.node": Samples(targets.nodes, used),
-            f"{WORKING_SET}.available": Samples(targets.nodes, available),
+            f"{WORKING_SET}.pod": Samples(targets.names, sizes + cached),
+            f"{WORKING_SET}.node": Samples(targets.nodes, used + cache),
+            f"{WORKING_SET}.available": Samples(targets.nodes, free - cache),
+            f"{WORKING_SET}.cache": Samples(targets.nodes, cache),
         }
 
 

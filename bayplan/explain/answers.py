@@ -17,6 +17,7 @@ from bayplan.explain.steering import explain_steering
 from descheduler.reporting.reporter import in_shares, top_users
 from policies.eviction.benefit import describe_benefit, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
+from policies.eviction.own_limits import limit_troubles
 from policies.eviction.reservations import landed_on
 from policies.eviction.rule_reasons import why_not_proposed
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
@@ -27,6 +28,7 @@ from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS
 from policies.values.evictions import Action, Candidate, EvictionRecord, Verdict
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 from policies.values.signals import Traces
 from sources.kube.custom_resources import encode_benefit
 from sources.kube.decode_fields import rfc3339
@@ -60,6 +62,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         "load": findings.load_of(pod.node) or _latest_scores(case, pod.node),
         "eviction": findings.complete(_eviction(case, pod), pod)
         | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
+        "ownLimits": limit_troubles(pod, _cores(inputs, case, pod)),
         "replacement": replacement_differences(pod, case.context.cluster, scheduler),
         "series": [*_slack_series(case, pod), *_node_series(case, pod.node, pod=pod, traces=inputs.traces)],
         "lastRun": _last_run(
@@ -71,6 +74,19 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
             one for one in inputs.records if pod.uid in {one.pod_uid, one.verification.replacement_uid}
         ),
     }
+
+
+def _cores(inputs: Inputs, case: EvictionCase, pod: Pod) -> float | None:
+    """Return the CPU use of a pod that has a limit, if anything reports it."""
+    policy = inputs.loaded.policy
+    if not pod.limits[CPU] or CPU not in policy.signals.resources or in_shares(policy, CPU):
+        return None
+    if (cores := inputs.pod_use(case, [pod], CPU).get(pod.uid)) is not None:
+        return cores
+    users = reported_users(inputs.report, pod.node or "", CPU, pods=[pod], policy=policy, now=case.context.now)
+    if fresh := [float(one["use"]) for one in users if not one["stale"]]:
+        inputs.missing.pop("usage of pods", None)
+    return next(iter(fresh), None)
 
 
 def explain_node(inputs: Inputs, name: str) -> Json:

@@ -58,6 +58,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     if hold := _own_hold(answer):  # no rule or rail has a say
         yield from _section("What comes next", _AFTER_HOLD if hold["held"] else ())
     elif eviction:
+        yield from _section("Its own limits", answer.get("ownLimits", ()))
         yield from _section("Rules", _rules(eviction) + _other_rules(eviction))
         yield from _section("Rails that protect it", _rails(eviction) or ["none"])
         yield from _section("Surge", _surge(eviction.get("surge")))

@@ -292,7 +292,7 @@ def describe_surge(record: EvictionRecord) -> str:
     pod, surge, seen = f"{record.namespace}/{record.pod}", surge_of(record), record.verification
     if surge.phase is SurgePhase.DONE:
         return f"{pod} evicted from {record.node} after its replacement {seen.replacement} was Ready on {seen.node}"
-    verb = "was not evicted" if surge.phase is SurgePhase.ABANDONED else f"stays on {record.node}"
+    verb = f"left {record.node} early" if surge.phase is SurgePhase.ABANDONED else f"stays on {record.node}"
     return f"{pod} {verb} ({surge.cause}): {surge.message}"
 
 

@@ -20,6 +20,7 @@ RESOURCES: Final[dict[str, dict[str, Any]]] = {
     },
     "memory": {
         **dict.fromkeys(("node", "pod"), "workingSet"),
+        "cache": "pageCache",
         "nodePer": "allocatable",
         "podPer": "allocatable",
         "full": 0.95,

@@ -23,6 +23,10 @@ _VARIABLES: Final = {
     "pressure": r"node_pressure_(?:cpu|memory|io)_waiting_seconds_total",
     "wrap": r"\s*",
 }
+_IO_PRESSURE: Final = (
+    "rate(node_pressure_io_waiting_seconds_total%range%) "
+    'or label_replace( deriv(node_pressure_io_waiting_seconds_total%range%), "of", "slope", "", "")'
+)
 _CORRECTIONS: Final = (
     # The API server cuts the names of a long Deployment's pods.
     _Correction(
@@ -42,6 +46,13 @@ _CORRECTIONS: Final = (
         "max by (node, instance) (rate(%pressure%%range%) "
         'or label_replace( deriv(%pressure%%range%), "of", "slope", "", ""))',
     ),
+    # Linux reports an idle wait in io_uring as IO pressure.
+    _Correction(
+        f"max by (node, instance) ({_IO_PRESSURE})",
+        f"min by (node, instance) (max without (of) ({_IO_PRESSURE}) "
+        "or label_replace(sum without (device) ( "
+        'rate(node_disk_io_time_seconds_total%range%)), "of", "disks", "", ""))',
+    ),
 )
 
 
@@ -55,7 +66,7 @@ def apply_corrections(query: str) -> str:
 
 def revert_corrections(query: str) -> str:
     """Return a query as the released presets spelled it."""
-    for correction in _CORRECTIONS:
+    for correction in reversed(_CORRECTIONS):
         query = _replace(query, correction.corrected, correction.released)
     return query
 

@@ -30,7 +30,7 @@ from policies.model.query_corrections import apply_corrections
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
 DEFAULT_RATE_WINDOW: Final = 60.0  # seconds; the policy or a long scrape interval may override it
-_QUERIES: Final = ("node", "available", "pressure", "pod", "workload", "history", "age", "pod_age")
+_QUERIES: Final = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
 
 
 class BasicAuth(Section):
@@ -154,6 +154,11 @@ class ResourceSignal(Section):
         default=None,
         description="With `nodePer: allocatable`, what the whole machine has left. The raw value is then at least "
         "`1 - available / allocatable`. Default none.",
+    )
+    cache: Query | None = Field(
+        default=None,
+        description="For memory with `nodePer: allocatable`, the bytes of page cache in the node's working set. The "
+        "rule `memory` leaves a node that has room without them. Default none.",
     )
     pressure: Query | None = Field(
         default=None,
@@ -399,8 +404,9 @@ def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remar
                 message=f"nodes have no allocatable {name!r}: {instead}; 'allocatable' works only for "
                 f"{', '.join(_ALLOCATABLE)}",
             )
-    if resource.available is not None and resource.node_per != "allocatable":
-        yield Remark(at=("available",), message="requires `nodePer: allocatable`", about=(("available",), ("nodePer",)))
+    for key, query in (("available", resource.available), ("cache", resource.cache)):
+        if query is not None and resource.node_per != "allocatable":
+            yield Remark(at=(key,), message="requires `nodePer: allocatable`", about=((key,), ("nodePer",)))
 
 
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Final, Literal, TypeAlias
 
 Role: TypeAlias = Literal["main", "init", "ephemeral"]
+OOM_KILLED: Final = "OOMKilled"
 STANDARD_CONDITIONS: Final = frozenset(
     {"PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget"}
 )
@@ -15,13 +16,14 @@ class ContainerHealth:
     """A container that has restarted, is waiting or has terminated.
 
     `state` is the reason why it is waiting or has terminated, and empty while it runs. `exit_code` is None unless it
-    has terminated.
+    has terminated. `out_of_memory` means that the kernel killed it when it last ended.
     """
 
     role: Role = "main"
     restarts: int = 0
     state: str = ""
     exit_code: int | None = None
+    out_of_memory: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -96,7 +96,7 @@ class ResourceReadings:
 
     `node` and `pressure` cover every evaluation time. `pod` and `workload` hold the usage per pod and per controller at
     the latest time only, so they have one column. `history` is the workloads' past usage. A field is None if the
-    policy does not define its query.
+    policy does not define its query. Of `cache`, the bytes of page cache in `node`, only the newest column is used.
 
     Some nodes cannot report pressure at all, which differs from a lost sample. They are in `by_use` if their use must
     stand in for it, and in `unsupported` if this resource is nothing but a pressure.
@@ -104,6 +104,7 @@ class ResourceReadings:
 
     node: Grid
     pressure: Grid | None = None
+    cache: Grid | None = None
     pod: Grid | None = None
     workload: Grid | None = None
     history: UseHistory | None = None

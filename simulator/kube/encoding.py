@@ -5,7 +5,7 @@ from typing import Final
 
 from policies.values import pods
 from policies.values.cluster import Cluster, Node
-from policies.values.health import PodHealth
+from policies.values.health import OOM_KILLED, PodHealth
 from policies.values.pods import (
     Constraints,
     Group,
@@ -174,14 +174,15 @@ def _containers(pod: Pod, first: Raw) -> Raw:
 
     If the parts do not add up to the pod's requests, as during a resize, one container requests everything.
     """
-    parts = pod.request_parts
+    parts, limits = pod.request_parts, {"limits": _quantities(pod.limits)} if pod.limits.amounts else {}
     if not parts.containers or parts.total() != pod.requests:
-        return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))}}]}
-    encoded = [
+        return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))} | limits}]}
+    encoded: list[Raw] = [
         {"name": one.name, "image": first["image"], "resources": {"requests": _quantities(one.requests)}}
         for one in parts.containers
     ]
     starting = max((at for at, one in enumerate(parts.containers[:-1], 1) if one.ends), default=0)
+    encoded[starting]["resources"] |= limits
     init = zip(encoded[:starting], parts.containers, strict=False)
     spec = {
         "containers": [first | encoded[starting], *encoded[starting + 1 :]],
@@ -237,6 +238,8 @@ def _add_health(status: Raw, health: PodHealth) -> None:
         if one.exit_code is not None:
             state = {"terminated": {"reason": one.state, "exitCode": one.exit_code}}
         container = {"name": f"{one.role}-{number}", "restartCount": one.restarts, "state": state}
+        if one.out_of_memory and one.exit_code is None:
+            container["lastState"] = {"terminated": {"reason": OOM_KILLED}}
         status.setdefault(STATUS_LISTS[one.role], []).append(container)
     if health.conditions:
         status["conditions"] = [

@@ -41,6 +41,7 @@ class ReplayTrial:
 
     def __init__(self, recording: Recording, policy: Policy, *, seed: int = 1, enrol_all: bool = False) -> None:
         self._recording = recording
+        policy = _without_unrecorded_cache(policy, recording)
         digests = query_digests(policy, recorded=recording.series)
         self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
         self.missing_queries = [name for name in digests if name not in self._series]
@@ -137,6 +138,18 @@ def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
         scope = PodScope.under(policy, recording.header.namespace, recording.snapshot.cluster)
     pods = _pods_after_enrolment(policy, recording) if policy.needs_steering else ()
     return Counter(pod.scheduler_name for pod in pods if scope.only_scheduler_differs(pod))
+
+
+def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
+    """Drop the queries for page cache that a recording lacks, as earlier ones do. They can only hold a move back."""
+    digests, signals = query_digests(policy), policy.signals
+    resources = {
+        name: one.model_copy(update={"cache": None})
+        for name, one in signals.resources.items()
+        if one.cache and digests[f"{name}.cache"] not in recording.series
+    }
+    changed = signals.model_copy(update={"resources": {**signals.resources, **resources}})
+    return policy.model_copy(update={"signals": changed}) if resources else policy
 
 
 def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str]) -> Policy:

@@ -10,12 +10,12 @@ import re
 from collections.abc import Iterable, Mapping
 from copy import copy
 from dataclasses import fields, make_dataclass
-from functools import cache
+from functools import cache, reduce
 from typing import Any, Final
 
 from policies.values.cluster import LISTS_OF
 from policies.values.data_stores import data_store_of
-from policies.values.health import ContainerHealth, PodCondition, PodHealth, Role
+from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
 from policies.values.pods import (
     GATED,
     NodeVolume,
@@ -25,6 +25,8 @@ from policies.values.pods import (
     relevant_annotations,
 )
 from policies.values.resources import (
+    CPU,
+    MEMORY,
     NO_PARTS,
     NOTHING,
     PODS,
@@ -207,6 +209,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
     pod.data_store = _data_store(spec)
+    pod.limits = _limits(spec)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
     pod.health = decode_health(status, ready=pod.ready) if pod.node else None
     return _frozen(pod)
@@ -245,6 +248,21 @@ def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # no
                 pod.writable_shares += (intern_text(volume["name"]),)
     if len(written) < len(volumes):
         pod.read_only_claims = tuple(claim for claim in pod.claims if claim not in written)
+
+
+def _limits(spec: _Raw) -> Resources:
+    given = [limits for one in spec["containers"] if (limits := (one.get("resources") or _EMPTY).get("limits"))]
+    whole = (spec.get("resources") or _EMPTY).get("limits")
+    return _LIMITS.of(given, whole) if given or whole else NOTHING
+
+
+def _largest_limits(containers: list[_Raw], whole: _Raw | None) -> Resources:
+    largest = reduce(Resources.largest_with, map(resources, containers), NOTHING)
+    amounts = {**largest.amounts, **resources(whole).amounts}
+    return Resources({name: amounts[name] for name in (CPU, MEMORY) if amounts.get(name)})
+
+
+_LIMITS: Final = DecodeCache(_largest_limits)
 
 
 def _data_store(spec: _Raw) -> str:
@@ -487,15 +505,19 @@ def _has_restarted(status: _Raw) -> bool:
 def _container_state(role: Role, raw: _Raw) -> list[Any] | None:
     state, restarts = raw.get("state") or {}, int(raw.get("restartCount") or 0)
     if (ended := state.get("terminated")) is not None:
-        return [role, restarts, ended.get("reason") or "", int(ended.get("exitCode") or 0)]
+        reason = ended.get("reason") or ""
+        return [role, restarts, reason, int(ended.get("exitCode") or 0), reason == OOM_KILLED]
+    killed = ((raw.get("lastState") or _EMPTY).get("terminated") or _EMPTY).get("reason") == OOM_KILLED
     waiting = (state.get("waiting") or {}).get("reason") or ""
-    return [role, restarts, waiting, None] if restarts or waiting else None
+    return [role, restarts, waiting, None, killed] if restarts or waiting else None
 
 
 def _containers(states: list[list[Any]]) -> tuple[ContainerHealth, ...]:
     return tuple(
-        ContainerHealth(role=role, restarts=restarts, state=intern_text(state), exit_code=exit_code)
-        for role, restarts, state, exit_code in states
+        ContainerHealth(
+            role=role, restarts=restarts, state=intern_text(state), exit_code=exit_code, out_of_memory=killed
+        )
+        for role, restarts, state, exit_code, killed in states
     )
 
 

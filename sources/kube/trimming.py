@@ -30,14 +30,17 @@ _METADATA: Final = _keep(
     ownerReferences=[_keep("apiVersion kind name uid controller")],
 )
 _REQUESTS: Final = _keep("requests")
+_SIZE: Final = _keep("requests limits")
 _CONTAINER: Final = _keep(
     "name image restartPolicy restartPolicyRules",
-    resources=_REQUESTS,
+    resources=_SIZE,
     ports=[_keep("hostPort hostIP protocol")],
     volumeMounts=[_keep("name mountPath readOnly bindMountOptions")],
 )
 _STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exitCode"))
-_CONTAINER_STATUS: Final = _keep("name allocatedResources restartCount", resources=_REQUESTS, state=_STATE)
+_CONTAINER_STATUS: Final = _keep(
+    "name allocatedResources restartCount", resources=_REQUESTS, state=_STATE, lastState=_STATE
+)
 _VOLUME: Final = _keep("name", **dict.fromkeys(STORAGE_SOURCES))
 _POD: Final = {
     "metadata": _METADATA,
@@ -47,7 +50,7 @@ _POD: Final = {
         "nodeSelector affinity topologySpreadConstraints",
         containers=[_CONTAINER],
         initContainers=[_CONTAINER],
-        resources=_REQUESTS,
+        resources=_SIZE,
         tolerations=[_keep("key operator value effect")],
         volumes=[_VOLUME],
     ),
@@ -56,7 +59,7 @@ _POD: Final = {
         conditions=[_keep("type status reason message lastTransitionTime")],
         containerStatuses=[_CONTAINER_STATUS],
         initContainerStatuses=[_CONTAINER_STATUS],
-        ephemeralContainerStatuses=[_keep("restartCount", state=_STATE)],
+        ephemeralContainerStatuses=[_keep("restartCount", state=_STATE, lastState=_STATE)],
         resources=_REQUESTS,
     ),
 }
@@ -79,7 +82,6 @@ _CONTROLLER: Final = {
         conditions=[_keep("type status message")],
     ),
 }
-_SIZE: Final = _keep("requests limits")
 _TEMPLATE_CONTAINER: Final = _keep(
     "name restartPolicy restartPolicyRules",
     resources=_SIZE,

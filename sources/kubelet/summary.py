@@ -37,6 +37,7 @@ class _Stats(msgspec.Struct, rename="camel"):
     usage_core_nano_seconds: float = math.nan
     working_set_bytes: float = math.nan
     available_bytes: float = math.nan
+    rss_bytes: float = math.nan
     psi: _Psi = msgspec.field(default_factory=_Psi)
 
 
@@ -74,6 +75,7 @@ class Summary:
 
     Times are Unix seconds by the node's clock. `counters` are cumulative seconds, and `averages` are the kubelet's own
     recent rates of the same figures. `working_sets` and `available_memory` are bytes. What is not reported is NaN.
+    `page_cache` is the machine's working set without its anonymous memory, so it includes shared memory and tmpfs.
     """
 
     node: str
@@ -85,6 +87,7 @@ class Summary:
     averages: Floats
     working_sets: Floats
     available_memory: float
+    page_cache: float = math.nan
 
     @property
     def at(self) -> float:
@@ -125,6 +128,7 @@ def decode_summary(raw: Mapping[str, Any]) -> Summary:
         counters=counters,
         averages=averages,
         available_memory=node.memory.available_bytes,
+        page_cache=node.memory.working_set_bytes - _reported(node.memory.rss_bytes),
     )
 
 

@@ -34,6 +34,7 @@ _LOG: Final = logging.getLogger(__name__)
 KUBELETS: Final = "kubelets"  # the name under which failures are reported
 _COLUMNS: Final = {CPU: CPU_USAGE, MEMORY: WORKING_SET, IO: IO_PRESSURE}
 _HARD_THRESHOLD: Final = 100 * 2**20  # the kubelet's default for memory.available
+_ALWAYS_WAITING: Final = 0.8  # share of time; below it, one pod cannot close a node to new pods
 _POLLS_PER_STEP: Final = 3  # at most; the signals are read again before each eviction, and while pods wait
 _workload: Final = lru_cache(maxsize=2**15)(measured_name_of_pod)
 _NO_PSI: Final = "no pressure is reported by {nodes}: that needs Kubernetes 1.34, cgroup v2 and a kernel with PSI"
@@ -48,6 +49,7 @@ class _Sample:
 
     at: float
     node: Floats
+    page_cache: float
     pods: tuple[str, ...]
     values: Floats
     lags: Floats
@@ -95,15 +97,16 @@ class KubeletReader:
             self._poll(at)
             times = self._times(at, span)
             names, by_use = tuple(self._logs), self._by_use
-            cells = np.full((len(names), len(times), WORKING_SET + 2), np.nan)
+            cells = np.full((len(names), len(times), WORKING_SET + 3), np.nan)
             for row, log in enumerate(self._logs.values()):
                 for column, moment in enumerate(times.tolist()):
                     if (sample := log.before(moment)) is not None:
-                        cells[row, column, :-1], cells[row, column, -1] = sample.node, moment - sample.at
+                        cells[row, column] = *sample.node.tolist(), sample.page_cache, moment - sample.at
         resources = {
             name: ResourceReadings(
                 node=self._grid(names, cells[..., [_COLUMNS[name], -1]]),
                 pressure=None if signal.pressure is None else self._grid(names, cells[..., [CPU_PRESSURE, -1]]),
+                cache=None if signal.cache is None else self._grid(names, cells[..., -2:]),
                 by_use=frozenset() if signal.pressure is None else by_use,
                 unsupported=by_use if name == IO else frozenset(),
             )
@@ -205,6 +208,7 @@ class KubeletReader:
         sample = _Sample(
             at=min(answer.at, now),  # a sample that was taken during the poll belongs to this evaluation
             node=_node_values(rates, answer, node),
+            page_cache=answer.summary.page_cache,
             pods=previous.pods if previous is not None and previous.pods == pods else pods,
             values=rates.values[2:],
             lags=rates.lags[2:],
@@ -295,4 +299,14 @@ def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:
     values[CPU_USAGE] = np.fmax(pods[CPU_USAGE] / capacity(node.allocatable, CPU), machine[CPU_USAGE] / cores)
     memory, left = capacity(node.allocatable, MEMORY), answer.summary.available_memory - _HARD_THRESHOLD
     values[WORKING_SET] = np.maximum(0.0, np.fmax(pods[WORKING_SET], memory - left)) / memory
+    values[IO_PRESSURE] = _felt_io_pressure(machine[IO_PRESSURE], rates.values[2:, IO_PRESSURE])
     return values
+
+
+def _felt_io_pressure(machine: float, pods: Floats) -> float:
+    """Return a machine's IO pressure, or that of its other pods if one of them always waits.
+
+    Linux counts an idle program that waits in io_uring as stalled, and a summary does not say whether a disk is busy.
+    """
+    always = pods >= _ALWAYS_WAITING
+    return float(np.minimum(machine, np.nansum(pods[~always]))) if always.any() else machine

@@ -132,7 +132,7 @@ class PrometheusReader:
         """
         self._adapt_windows(at)
         began = self._clock.monotonic()
-        texts = queries.resource_queries(self._policy, NODE_FIELDS) | queries.slo_queries(self._policy)
+        texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
         found = self._reported(self._read_history(texts, at, span))
         skew = clock_skew(self._source.dated, at=at, began=began)
         return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
@@ -327,6 +327,7 @@ class PrometheusReader:
         return ResourceReadings(
             node=node,
             pressure=None if signal.pressure is None else self._grid(found, f"{name}.pressure"),
+            cache=self._grid(found, f"{name}.cache") if f"{name}.cache" in found.texts else None,
             workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
         )
 

@@ -21,7 +21,7 @@ from sources.signals.grids import NameResolver, align_to_step
 
 _LOG = logging.getLogger("sources.signals.sampling")
 
-_AGE_OF: Final = {"node": "age", "available": "age", "pressure": "age", "pod": "pod_age"}
+_AGE_OF: Final = {"node": "age", "available": "age", "cache": "age", "pressure": "age", "pod": "pod_age"}
 _AGES: Final = frozenset(_AGE_OF.values())
 
 STRING_LITERAL: Final = r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`)"""
@@ -124,7 +124,7 @@ def age_as_timestamp(name: str, query: str) -> str:
 
 def all_queries(policy: Policy) -> dict[str, str]:
     """Return every query of the policy by name."""
-    fields = ("node", "available", "pressure", "pod", "workload", "history", "age", "pod_age")
+    fields = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
     return resource_queries(policy, fields) | slo_queries(policy)
 
 

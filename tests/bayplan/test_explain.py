@@ -13,7 +13,9 @@ from bayplan.explain.printing import sparkline
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Pause
 from policies.values.evictions import Benefit, Landing, RecordState, Verdict, Verification
+from policies.values.health import ContainerHealth, PodHealth
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.resources import Resources
 from policies.values.sightings import Sightings, sighting_key
 from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import Cause, Surge, SurgePhase
@@ -88,6 +90,15 @@ def test_a_pod_of_a_snapshot_has_a_destination_grouped_nodes_and_what_is_missing
     assert sorted(in_order, key=text.index) == list(in_order)
     assert "n9" in explain("pod", "default/web-0", "--all", *saved())
     assert len(json.loads(explain("pod", "default/web-0", "-ojson", *saved()))["placement"]["nodes"]) == 9
+
+
+def test_a_pod_is_told_what_its_own_limits_do(saved):
+    killed = PodHealth(containers=(ContainerHealth(restarts=1, out_of_memory=True),))
+    pod = make_pod("web-0", limits=Resources({"memory": 2**26}), health=killed)
+
+    text = explain("pod", "default/web-0", *saved([pod]))
+
+    assert "Its own limits\n  it was killed for lack of memory, and would have its own memory limit of 64Mi" in text
 
 
 def test_a_snapshot_without_node_scores_is_not_taken_for_a_full_cluster(saved, tmp_path):

@@ -44,6 +44,18 @@
   series: {'node_pressure_io_waiting_seconds_total{instance="n1:9100"}': 900+12x10}
   expect: {'{instance="n1:9100"}': 0.8}
 
+- name: IO pressure is at most the time in which the disks were busy, where that is known
+  query: [recommended, io, node]
+  at: 3m
+  series:
+    node_pressure_io_waiting_seconds_total{instance="io-uring",job="node"}: 0+15x20
+    node_disk_io_time_seconds_total{instance="io-uring",job="node",device="sda"}: 0+0.3x20
+    node_disk_io_time_seconds_total{instance="io-uring",job="node",device="sdb"}: 0+0.15x20
+    node_pressure_io_waiting_seconds_total{instance="saturated",job="node"}: 0+12x20
+    node_disk_io_time_seconds_total{instance="saturated",job="node",device="sda"}: 0+15x20
+    node_pressure_io_waiting_seconds_total{instance="no-disks",job="node"}: 0+15x20
+  expect: {'{instance="io-uring"}': 0.03, '{instance="saturated"}': 0.8, '{instance="no-disks"}': 1}
+
 - name: time without samples is not free of memory pressure
   query: [kubelet-psi, memory, node]
   at: 3m5s

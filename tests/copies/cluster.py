@@ -43,6 +43,7 @@ from policies.values.resources import (
     Operator,
     RequestParts,
     Requirement,
+    Resources,
 )
 from policies.values.surges import TEMPLATE_HASH, Cause, Detachment, Strategy, Surge, SurgePhase
 from policies.values.templates import PodTemplate
@@ -97,7 +98,7 @@ BY_ZONE = SpreadConstraint(ZONE, 1, app("spread"), min_domains=2, honour_affinit
 CRASHING = PodHealth(
     state="Unhealthy",
     containers=(
-        ContainerHealth(restarts=200, state="CrashLoopBackOff"),
+        ContainerHealth(restarts=200, state="CrashLoopBackOff", out_of_memory=True),
         ContainerHealth(role="init", state="Completed", exit_code=0),
     ),
     conditions=(
@@ -140,6 +141,7 @@ PODS = {
     "claiming": {"claims": ("shared",), "disks": (Attachment(DRIVER, "vol-1"),)},
     "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
     "storing": {"data_store": "redis"},
+    "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
     "device": {"devices": ("gpu",)},
     "gang": {"groups": (Group(kind=marks.POD_GROUP, namespace=SHOP, name="gang"),)},
     "jobs": {"groups": (Group(kind=marks.JOB_SET, namespace=SHOP, name="jobs", singly=False, whole=True),)},
@@ -297,6 +299,7 @@ class Load:
             labels, values = ("namespace", "workload"), {workload_of(pod): pods[pod.uid] for pod in self._pods}
         else:
             derived = {"available": lambda use: size - use, "pressure": lambda use: max(0.0, use - 0.6)}
+            derived["cache"] = lambda use: use / 100
             labels, values = ("node",), {node: derived.get(field, float)(use) for node, use in nodes.items()}
         found = (
             np.outer(times, np.ones(len(values))) if "age" in field else np.tile([*values.values()], (len(times), 1))

@@ -63,6 +63,7 @@ class Installation:
             used = {
                 "MemTotal": 8 * GI + 100 * 2**20,
                 "Active": 7 * GI * (node == "n1"),
+                "Active_file": 0,
                 "Inactive_anon": 0,
                 "Unevictable": 0,
             }

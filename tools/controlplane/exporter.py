@@ -231,7 +231,11 @@ class SyntheticNodeMetrics:
 
 def memory_gauges(used: float) -> dict[str, float]:
     """Return node_exporter's memory metrics for a large machine with a working set of `used` bytes."""
-    values = {"MemTotal": _MACHINE_MEMORY, "Active": used, "Inactive_anon": 0.0, "Unevictable": 0.0}
+    values = {
+        "MemTotal": _MACHINE_MEMORY,
+        "Active": used,
+        **dict.fromkeys(("Active_file", "Inactive_anon", "Unevictable"), 0.0),
+    }
     return {f"node_memory_{name}_bytes": value for name, value in values.items()}
 
 

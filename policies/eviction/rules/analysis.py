@@ -12,11 +12,13 @@ from typing import Final, Literal
 import numpy as np
 
 from policies.eviction.memory import MOVE_TAKES, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
+from policies.eviction.own_limits import is_throttled
 from policies.eviction.rules.departures import PastEvictions, departed_loads, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, left_out_nodes, nodes_with_series
+from policies.scoring.assumed_load import full_capacity
 from policies.scoring.contention import (
     NOTABLE_SHARE,
     DepartedLoad,
@@ -42,7 +44,7 @@ from policies.scoring.resource_scores import (
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, as_evidence
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
 from policies.values.workload_kinds import traits_of
 
@@ -68,6 +70,7 @@ class SignalAnalysis:
     objectives: tuple[Objective, ...]
     pod_scores: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     memory: MemoryOutlook = field(default_factory=MemoryOutlook)
+    page_cache: Grid | None = None
 
 
 def analyse_signals(
@@ -96,6 +99,7 @@ def analyse_signals(
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=seen.step)),
         evictions=evictions,
         objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions),
+        page_cache=history.resources[MEMORY].cache if MEMORY in history.resources else None,
     )
 
 
@@ -291,6 +295,15 @@ def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mappin
     scores = _scores(grid, signal, capacities=_capacities(grid, analysis, resource))
     named = zip(grid.objects, scores.tolist(), strict=True)
     return {name: score for name, score in named if name in analysis.bound_pods.by_name and math.isfinite(score)}
+
+
+def throttled_pods(analysis: SignalAnalysis, node: str) -> list[Pod]:
+    """Return the pods of a node that are measured at their own CPU limit."""
+    scores, signal = analysis.pod_scores.get(CPU), analysis.policy.signals.resources.get(CPU)
+    if not scores or signal is None or signal.pod_per != "allocatable":
+        return []
+    cores = full_capacity(analysis.cluster.nodes.get(node), CPU, Anchors(signal.zero, signal.full))
+    return [pod for pod in analysis.bound_pods.on(node) if is_throttled(pod, scores.get(str(pod), 0.0) * cores)]
 
 
 def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats:

@@ -11,18 +11,21 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
 
+import numpy as np
+
+from policies.eviction.own_limits import OWN_LIMIT, describe_throttling
 from policies.eviction.placeholders import looks_like_placeholder
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
+from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, throttled_pods
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy, memory_rules, move_cost
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.signals import ResourceSignal
 from policies.scope import excluded_nodes, unmeasurable_kind
-from policies.scoring.resource_scores import below, coverage, round_to_tolerance
+from policies.scoring.resource_scores import below, coverage, estimated_pressure, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 
 NAME: Final = "buoyancy"
 # Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
@@ -109,6 +112,7 @@ def _proposal(
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
     refusal = _too_early(analysis, node, resource) or _no_candidate(node, resource, measured)
+    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None)
     if refusal is not None:
         return _refused(analysis, node, refusal, resource)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))
@@ -237,6 +241,22 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
     lag = "of unknown age" if sampled is None else f"{format_duration(evicted - sampled)} older than the last eviction"
     message = f"the newest {resource} sample of {node} is {lag}; waiting for a newer one"
     return Refusal("fresh-samples", message, Scope.NODE)
+
+
+def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
+    """Judge a node with a throttled pod by its use, since the kernel counts throttled time as pressure."""
+    pressure, _ = analysis.contention.pressure_on(node, CPU)
+    use = analysis.contention.scores_on(node)[CPU] - pressure
+    by_use = use + float(estimated_pressure(np.array(use)))
+    if not pressure > 0 or below(1.0 - by_use, analysis.policy.buoyancy.deschedule_below):
+        return None
+    if not (throttled := throttled_pods(analysis, node)):
+        return None
+    message = (
+        f"{describe_throttling(throttled[0])}, which the kernel reports as pressure; "
+        f"{node} uses only {format_share(use)} of its CPU, so raise the limit"
+    )
+    return Refusal(OWN_LIMIT, message, Scope.NODE)
 
 
 def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal | None:

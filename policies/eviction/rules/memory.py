@@ -1,7 +1,7 @@
 """The memory rule: move a pod before its node's kubelet evicts one, or the kernel kills one.
 
 It ranks pods as the buoyancy rule does, but acts sooner. A pod that leaks is named and stays: it would fill any other
-node too, and the kubelet evicts the pod that is furthest above its request.
+node too, and the kubelet evicts the pod that is furthest above its request. Nor does page cache move a pod.
 """
 
 from collections.abc import Iterator
@@ -14,13 +14,14 @@ from policies.eviction.rules import buoyancy
 from policies.eviction.rules.analysis import SignalAnalysis, short_of_memory
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.model.rules.memory import MemoryRule
-from policies.scoring.resource_scores import below
-from policies.values.evictions import Proposal, Refusal
+from policies.scoring.resource_scores import above, below
+from policies.values.evictions import Proposal, Refusal, Scope
 from policies.values.formatting import format_duration, format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 
 LEAK: Final = "memory-leak"
+PAGE_CACHE: Final = "page-cache"
 _NOTABLE_RISE: Final = 0.001
 
 
@@ -39,6 +40,9 @@ def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
 
 def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: float) -> Iterator[Proposal]:
     known = analysis.memory.pods
+    if (cached := _page_cache(analysis, node)) is not None:
+        yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=cached)
+        return
     leaking = [pod for pod in analysis.bound_pods.on(node) if pod.uid in known and known[pod.uid].leaked]
     for pod in leaking:
         refusal = Refusal(LEAK, _describe_leak(pod, known[pod.uid]))
@@ -57,6 +61,21 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     uids = {pod.uid for pod in leaking}
     candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
     yield replace(proposal, candidates=tuple(candidates))
+
+
+def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
+    """Refuse if the node would take new pods but for its page cache, which a moved pod would only build up again."""
+    if analysis.page_cache is None or (cached := analysis.page_cache.newest(node)) is None:
+        return None
+    share = cached / bytes_at_limit(node, analysis.cluster, analysis.policy)
+    headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY] + share
+    if not above(headroom, analysis.policy.buoyancy.filter_below):
+        return None
+    message = (
+        f"{format_quantity(MEMORY, round(cached))} of the working set of {node} is page cache, "
+        "which the kernel frees when pods need the memory"
+    )
+    return Refusal(PAGE_CACHE, message, Scope.NODE)
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

@@ -159,6 +159,7 @@ class Usage:
                 "pressure_io_waiting_seconds_total": 1,
                 "memory_MemTotal_bytes": memory + _RESERVED,
                 "memory_Active_bytes": sample.memory + _RESERVED / 2,
+                "memory_Active_file_bytes": 0,
                 "memory_Inactive_anon_bytes": 0,
                 "memory_Unevictable_bytes": 0,
             }.items():

@@ -48,17 +48,18 @@ def rising(to, *, per_minute):
     return lambda at: max(0.0, to + (at - NOW) / 60 * per_minute)
 
 
-def measure(nodes, pods):
+def measure(nodes, pods, *, cache=None):
     """Return cluster and signals, given the nodes' shares of 100Gi and a list of pods with their working sets in Gi."""
     grid = ScriptedSignals()._grid
     cluster = make_cluster([make_node(name, allocatable=ROOM) for name in nodes], [one for one, _ in pods])
-    history = SignalHistory(times=TIMES, step=15.0, resources={"memory": ResourceReadings(node=grid(nodes, TIMES))})
+    readings = ResourceReadings(node=grid(nodes, TIMES), cache=cache and grid(cache, TIMES))
+    history = SignalHistory(times=TIMES, step=15.0, resources={"memory": readings})
     past = grid({str(one): size for one, size in pods}, TIMES)
     return cluster, history, replace(past, values=past.values * GI)
 
 
-def decide(nodes, pods, *, records=()):
-    cluster, history, past = measure(nodes, pods)
+def decide(nodes, pods, *, records=(), cache=None):
+    cluster, history, past = measure(nodes, pods, cache=cache)
     state = evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
     if (wanted := analysis.pods_to_size(state.analysis)) is not None:
         state = replace(
@@ -89,6 +90,18 @@ def test_one_pod_moves_if_the_node_stays_full_or_is_about_to_run_out(share, reas
     outcomes = decide({"n1": share, "n2": 0.3}, [(pod("web-0", "n1"), 20)])
 
     assert [one.victim.candidate.reason.partition(";")[0] for one in outcomes] == ([reason] if reason else [])
+
+
+@pytest.mark.parametrize(
+    ("cache", "refusal"),
+    [({"n1": 13 * GI}, "13Gi of the working set of n1 is page cache"), ({"n1": 11 * GI}, None), ({"n2": GI}, None)],
+    ids=["room without it", "full without it", "not measured"],
+)
+def test_page_cache_moves_nothing(cache, refusal):
+    (outcome,) = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache=cache)
+
+    assert (outcome.proposal.refusal and outcome.proposal.refusal.message.partition(",")[0]) == refusal
+    assert bool(outcome.victim) == (refusal is None)
 
 
 def with_arrival(share):

@@ -21,16 +21,17 @@ START = NOW // 300 * 300 + 30
 
 @dataclass
 class Cgroup:
-    """A pod, or a part of a node. `waits` is its CPU pressure, and `counted` holds seconds of use and of waiting."""
+    """A pod, or a part of a node. `waits` and `stalls` are its CPU and IO pressure, and `counted` their seconds."""
 
     cores: float = 0.0
     waits: float = 0.0
+    stalls: float = 0.0
     memory: int = GIB
     started: float = START - 3600
     counted: Counter = field(default_factory=lambda: Counter(cores=1000.0, waits=10.0))
 
     def run(self, seconds):
-        self.counted.update(cores=self.cores * seconds, waits=self.waits * seconds)
+        self.counted.update(cores=self.cores * seconds, waits=self.waits * seconds, stalls=self.stalls * seconds)
 
     def stats(self, now, *, psi):
         def stalls(total, average):
@@ -41,7 +42,7 @@ class Cgroup:
             "startTime": timestamp(self.started),
             "cpu": {"time": timestamp(now), **cpu, **stalls(self.counted["waits"], self.waits)},
             "memory": {"workingSetBytes": self.memory},
-            "io": stalls(0, 0),
+            "io": stalls(self.counted["stalls"], self.stalls),
         }
 
 

@@ -58,6 +58,18 @@ def test_usage_and_pressure_have_the_units_of_the_presets(site, seconds):
     assert (site.pod(WEB), site.pod(WEB, "memory"), cpu.workload.newest("default/web")) == (2, 2 * GIB, 3)
 
 
+@pytest.mark.parametrize(
+    ("pods", "pressure"),
+    [((0.97, 0.0), 0.0), ((0.97, 0.4), 0.4), ((0.6, 0.6), 0.98)],
+    ids=["one waits in io_uring", "another feels the disk", "none always waits"],
+)
+def test_pod_that_always_waits_for_io_counts_only_through_the_others(site, pods, pressure):
+    site.n1.machine.stalls = 0.98
+    site.n1.pods = {f"pod-{number}": Cgroup(stalls=stalls) for number, stalls in enumerate(pods)}
+
+    assert site.after(75).resources["io"].node.newest("n1") == pytest.approx(pressure)
+
+
 def test_rate_covers_the_last_minute(site):
     site.after(120)
     site.n1.pods[WEB].cores = 4.0

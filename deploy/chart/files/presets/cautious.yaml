@@ -94,10 +94,13 @@ signals:  # where values come from
       additive: false  # pressures do not add up
     io:  # disks
       # PSI some: share of time in which at least one task waited for IO.
+      # Linux counts an idle wait in io_uring too, so take at most the time in which the disks were busy.
       node: >-
-        max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow])
+        min by (node, instance) (max without (of) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow])
         or label_replace(
         deriv(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
+        or label_replace(sum without (device) (
+        rate(node_disk_io_time_seconds_total{$selector}[$rateWindow])), "of", "disks", "", ""))
       # The pod's own row or the largest, never the sum.
       pod: >-
         max by (namespace, pod) (rate(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow])

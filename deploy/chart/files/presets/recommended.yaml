@@ -95,6 +95,8 @@ signals:  # where values come from
         min by (node, instance) (
         node_memory_MemTotal_bytes{$selector} - node_memory_Active_bytes{$selector}
         - node_memory_Inactive_anon_bytes{$selector} - node_memory_Unevictable_bytes{$selector}) - 100 * 2^20
+      # Files that were read twice count in the working set, although the kernel can free them.
+      cache: min by (node, instance) (node_memory_Active_file_bytes{$selector})
       # The pod's own row or the sum of its containers. The range ends the series of deleted pods early.
       pod: >-
         max by (namespace, pod) (last_over_time(
@@ -115,10 +117,13 @@ signals:  # where values come from
       additive: true  # working sets add up, so moves can be calculated
     io:  # disks
       # PSI some: share of time in which at least one task waited for IO.
+      # Linux counts an idle wait in io_uring too, so take at most the time in which the disks were busy.
       node: >-
-        max by (node, instance) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow])
+        min by (node, instance) (max without (of) (rate(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow])
         or label_replace(
         deriv(node_pressure_io_waiting_seconds_total{$selector}[$rateWindow]), "of", "slope", "", ""))
+        or label_replace(sum without (device) (
+        rate(node_disk_io_time_seconds_total{$selector}[$rateWindow])), "of", "disks", "", ""))
       # The pod's own row or the largest, never the sum.
       pod: >-
         max by (namespace, pod) (rate(container_pressure_io_waiting_seconds_total{pod!="",$selector}[$rateWindow])

@@ -1,0 +1,67 @@
+"""Pods that their own limits hold back."""
+
+import pytest
+
+from policies.eviction.own_limits import limit_troubles
+from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.rules.analysis import analyse_signals, with_pod_use
+from policies.values.health import ContainerHealth, PodHealth
+from policies.values.resources import Resources
+from policies.values.signals import ResourceReadings
+from tests.builders import make_pod
+from tests.policies.eviction.rules.breaches import WEB, breached
+from tests.policies.eviction.rules.worlds import Given, make_policy, rails, steady, victims
+from tests.policies.scoring.histories import make_grid, make_history
+
+LIMITS = Resources({"cpu": 1000, "memory": 48 * 2**20})
+KILLED = PodHealth(containers=(ContainerHealth(restarts=3, out_of_memory=True),))
+
+
+def propose(*, use, cores):
+    """Return the proposals for a node with much pressure, on which a pod with a limit of one core uses `cores`."""
+    given = Given(pods=[make_pod("limited", limits=LIMITS), make_pod("other")])
+    readings = ResourceReadings(node=make_grid({"n1": steady(use)}), pressure=make_grid({"n1": steady(0.9)}))
+    policy = make_policy("cpu", signal={"pressure": "q"})
+    analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
+    pods = make_grid({"default/limited": [cores], "default/other": [2.0]})
+    return buoyancy.propose(with_pod_use(analysis, {"cpu": pods}))
+
+
+def test_pressure_beside_a_throttled_pod_moves_nothing():
+    (proposal,) = propose(use=0.78, cores=0.97)
+
+    assert str(proposal.refusal) == (
+        "own-limit: default/limited is throttled at its own CPU limit of 1, which the kernel reports as pressure; "
+        "n1 uses only 78% of its CPU, so raise the limit"
+    )
+
+
+@pytest.mark.parametrize(("use", "cores"), [(0.92, 1.0), (0.78, 0.6)], ids=["full by use", "below its limit"])
+def test_a_limit_does_not_hide_real_contention(use, cores):
+    assert victims(propose(use=use, cores=cores)) == [["other", "limited"]]
+
+
+@pytest.mark.parametrize(("cores", "refused", "moved"), [(1.0, ["own-limit"], []), (0.5, [], [["web-0"]])])
+def test_a_pod_that_misses_its_objective_at_its_limit_stays(cores, refused, moved):
+    given = breached(pods=(make_pod("web-0", node="n0", limits=LIMITS), *WEB[1:]), use={"cpu": {"web-0": cores}})
+
+    proposals = soft_slo.propose(given.world())
+
+    assert (rails(proposals), victims(proposals)) == (refused, moved)
+
+
+@pytest.mark.parametrize(
+    ("changes", "cores", "words"),
+    [
+        ({"limits": LIMITS}, 0.95, ["is throttled at its own CPU limit of 1"]),
+        ({"limits": LIMITS}, None, ["its use is not known"]),
+        ({"limits": LIMITS}, 0.2, []),
+        ({"limits": LIMITS, "health": KILLED}, 0.2, ["own memory limit of 48Mi"]),
+        ({"health": KILLED}, None, []),
+    ],
+)
+def test_troubles_are_named(changes, cores, words):
+    found = limit_troubles(make_pod("web", **changes), cores)
+
+    assert len(found) == len(words)
+    assert all(part in sentence for part, sentence in zip(words, found, strict=True))

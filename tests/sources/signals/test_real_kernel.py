@@ -1,0 +1,72 @@
+"""What the preset's queries and the kubelet's reader make of a real kernel's figures (`tests/cases/kernels/`)."""
+
+import json
+from contextlib import closing
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+import yaml
+
+from policies.values.resources import Resources, whole
+from sources.kubelet.client import Endpoint
+from sources.kubelet.polling import KubeletPoller
+from sources.kubelet.summary import decode_summary
+from sources.signals.kubelet_reader import KubeletReader
+from sources.signals.queries import all_queries
+from sources.signals.reader import Inventory
+from tests.builders import make_node
+from tests.policies.test_presets import NEEDS_PROMTOOL, policy, run_promtool
+from tests.sources.kubelet.fake import POLICY
+
+FOLDER = Path(__file__).parents[2] / "cases" / "kernels"
+EXPECTED = yaml.safe_load((FOLDER / "expected.yaml").read_text())
+NODE, SPAN = "node-1", 120
+
+
+def read(story):
+    return json.loads((FOLDER / f"{story}.json").read_text())
+
+
+def as_input(series, *, start):
+    """Return a series for promtool, with a place for every second."""
+    labels = ",".join(f'{name}="{value}"' for name, value in series["metric"].items())
+    samples = {round(at - start): value for at, value in series["values"]}
+    return {"series": f"{{{labels}}}", "values": " ".join(samples.get(second, "_") for second in range(SPAN + 1))}
+
+
+@NEEDS_PROMTOOL
+@pytest.mark.parametrize("story", EXPECTED)
+def test_queries_of_recommended(story, tmp_path):
+    recorded, queries = read(story), all_queries(policy("recommended"))
+    checks = [
+        {
+            "expr": f"count({low} <= max({queries[name]}) <= {high})",
+            "eval_time": f"{SPAN}s",
+            "exp_samples": [{"labels": "{}", "value": 1}],
+        }
+        for name, (low, high) in EXPECTED[story]["queries"].items()
+    ]
+    series = [as_input(one, start=recorded["at"] - SPAN) for one in recorded["series"]]
+    test = {"tests": [{"interval": "1s", "input_series": series, "promql_expr_test": checks}]}
+    (tmp_path / "test.yaml").write_text(yaml.safe_dump(test))
+
+    assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""
+
+
+@pytest.mark.parametrize("story", EXPECTED)
+def test_summaries_of_the_kubelet(story):
+    recorded = read(story)
+    summaries = [*map(decode_summary, recorded["summaries"])]
+    answers = iter(summaries)
+    kubelet = SimpleNamespace(summary=lambda _: (next(answers), 0.0), close=lambda: None)
+    room = Resources({"cpu": 1000, "memory": whole(recorded["node"]["allocatable"]["memory"])})
+    inventory = Inventory(nodes={NODE: make_node(NODE, allocatable=room)})
+    poller = KubeletPoller(kubelet, lambda: {NODE: Endpoint(node=NODE, url="", cores=1)}, timeout=30)
+
+    with closing(KubeletReader(POLICY, poller, lambda: inventory)) as reader:
+        *_, latest = (reader.latest(summary.at) for summary in summaries)
+
+    for name, (low, high) in EXPECTED[story]["kubelet"].items():
+        resource, field = name.split(".")
+        assert low <= getattr(latest.resources[resource], field).newest(NODE) <= high, name
