@@ -1,0 +1,32 @@
+"""Stories on nodes with their own kernel. They run only if that is asked for (`-m kernels`, `make e2e-kernels`)."""
+
+from contextlib import ExitStack
+from pathlib import Path
+
+import pytest
+
+from controlplane.nodes import machine
+from tests.kernels.shop import open_shop
+
+HERE = Path(__file__).parent
+TEST_SECONDS = 2400
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(config, items):
+    ours = [item for item in items if HERE in item.path.parents]
+    if "kernels" not in config.option.markexpr:
+        items[:] = [item for item in items if item not in ours]
+        config.hook.pytest_deselected(items=ours)
+    for item in ours:
+        item.add_marker("kernels")
+        item.add_marker(pytest.mark.timeout(TEST_SECONDS))
+
+
+@pytest.fixture(params=[None, "prometheus", "kubelet"], ids=lambda source: source or "without")
+def start_shop(request):
+    """Starts a `Shop` that ends with the test: once without Bayplan, and once for each source of signals."""
+    if reason := machine.unsupported():
+        pytest.skip(reason)
+    with ExitStack() as stack:
+        yield lambda count=2, **settings: stack.enter_context(open_shop(count, request.param, **settings))
