@@ -1,26 +1,88 @@
-"""The benchmark page is generated from the last two runs."""
+"""Each row is published as it ends, with its commit, and is measured again only if the code has changed."""
 
-from bench import publishing
-from bench.publishing import BenchRun
+import subprocess
+
+import pytest
+
+from bench import __main__ as command
+from bench import commits, publishing, setup
 from bench.results import BenchResult
-
-
-def run(date, figure):
-    hidden = BenchResult(row="cycle", what="a detail", target="≤ 1 s", seen="2 s", met=False)
-    shown = BenchResult(row="cycle", what="a cycle", target="≤ 1 s", seen=figure, met=False, cells=("cycle", figure))
-    return BenchRun({"date": date, "machine": "a machine", "versions": "some"}, [hidden, shown])
 
 
 def test_published_page_is_generated_from_the_data_file():
     assert publishing.PAGE.read_text() == publishing.page(publishing.read())
 
 
-def test_page_shows_the_last_two_runs_without_targets(tmp_path, monkeypatch):
+class _Checkout:
+    """A repository with two rows, which note when they are measured. Those in `failing` end the run."""
+
+    def __init__(self, folder):
+        self.folder, self.measured, self.failing = folder, [], set()
+        self.git("init")
+        self.commit("policies/rule.py", "first")
+
+    def git(self, *arguments):
+        identity = ["-c", "user.name=Test", "-c", "user.email=test@example.invalid"]
+        words = ["git", *identity, *arguments]
+        return subprocess.run(words, cwd=self.folder, check=True, capture_output=True, text=True).stdout.strip()
+
+    def write(self, name, text):
+        (self.folder / name).parent.mkdir(exist_ok=True)
+        (self.folder / name).write_text(text)
+
+    def commit(self, name, text):
+        self.write(name, text)
+        self.git("add", name)
+        self.git("commit", "--message", text)
+        return self.git("rev-parse", "--short=8", "HEAD")
+
+    def measure(self, _stage, wanted):
+        (row,) = wanted
+        if row in self.failing:
+            raise KeyboardInterrupt
+        self.measured.append(row)
+        yield BenchResult(row=row, what="a detail", target="≤ 1 s", seen="2 s", met=False)
+        yield BenchResult(row=row, what=row, target="", seen="", met=None, cells=(row, f"{len(self.measured)} s"))
+
+
+@pytest.fixture
+def checkout(tmp_path, monkeypatch):
+    made = _Checkout(tmp_path)
+    monkeypatch.setattr(commits, "ROOT", tmp_path)
     monkeypatch.setattr(publishing, "DATA", tmp_path / "data.json")
     monkeypatch.setattr(publishing, "PAGE", tmp_path / "page.md")
+    monkeypatch.setattr(setup, "ensure_go_programs", lambda: None)
+    monkeypatch.setattr(command, "GROUPS", ((("filter",), made.measure), (("cycle",), made.measure)))
+    monkeypatch.setattr(command, "ROWS", ("filter", "cycle"))
+    return made
 
-    for date, figure in (("Monday", "4 s"), ("Tuesday", "3 s"), ("Friday", "2 s")):
-        publishing.publish(run(date, figure))
 
-    table = "| measurement | Friday | Tuesday |\n|---|---|---|\n| cycle | 2 s | 3 s |\n\n"
-    assert table in publishing.PAGE.read_text()
+def test_an_interrupted_run_goes_on_with_the_next_row(checkout):
+    first, checkout.failing = commits.measured_commit(), {"cycle"}
+    with pytest.raises(KeyboardInterrupt):
+        command.main([])
+    second, checkout.failing = checkout.commit("docs/page.md", "words"), set()
+
+    command.main([])
+
+    assert checkout.measured == ["filter", "cycle"]
+    assert f"|---|\n| filter | 1 s | {first} |\n| cycle | 2 s | {second} |\n\n" in publishing.PAGE.read_text()
+
+
+def test_rows_are_measured_again_if_they_are_named_or_the_code_has_changed(checkout):
+    command.main([])
+    command.main([])
+    command.main(["cycle"])
+    checkout.commit("policies/rule.py", "second")
+    command.main([])
+
+    assert checkout.measured == ["filter", "cycle", "cycle", "filter", "cycle"]
+
+
+def test_figures_of_uncommitted_code_are_only_printed(checkout, capsys):
+    checkout.write("policies/rule.py", "changed")
+
+    command.main([])
+
+    assert (checkout.measured, publishing.read()) == (["filter", "cycle"], {})
+    assert "not published" in capsys.readouterr().out

@@ -83,9 +83,9 @@ def test_quick_start_enforces_only_in_the_namespace_that_it_labels():
 HEADLINES = {
     "Deployments that may move": r"drawn (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) .*\n"
     r".*others (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) ",
-    "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms \| (\S+) / (\S+) ms",
-    "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) .*? \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
-    "Extender memory": r"extender memory \| (\d+) MiB \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
+    "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
+    "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
+    "Extender memory": r"extender memory \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
     "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB(?s:.*)server with (\S+) nodes and (\S+) ",
     "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3,
     "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",

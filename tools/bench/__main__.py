@@ -1,4 +1,4 @@
-"""Run the named benchmarks, or all of them, and print the results. A full run also writes them to docs/.
+"""Run the named benchmarks, or all whose figures are not of this code. Each is written to docs/ as it ends.
 
 `placements`, `simulated` and `repair` are separate suites with their own options; add --help after the name.
 """
@@ -9,10 +9,11 @@ from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Final
 
-from bench import publishing, results, setup
+from bench import commits, publishing, results, setup
+from bench.publishing import BenchRun
 from bench.repair import report as repair
 from bench.results import BenchResult, machine_facts
-from bench.rows import assess, bind, cycle, drains, explain, extender, page, rules, steering
+from bench.rows import assess, bind, cycle, drains, explain, extender, page, queries, rules, scale, steering
 from bench.setup import BenchEnvironment
 from controlplane.processes import RunSandbox
 
@@ -27,6 +28,8 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("cycle",), cycle.measure),
     (("rules",), rules.measure),
     (("growth",), rules.measure_growth),
+    (("scale",), scale.measure),
+    (("queries",), queries.measure),
     (("explain",), explain.measure),
     (("page",), page.measure),
     (("assess",), assess.measure),
@@ -53,34 +56,36 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument(
         "rows",
         nargs="*",
-        help=f"benchmarks to run: {', '.join(ROWS)} (default: all); or a suite: {_PLACEMENTS}, {_SIMULATED}, {_REPAIR}",
+        help=f"benchmarks to run: {', '.join(ROWS)}; or a suite: {_PLACEMENTS}, {_SIMULATED}, {_REPAIR}",
     )
     parser.add_argument("--seed", type=int, default=1, help="random seed")
     parser.add_argument("--keep", action="store_true", help="keep the log folders")
     given = parser.parse_args(words)
     if unknown := set(given.rows) - set(ROWS):
         parser.error(f"unknown benchmark {', '.join(sorted(unknown))}: expected one of {', '.join(ROWS)}")
-    facts = {"command": f"`make bench`, seed {given.seed}", "date": f"{datetime.now(UTC):%Y-%m-%d %H:%M} UTC"}
-    before = results.load_average()
-    found = list(_measure(frozenset(given.rows or ROWS), seed=given.seed, keep=given.keep))
-    facts |= machine_facts() | {"load average": f"{before} before, {results.load_average()} after"}
-    print(results.table(found))
-    print(results.format_facts(facts))
-    if not given.rows:
-        publishing.publish(publishing.BenchRun(facts, found))
-        print(f"written to {publishing.PAGE}")
+    commit = commits.measured_commit()
+    published = {row for row, run in publishing.read().items() if commit and commits.is_current(run.facts["commit"])}
+    wanted = frozenset(given.rows or set(ROWS) - published)
+    for rows, measure in GROUPS:
+        if due := [row for row in rows if row in wanted]:
+            runs = _measure(measure, due, seed=given.seed, keep=given.keep, commit=commit or "")
+            if commit:
+                publishing.publish(runs, order=ROWS)
+    print(f"{publishing.PAGE} has these figures" if commit else "not published: the code is not that of a commit")
     return 0
 
 
-def _measure(wanted: frozenset[str], *, seed: int, keep: bool) -> Iterator[BenchResult]:
-    programs = setup.ensure_go_programs()
-    for rows, measure in GROUPS:
-        if wanted & {*rows}:
-            print(f"measuring {', '.join(row for row in rows if row in wanted)} …", flush=True)
-            with RunSandbox(keep=keep) as run:
-                if keep:
-                    print(f"logs in {run.folder}", flush=True)
-                yield from measure(BenchEnvironment(run, programs, seed), wanted & {*rows})
+def _measure(measure: Measure, rows: Sequence[str], *, seed: int, keep: bool, commit: str) -> dict[str, BenchRun]:
+    print(f"measuring {', '.join(rows)} …", flush=True)
+    facts = {"commit": commit, "seed": str(seed), "date": f"{datetime.now(UTC):%Y-%m-%d %H:%M} UTC"}
+    programs, before = setup.ensure_go_programs(), results.load_average()
+    with RunSandbox(keep=keep) as run:
+        if keep:
+            print(f"logs in {run.folder}", flush=True)
+        found = [*measure(BenchEnvironment(run, programs, seed), frozenset(rows))]
+    facts |= machine_facts() | {"load average": f"{before} before, {results.load_average()} after"}
+    print(results.table(found), results.format_facts(facts), sep="\n", flush=True)
+    return {row: BenchRun(facts, [one for one in found if one.row == row]) for row in rows}
 
 
 if __name__ == "__main__":

@@ -91,7 +91,7 @@ def _measured_by(name: str) -> str:
         return "served"
     if field.startswith("pod"):
         return "pod"
-    return "workload" if field == "workload" else "node"
+    return "workload" if field in {"workload", "history"} else "node"
 
 
 def draw_busy_value(name: str, _number: int, chance: random.Random) -> float:

@@ -60,6 +60,11 @@ def workload_name(workload: int) -> str:
     return f"service-{workload}"
 
 
+def replica_set_name(workload: int) -> str:
+    """Return the name of a workload's ReplicaSet."""
+    return f"{workload_name(workload)}-{_TEMPLATE_HASH}"
+
+
 def uid(number: int) -> str:
     """Return a pod's UID."""
     return f"{number:08x}-aaaa-4bbb-8ccc-{number:012x}"
@@ -85,7 +90,7 @@ def node(number: int) -> Object:
 def pending_pod(number: int, population: ClusterSize, *, now: float) -> Object:
     """Return a pod that waits for a node."""
     workload = number % population.workloads
-    owner = f"{workload_name(workload)}-{_TEMPLATE_HASH}"
+    owner = replica_set_name(workload)
     labels = {"app": workload_name(workload), "pod-template-hash": _TEMPLATE_HASH, "team": f"{workload % NAMESPACES}"}
     reference = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": owner, "uid": owner, "controller": True}
     return {

@@ -18,6 +18,7 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
     wbufsize = -1  # headers and body in one write
+    content_type = "application/json"
     place: str
     query: dict[str, str]
     body: bytes
@@ -32,10 +33,10 @@ class Handler(BaseHTTPRequestHandler):
         return True
 
     def answer(self, body: bytes | dict[str, Any], *, status: int = HTTPStatus.OK) -> None:
-        """Send one JSON answer."""
+        """Send one answer."""
         raw = body if isinstance(body, bytes) else orjson.dumps(body)
         self.send_response(status)
-        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Type", self.content_type)
         self.send_header("Content-Length", str(len(raw)))
         self.end_headers()
         self.wfile.write(raw)
@@ -68,6 +69,10 @@ class Handler(BaseHTTPRequestHandler):
 
     def do_PATCH(self) -> None:
         """Respond to a PATCH request."""
+        self.respond()
+
+    def do_PUT(self) -> None:
+        """Respond to a PUT request."""
         self.respond()
 
     def do_DELETE(self) -> None:

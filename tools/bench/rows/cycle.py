@@ -72,9 +72,13 @@ profiles:
 
 @dataclass(frozen=True, slots=True)
 class Costs:
-    """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds."""
+    """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds.
+
+    The seconds of each loop's `first` cycle are not among the others.
+    """
 
     steps: list[dict[str, float]] = field(default_factory=list)
+    first: list[float] = field(default_factory=list)
     processor: list[float] = field(default_factory=list)
     resident: list[float] = field(default_factory=list)
     peak: list[float] = field(default_factory=list)
@@ -148,7 +152,7 @@ def _take_turns(
             if dry_run:
                 theirs.runs.append(processor_seconds(dry_run, quiet=True))
         for _ in range(_TURNS):
-            _our_loop(stage, policy, kubeconfig, ours)
+            measure_loop(stage, policy, kubeconfig, ours, interval=_INTERVAL)
             if dry_run:
                 _peer_loop(stage, dry_run, theirs)
     return ours, theirs
@@ -224,8 +228,9 @@ def _draw(name: str, number: int, chance: random.Random) -> float:
     return policies.draw_busy_value(name, number, chance)
 
 
-def _our_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs) -> None:
-    with stage.descheduler(policy, kubeconfig, interval=f"{_INTERVAL:g}s") as service:
+def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs, *, interval: float) -> None:
+    """Add the costs of Bayplan's loop, without its wait for the stub Prometheus."""
+    with stage.descheduler(policy, kubeconfig, interval=f"{interval:g}s") as service:
 
         def read() -> tuple[float, dict[str, float]]:
             seen = setup.scrape(service)
@@ -233,7 +238,7 @@ def _our_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Cos
             waited = requests.get(f"{stage.url('prometheus')}/thinking", timeout=10).json()["seconds"]
             return seen.value(_DONE, result="done"), steps | {"signals": steps.get("signals", 0.0) - waited}
 
-        _sample(read, service.program.pid, costs)
+        _sample(read, service.program.pid, costs, interval=interval)
 
 
 def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
@@ -256,16 +261,18 @@ def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> Non
             count, seconds = (seen.get(f"descheduler_loop_duration_seconds_{part}", 0.0) for part in ("count", "sum"))
             return count, {"loop": seconds}
 
-        _sample(read, program.pid, costs)
+        _sample(read, program.pid, costs, interval=_INTERVAL)
 
 
-def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs: Costs) -> None:
+def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs: Costs, *, interval: float) -> None:
     """Add the costs of a loop's next cycles. `read` returns its count of cycles and its seconds by step so far."""
+    wait_until(lambda: read()[0], "the first cycle", timeout=900, interval=0.25)
+    costs.first.append(sum(read()[1].values()))
     wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=900, interval=0.25)
-    began = time.monotonic() + _INTERVAL / 3  # between cycles, so that each is seen whole and none is disturbed
+    began = time.monotonic() + interval / 3  # between cycles, so that each is seen whole and none is disturbed
     readings: list[tuple[float, dict[str, float], float]] = []
     while len(readings) <= _CYCLES or readings[-1][0] < readings[0][0] + _WARM:  # a cycle may outlast the interval
-        time.sleep(max(0.0, began + len(readings) * _INTERVAL - time.monotonic()))
+        time.sleep(max(0.0, began + len(readings) * interval - time.monotonic()))
         readings.append((*read(), setup.processor_time(pid)))
     for (before, earlier, used_before), (count, steps, used) in pairwise(readings):
         if cycles := count - before:

@@ -3,6 +3,7 @@
 import shutil
 import time
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
@@ -39,9 +40,10 @@ def scrape(
     }
 
 
-def configuration(jobs: Sequence[Mapping[str, Any]], *, interval: str) -> str:
+def configuration(jobs: Sequence[Mapping[str, Any]], *, interval: str, query_log: Path | None = None) -> str:
     """Return a configuration that scrapes these jobs at this interval."""
     pace = {"scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval}
+    pace |= {"query_log_file": str(query_log)} if query_log else {}
     return yaml.safe_dump({"global": pace, "scrape_configs": [dict(job) for job in jobs]}, sort_keys=False)
 
 
@@ -49,7 +51,13 @@ class PrometheusProcess:
     """A Prometheus that scrapes the given jobs; a context manager, ready when entered."""
 
     def __init__(
-        self, run: RunSandbox, jobs: Sequence[Mapping[str, Any]], *, interval: str = "1s", name: str = "prometheus"
+        self,
+        run: RunSandbox,
+        jobs: Sequence[Mapping[str, Any]],
+        *,
+        interval: str = "1s",
+        name: str = "prometheus",
+        query_log: Path | None = None,
     ) -> None:
         self._run = run
         self._name = name
@@ -57,7 +65,7 @@ class PrometheusProcess:
         self.url = f"http://127.0.0.1:{run.port(name)}"
         self._session = requests.Session()
         self._session.trust_env = False
-        self.program = self._program(jobs)
+        self.program = self._program(jobs, query_log)
 
     def __enter__(self) -> Self:
         self.program.__enter__()
@@ -107,8 +115,8 @@ class PrometheusProcess:
         found: list[dict[str, Any]] = answer.json()["data"]["result"]
         return found
 
-    def _program(self, jobs: Sequence[Mapping[str, Any]]) -> Program:
-        file = self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval))
+    def _program(self, jobs: Sequence[Mapping[str, Any]], query_log: Path | None) -> Program:
+        file = self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval, query_log=query_log))
         arguments = [
             find_installed("prometheus"),
             f"--config.file={file}",

@@ -1,0 +1,30 @@
+"""Says which commit a figure belongs to, and whether the code has changed since."""
+
+import subprocess
+from pathlib import Path
+from typing import Final
+
+ROOT: Final = Path(__file__).parents[2]
+# What can change a figure: the shipped code, its dependencies and the benchmarks, but not their pages.
+_MEASURED: Final = (
+    *("bayplan", "descheduler", "extender", "policies", "simulator", "sources", "webhook"),
+    *("uv.lock", "tools/bench", ":!*.md", ":!*.csv"),
+)
+
+
+def measured_commit() -> str | None:
+    """Return the commit that is checked out, or None if code differs from it or this is no Git checkout."""
+    return _git("rev-parse", "--short=8", "HEAD") if _git("status", "--porcelain", "--", *_MEASURED) == "" else None
+
+
+def is_current(commit: str) -> bool:
+    """Return whether a commit has the same code as the one that is checked out."""
+    return _git("diff", "--name-only", commit, "HEAD", "--", *_MEASURED) == ""
+
+
+def _git(*arguments: str) -> str | None:
+    try:
+        done = subprocess.run(["git", *arguments], cwd=ROOT, capture_output=True, text=True, check=True)  # noqa: S607
+    except (OSError, subprocess.CalledProcessError):
+        return None
+    return done.stdout.strip()

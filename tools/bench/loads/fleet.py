@@ -1,0 +1,183 @@
+"""A large cluster in which one node in fifty is hot, and a mock API server with all that the descheduler reads of it.
+
+`python -m bench.loads.fleet --port P --nodes N`. Records, reports and Leases are stored; events are discarded.
+"""
+
+import argparse
+import itertools
+import re
+import threading
+import time
+from collections import defaultdict
+from http import HTTPStatus
+from typing import ClassVar, Final
+
+import orjson
+
+from bench import population
+from bench.loads.kube import KubeHandler, Make, StubCluster, page
+from bench.loads.serving import serve
+from bench.population import ClusterSize
+from controlplane.objects import Object
+from policies.model.document import parse_yaml_document
+from policies.model.presets import preset_text
+
+PODS_PER_NODE: Final = 30
+CORES: Final = 32
+HOT_EVERY: Final = 50
+_EVENTS_PER_POD: Final = 0.002  # a second; 300 at 150,000 pods
+_SUFFIX: Final = "bcdfghjklmnpqrstvwxz2456789"  # the letters that the API server ends a generated name with
+_STORED: Final = ("/apis/bayplan.dev/", "/apis/coordination.k8s.io/")
+
+
+def sizes_of(nodes: int) -> ClusterSize:
+    """Return the size of a cluster with as many workloads as nodes."""
+    return ClusterSize(nodes=nodes, pods=nodes * PODS_PER_NODE, workloads=nodes)
+
+
+def node_of(pod: int) -> int:
+    """Return the number of a pod's node. The replicas of a workload are on different nodes."""
+    return pod // PODS_PER_NODE
+
+
+def is_hot(node: int) -> bool:
+    """Return whether a node is oversubscribed. Their spacing is uneven, so that they hold different workloads."""
+    return node % HOT_EVERY == node // HOT_EVERY % HOT_EVERY
+
+
+def cores_of(pod: int) -> float:
+    """Return a pod's use. On a hot node, one pod takes a quarter of the CPUs and the pods together 97%."""
+    if is_hot(node_of(pod)):
+        return 7.8 if pod % PODS_PER_NODE == node_of(pod) // HOT_EVERY % PODS_PER_NODE else 0.8
+    return 0.15 + node_of(pod) % 10 * 0.05
+
+
+def pods_on(node: int) -> range:
+    """Return the numbers of a node's pods."""
+    return range(node * PODS_PER_NODE, (node + 1) * PODS_PER_NODE)
+
+
+def use_of(node: int) -> float:
+    """Return the share of a node's CPUs that its pods use."""
+    return sum(map(cores_of, pods_on(node))) / CORES
+
+
+def pressure_of(node: int) -> float:
+    """Return a node's CPU pressure."""
+    return 0.3 if is_hot(node) else 0.02
+
+
+def pod_name(number: int, sizes: ClusterSize) -> str:
+    """Return a name from which the preset's queries can tell the workload."""
+    suffix = "".join(_SUFFIX[number // len(_SUFFIX) ** place % len(_SUFFIX)] for place in range(5))
+    return f"{population.replica_set_name(number % sizes.workloads)}-{suffix}"
+
+
+def policy(prometheus: str) -> Object:
+    """Return `recommended`, which only observes."""
+    content: Object = parse_yaml_document(preset_text("recommended"), file="recommended").data
+    content["signals"]["prometheus"]["url"] = prometheus
+    return content
+
+
+class Fleet(StubCluster):
+    """A cluster whose pods stay, and keep reporting their status."""
+
+    def running(self, number: int) -> Object:
+        """Return a pod."""
+        pod = super().running(number)
+        pod["metadata"]["name"] = pod_name(number, self.population)
+        pod["spec"]["nodeName"] = population.node_name(node_of(number))
+        return pod
+
+    def pod_event(self, number: int) -> Object:
+        """Return a change that decisions can see: a pod's container has restarted."""
+        pod = self.running(number * 7 % self.population.pods)
+        pod["status"]["containerStatuses"][0]["restartCount"] = 1
+        return {"type": "MODIFIED", "object": pod}
+
+
+class FleetHandler(KubeHandler):
+    """Serves the descheduler."""
+
+    _objects: ClassVar[defaultdict[str, dict[str, Object]]] = defaultdict(dict)
+    _versions = itertools.count(1)
+    _lock = threading.Lock()
+
+    def respond(self) -> None:
+        """Serve lists and single objects of workloads, and keep what the descheduler writes."""
+        name, sizes = self.place.rpartition("/")[2], self.world.population
+
+        def controller(which: int) -> Make:
+            return lambda number: _controllers(number)[which]
+
+        lists: dict[str, tuple[Make, int]] = {
+            "/api/v1/namespaces": (_namespace, population.NAMESPACES),
+            "/apis/apps/v1/deployments": (controller(0), sizes.workloads),
+            "/apis/apps/v1/replicasets": (controller(1), sizes.workloads),
+        }
+        if "watch" in self.query:
+            super().respond()
+        elif self.place.startswith(_STORED):
+            with self._lock:
+                self._store()
+        elif self.command == "POST":
+            self.answer(orjson.loads(self.body) | {"status": {"allowed": True}}, status=HTTPStatus.CREATED)
+        elif selector := self.query.get("fieldSelector") or self.query.get("labelSelector"):
+            self.answer({"metadata": {"resourceVersion": "0"}, "items": self._selected(name, selector)})
+        elif self.place in lists:
+            self.answer(
+                page(*lists[self.place], start=int(self.query.get("continue", 0)), size=int(self.query["limit"]))
+            )
+        elif self.place.startswith("/api/v1/namespaces/") and "/pods/" in self.place:
+            number = sum(_SUFFIX.index(letter) * len(_SUFFIX) ** place for place, letter in enumerate(name[-5:]))
+            self.answer(self.world.running(number))
+        else:
+            super().respond()
+
+    def _selected(self, kind: str, selector: str) -> list[Object]:
+        """Return the objects of one node or workload, whose number is the first in the selector."""
+        found, sizes = re.search(r"(?:node|service)-(\d+)", selector), self.world.population
+        if found is None:
+            return []
+        number = int(found[1])
+        if kind == "pods":
+            numbers = pods_on(number) if "nodeName" in selector else range(number, sizes.pods, sizes.workloads)
+            return [*map(self.world.running, numbers)]
+        return [population.node(number) if kind == "nodes" else _controllers(number)[kind == "replicasets"]]
+
+    def _store(self) -> None:
+        parts = self.place.split("/")[6:]
+        kept, name = self._objects[parts[0] if parts else self.place], parts[1] if parts[1:] else ""
+        body = orjson.loads(self.body or b"{}")
+        if self.command == "POST":
+            name = body["metadata"]["name"]
+            body["metadata"] |= {"uid": name, "creationTimestamp": population.stamp(time.time())}
+            kept[name] = body
+        elif not name:
+            self.answer({"metadata": {"resourceVersion": "0"}, "items": [*kept.values()]})
+            return
+        elif name not in kept:
+            self.answer({"kind": "Status", "reason": "NotFound", "code": 404}, status=HTTPStatus.NOT_FOUND)
+            return
+        if self.command != "GET":
+            kept[name] |= body | {"metadata": kept[name]["metadata"] | {"resourceVersion": str(next(self._versions))}}
+        self.answer(kept.pop(name) if self.command == "DELETE" else kept[name])
+
+
+def _namespace(number: int) -> Object:
+    return {"metadata": {"name": population.namespace(number)}}
+
+
+def _controllers(number: int) -> tuple[Object, Object]:
+    return population.stored_controllers(number, PODS_PER_NODE)
+
+
+if __name__ == "__main__":
+    _parser = argparse.ArgumentParser(description=__doc__)
+    _parser.add_argument("--port", type=int, required=True)
+    _parser.add_argument("--nodes", type=int, required=True)
+    _given = _parser.parse_args()
+    _sizes = sizes_of(_given.nodes)
+    FleetHandler.world = Fleet(_sizes, rate=_sizes.pods * _EVENTS_PER_POD)
+    serve(FleetHandler, _given.port)
