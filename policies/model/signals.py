@@ -157,7 +157,7 @@ class ResourceSignal(Section):
     )
     cache: Query | None = Field(
         default=None,
-        description="For memory with `nodePer: allocatable`, the bytes of page cache in the node's working set. The "
+        description="For memory with `nodePer: allocatable`, the bytes of page cache in the pods' working set. The "
         "rule `memory` leaves a node that has room without them. Default none.",
     )
     pressure: Query | None = Field(
@@ -243,8 +243,9 @@ class ResourceSignal(Section):
             yield Remark(at=("gate",), message="has no effect: there is no pressure query")
 
     def queries(self) -> dict[str, str]:
-        """Return the queries that are given, by field name."""
-        return {name: query for name in _QUERIES if (query := getattr(self, name)) is not None}
+        """Return the queries that are given and have an effect, by field name."""
+        names = (name for name in _QUERIES if name != "cache" or self.node_per == "allocatable")
+        return {name: query for name in names if (query := getattr(self, name)) is not None}
 
 
 def window_text(window: float) -> str:
@@ -404,9 +405,8 @@ def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remar
                 message=f"nodes have no allocatable {name!r}: {instead}; 'allocatable' works only for "
                 f"{', '.join(_ALLOCATABLE)}",
             )
-    for key, query in (("available", resource.available), ("cache", resource.cache)):
-        if query is not None and resource.node_per != "allocatable":
-            yield Remark(at=(key,), message="requires `nodePer: allocatable`", about=((key,), ("nodePer",)))
+    if resource.available is not None and resource.node_per != "allocatable":
+        yield Remark(at=("available",), message="requires `nodePer: allocatable`", about=(("available",), ("nodePer",)))
 
 
 def _metrics_server_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:

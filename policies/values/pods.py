@@ -251,7 +251,7 @@ class Pod:
     `requests` is the total that kube-scheduler counts, including init containers, sidecars, overhead and one `pods`
     slot. During an in-place resize it is the larger of the desired and allocated amounts. `request_parts` breaks the
     total down, unless there is only one container. `as_created` means that the spec is known not to have changed since
-    admission. `limits` are the pod-level limits of CPU and memory, or else the largest of any main container.
+    admission. `limits` bound the whole pod's CPU and memory; a container without one leaves the pod unbounded.
 
     `local_storage` names the volumes whose data a replacement would not get (emptyDir, hostPath and ephemeral).
     `node_volumes` describes the emptyDir and hostPath volumes among them. `claims` names the PersistentVolumeClaims,

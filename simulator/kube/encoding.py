@@ -177,17 +177,16 @@ def _containers(pod: Pod, first: Raw) -> Raw:
     parts, limits = pod.request_parts, {"limits": _quantities(pod.limits)} if pod.limits.amounts else {}
     if not parts.containers or parts.total() != pod.requests:
         return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))} | limits}]}
-    encoded: list[Raw] = [
+    encoded = [
         {"name": one.name, "image": first["image"], "resources": {"requests": _quantities(one.requests)}}
         for one in parts.containers
     ]
     starting = max((at for at, one in enumerate(parts.containers[:-1], 1) if one.ends), default=0)
-    encoded[starting]["resources"] |= limits
     init = zip(encoded[:starting], parts.containers, strict=False)
     spec = {
         "containers": [first | encoded[starting], *encoded[starting + 1 :]],
         "initContainers": [raw if one.ends else raw | {"restartPolicy": "Always"} for raw, one in init],
-        "resources": {"requests": _quantities(parts.pod_level)} if parts.pod_level.amounts else None,
+        "resources": ({"requests": _quantities(parts.pod_level)} if parts.pod_level.amounts else {}) | limits,
         "overhead": _quantities(parts.overhead),
     }
     return {name: value for name, value in spec.items() if value}

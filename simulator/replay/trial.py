@@ -146,7 +146,7 @@ def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
     resources = {
         name: one.model_copy(update={"cache": None})
         for name, one in signals.resources.items()
-        if one.cache and digests[f"{name}.cache"] not in recording.series
+        if "cache" in one.queries() and digests[f"{name}.cache"] not in recording.series
     }
     changed = signals.model_copy(update={"resources": {**signals.resources, **resources}})
     return policy.model_copy(update={"signals": changed}) if resources else policy

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterable, Mapping
 from copy import copy
 from dataclasses import fields, make_dataclass
-from functools import cache, reduce
+from functools import cache
 from typing import Any, Final
 
 from policies.values.cluster import LISTS_OF
@@ -251,18 +251,22 @@ def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # no
 
 
 def _limits(spec: _Raw) -> Resources:
-    given = [limits for one in spec["containers"] if (limits := (one.get("resources") or _EMPTY).get("limits"))]
+    running = spec["containers"]
+    if init := spec.get("initContainers"):
+        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+    given = [(one.get("resources") or _EMPTY).get("limits") for one in running]
     whole = (spec.get("resources") or _EMPTY).get("limits")
-    return _LIMITS.of(given, whole) if given or whole else NOTHING
+    return _LIMITS.of(given, whole) if whole or (given and all(given)) else NOTHING
 
 
-def _largest_limits(containers: list[_Raw], whole: _Raw | None) -> Resources:
-    largest = reduce(Resources.largest_with, map(resources, containers), NOTHING)
-    amounts = {**largest.amounts, **resources(whole).amounts}
-    return Resources({name: amounts[name] for name in (CPU, MEMORY) if amounts.get(name)})
+def _total_limits(containers: list[_Raw | None], whole: _Raw | None) -> Resources:
+    each, amounts = [*map(resources, containers)], {}
+    for name in (CPU, MEMORY):
+        amounts[name] = resources(whole)[name] or (total(each)[name] if all(one[name] for one in each) else 0)
+    return Resources({name: amount for name, amount in amounts.items() if amount})
 
 
-_LIMITS: Final = DecodeCache(_largest_limits)
+_LIMITS: Final = DecodeCache(_total_limits)
 
 
 def _data_store(spec: _Raw) -> str:

@@ -75,7 +75,7 @@ class Summary:
 
     Times are Unix seconds by the node's clock. `counters` are cumulative seconds, and `averages` are the kubelet's own
     recent rates of the same figures. `working_sets` and `available_memory` are bytes. What is not reported is NaN.
-    `page_cache` is the machine's working set without its anonymous memory, so it includes shared memory and tmpfs.
+    `page_cache` is the pods' working set without their anonymous memory, so it includes shared memory and tmpfs.
     """
 
     node: str
@@ -128,7 +128,7 @@ def decode_summary(raw: Mapping[str, Any]) -> Summary:
         counters=counters,
         averages=averages,
         available_memory=node.memory.available_bytes,
-        page_cache=node.memory.working_set_bytes - _reported(node.memory.rss_bytes),
+        page_cache=together.memory.working_set_bytes - _reported(together.memory.rss_bytes),
     )
 
 

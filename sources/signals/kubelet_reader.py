@@ -308,5 +308,5 @@ def _felt_io_pressure(machine: float, pods: Floats) -> float:
 
     Linux counts an idle program that waits in io_uring as stalled, and a summary does not say whether a disk is busy.
     """
-    always = pods >= _ALWAYS_WAITING
-    return float(np.minimum(machine, np.nansum(pods[~always]))) if always.any() else machine
+    longest = np.nanmax(pods, initial=0.0)
+    return float(np.minimum(machine, np.nansum(pods) - longest)) if longest >= _ALWAYS_WAITING else machine

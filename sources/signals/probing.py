@@ -292,8 +292,9 @@ class _Probing:
             if answer
             else self._empty(query)
         )
-        # An indicator is empty while there is no traffic.
-        return replace(found, warnings=(why,)) if _of_slo(name) and expected else replace(found, trouble=why)
+        # An indicator is empty while there is no traffic, and nodes are measured without their page cache.
+        optional = (_of_slo(name) and expected) or name.endswith(".cache")
+        return replace(found, warnings=(why,)) if optional else replace(found, trouble=why)
 
     def _empty(self, query: str) -> str:
         absent = [one for one in self._sampling.absent(query) if one != query]
@@ -325,7 +326,7 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
     age = float(ages.min()) if ages.size else None
     found = replace(found, matched=len(grid.objects), expected=len(expected), fresh=fresh, age=age)
     gaps = tuple(_gap(found, state, names) for state, names in by_state.items())
-    if not gaps or found.trouble or _of_slo(found.name):
+    if not gaps or found.trouble or _of_slo(found.name) or found.name.endswith(".cache"):
         return replace(found, warnings=gaps)
     least = policy.signals.min_coverage
     if found.kind == "node" and fresh / len(expected) < least:

@@ -352,7 +352,7 @@ class NameResolvers:
         self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
         self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
         summed = (name for name, one in signals.resources.items() if one.node_per == "allocatable")
-        self._summed = {f"{name}.{field}" for name in summed for field in ("node", "age")}
+        self._summed = {f"{name}.{field}" for name in summed for field in ("node", "cache", "age")}
         self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}
 
     def merges(self, name: str) -> bool:
@@ -384,9 +384,10 @@ def _expected(name: str, inventory: Inventory) -> bool:
     """Return whether a query should return series.
 
     An SLO query may return none if the service is idle, and so may a query for pods that have left their nodes, or for
-    moments before Prometheus started. If the inventory does not list pods, they are assumed to exist whenever nodes do.
+    moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are assumed to
+    exist whenever nodes do.
     """
-    if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name):
+    if name.startswith("slo/") or name.endswith((_TRACES, ".cache")) or queries.is_history(name):
         return False
     of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
     return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))

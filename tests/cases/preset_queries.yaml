@@ -56,6 +56,17 @@
     node_pressure_io_waiting_seconds_total{instance="no-disks",job="node"}: 0+15x20
   expect: {'{instance="io-uring"}': 0.03, '{instance="saturated"}': 0.8, '{instance="no-disks"}': 1}
 
+- name: page cache is that of the pods' cgroup, or else the sum of the pods
+  query: [recommended, memory, cache]
+  at: 3m
+  series:
+    container_memory_total_active_file_bytes{node="n1",id="/"}: 900+0x20
+    container_memory_total_active_file_bytes{node="n1",id="/kubepods.slice"}: 500+0x20
+    container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="a"}: 100+0x20
+    container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="a",container="main"}: 100+0x20
+    container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="b"}: 200+0x20
+  expect: {'{node="n1"}': 500, '{node="n2"}': 300}
+
 - name: time without samples is not free of memory pressure
   query: [kubelet-psi, memory, node]
   at: 3m5s

@@ -63,7 +63,6 @@ class Installation:
             used = {
                 "MemTotal": 8 * GI + 100 * 2**20,
                 "Active": 7 * GI * (node == "n1"),
-                "Active_file": 0,
                 "Inactive_anon": 0,
                 "Unevictable": 0,
             }
@@ -73,6 +72,8 @@ class Installation:
             labels = f'cluster="{self}",job="{job}",node="{node}",instance="{job}-{node}"'
             scrapes = _scrapes(self.kubelet, job + node)
             yield from (f"machine_memory_bytes{{{labels}}} {8 * GI} {at:.3f}\n" for at in scrapes)
+            cache = f'container_memory_total_active_file_bytes{{{labels},id="/kubepods"}}'
+            yield from (f"{cache} 0 {at:.3f}\n" for at in scrapes)
             for pod, cores in ((pod, cores) for pod, (place, cores) in PODS.items() if place == node):
                 for metric, cgroup, container, share in self._pod_rows(cores):
                     ids = f'namespace="default",pod="{pod}",id="/{pod}/{cgroup}",container="{container}"'

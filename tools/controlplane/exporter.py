@@ -188,6 +188,7 @@ class SyntheticNodeMetrics:
         kubelet = {"node": name, "job": "kubelet"}
         self.figures.gauge("machine_memory_bytes", _MACHINE_MEMORY, kubelet)
         self.figures.gauge("container_memory_working_set_bytes", use.memory, kubelet | {"id": "/kubepods"})
+        self.figures.gauge("container_memory_total_active_file_bytes", 0.0, kubelet | {"id": "/kubepods"})
         for resource, share in _pressures(use):
             self.figures.counter(f"node_pressure_{resource}_waiting_seconds_total", share, labels)
 
@@ -231,11 +232,7 @@ class SyntheticNodeMetrics:
 
 def memory_gauges(used: float) -> dict[str, float]:
     """Return node_exporter's memory metrics for a large machine with a working set of `used` bytes."""
-    values = {
-        "MemTotal": _MACHINE_MEMORY,
-        "Active": used,
-        **dict.fromkeys(("Active_file", "Inactive_anon", "Unevictable"), 0.0),
-    }
+    values = {"MemTotal": _MACHINE_MEMORY, "Active": used, "Inactive_anon": 0.0, "Unevictable": 0.0}
     return {f"node_memory_{name}_bytes": value for name, value in values.items()}
 
 

@@ -71,9 +71,10 @@ def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
     headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY] + share
     if not above(headroom, analysis.policy.buoyancy.filter_below):
         return None
-    message = (
-        f"{format_quantity(MEMORY, round(cached))} of the working set of {node} is page cache, "
-        "which the kernel frees when pods need the memory"
+    message = f"{format_quantity(MEMORY, round(cached))} of the working set of {node} is page cache, " + (
+        "or shared memory: the kubelet does not say which"
+        if analysis.policy.signals.source == "kubelet"
+        else "which the kernel frees when pods need the memory"
     )
     return Refusal(PAGE_CACHE, message, Scope.NODE)
 

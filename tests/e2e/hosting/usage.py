@@ -159,7 +159,6 @@ class Usage:
                 "pressure_io_waiting_seconds_total": 1,
                 "memory_MemTotal_bytes": memory + _RESERVED,
                 "memory_Active_bytes": sample.memory + _RESERVED / 2,
-                "memory_Active_file_bytes": 0,
                 "memory_Inactive_anon_bytes": 0,
                 "memory_Unevictable_bytes": 0,
             }.items():
@@ -167,6 +166,7 @@ class Usage:
             labels = f'job="kubelet",instance="{address}:10250",node="{node}"'
             yield f"machine_memory_bytes{{{labels}}}", memory + _RESERVED
             yield f'container_memory_working_set_bytes{{{labels},id="/kubepods.slice"}}', sample.memory
+            yield f'container_memory_total_active_file_bytes{{{labels},id="/kubepods.slice"}}', 0
             for stay in sample.pods:
                 row = f'{labels},id="/kubepods.slice/pod{stay.uid}",namespace="{stay.namespace}",pod="{stay.name}"'
                 yield f"container_cpu_usage_seconds_total{{{row}}}", stay.cpu_seconds(at)

@@ -12,6 +12,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase, judge_eviction
 from policies.eviction.rules import analysis
 from policies.eviction.rules.registry import rules_for
+from policies.model.loading import load
 from policies.values.evictions import Landing
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, SignalHistory, Traces
@@ -102,6 +103,12 @@ def test_page_cache_moves_nothing(cache, refusal):
 
     assert (outcome.proposal.refusal and outcome.proposal.refusal.message.partition(",")[0]) == refusal
     assert bool(outcome.victim) == (refusal is None)
+
+
+def test_a_policy_that_measures_memory_as_a_share_does_not_ask_for_cache():
+    text = "preset: recommended\nsignals: {resources: {memory: {node: share, nodePer: null, available: null}}}"
+
+    assert "cache" not in load(text, file="policy.yaml").policy.signals.queries("memory")
 
 
 def with_arrival(share):

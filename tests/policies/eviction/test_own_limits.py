@@ -1,16 +1,19 @@
 """Pods that their own limits hold back."""
 
+from dataclasses import replace
+
 import pytest
 
 from policies.eviction.own_limits import limit_troubles
 from policies.eviction.rules import buoyancy, soft_slo
-from policies.eviction.rules.analysis import analyse_signals, with_pod_use
+from policies.eviction.rules.analysis import analyse_signals, resources_to_query, with_pod_use
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings
+from sources.kube.decode_pods import decode_pod
 from tests.builders import make_pod
 from tests.policies.eviction.rules.breaches import WEB, breached
-from tests.policies.eviction.rules.worlds import Given, make_policy, rails, steady, victims
+from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
 from tests.policies.scoring.histories import make_grid, make_history
 
 LIMITS = Resources({"cpu": 1000, "memory": 48 * 2**20})
@@ -48,6 +51,35 @@ def test_a_pod_that_misses_its_objective_at_its_limit_stays(cores, refused, move
     proposals = soft_slo.propose(given.world())
 
     assert (rails(proposals), victims(proposals)) == (refused, moved)
+
+
+def test_the_use_of_a_limited_pod_is_read_whatever_its_node_lacks():
+    scores = {name: {f"n{number}": steady(score) for number in range(3)} for name, score in (("cpu", 0.7), ("io", 0.8))}
+    given = replace(
+        breached(pods=(make_pod("web-0", node="n0", limits=LIMITS), *WEB[1:]), scores=scores),
+        policy=make_policy("cpu", "io", slos=[make_slo()]),
+    )
+
+    assert resources_to_query(given.world()) == {"cpu", "io"}
+
+
+@pytest.mark.parametrize(
+    ("main", "sidecar", "whole", "limits"),
+    [
+        (None, {"cpu": "100m"}, None, {}),
+        ({"cpu": "1"}, {"cpu": "100m", "memory": "64Mi"}, None, {"cpu": 1100}),
+        (None, {"cpu": "100m"}, {"cpu": "2"}, {"cpu": 2000}),
+    ],
+)
+def test_a_sidecars_limit_is_not_the_pods(main, sidecar, whole, limits):
+    spec = {
+        "containers": [{"name": "main", "resources": {"limits": main}}],
+        "initContainers": [{"name": "proxy", "restartPolicy": "Always", "resources": {"limits": sidecar}}],
+        "resources": {"limits": whole},
+    }
+    metadata = {"namespace": "shop", "name": "web", "uid": "web", "creationTimestamp": "2026-01-01T00:00:00Z"}
+
+    assert decode_pod({"metadata": metadata, "spec": spec}).limits == Resources(limits)
 
 
 @pytest.mark.parametrize(

@@ -60,8 +60,8 @@ def test_usage_and_pressure_have_the_units_of_the_presets(site, seconds):
 
 @pytest.mark.parametrize(
     ("pods", "pressure"),
-    [((0.97, 0.0), 0.0), ((0.97, 0.4), 0.4), ((0.6, 0.6), 0.98)],
-    ids=["one waits in io_uring", "another feels the disk", "none always waits"],
+    [((0.97, 0.0), 0.0), ((0.97, 0.4), 0.4), ((0.6, 0.6), 0.98), ((0.9, 0.85, 0.95), 0.98)],
+    ids=["one waits in io_uring", "another feels the disk", "none always waits", "the disk is saturated"],
 )
 def test_pod_that_always_waits_for_io_counts_only_through_the_others(site, pods, pressure):
     site.n1.machine.stalls = 0.98

@@ -31,7 +31,7 @@ def _of_node(node: int) -> Iterator[_Series]:
     yield f"node_pressure_cpu_waiting_seconds_total{{{own}}}", 0, fleet.pressure_of(node)
     yield f"node_pressure_io_waiting_seconds_total{{{own}}}", 0, 0.01
     yield f'node_disk_io_time_seconds_total{{{own},device="nvme0n1"}}', 0, 0.02
-    for field, size in {"MemTotal": 132, "Active": 4, "Active_file": 3, "Inactive_anon": 20, "Unevictable": 0}.items():
+    for field, size in {"MemTotal": 132, "Active": 4, "Inactive_anon": 20, "Unevictable": 0}.items():
         yield f"node_memory_{field}_bytes{{{own}}}", size * _GIB, 0
 
 
@@ -45,6 +45,7 @@ def _of_kubelet(node: int, sizes: ClusterSize) -> Iterator[_Series]:
         for labels in (f'{named},id="{group}"', f'{named},container="main",id="{group}/{pod:064x}"'):
             yield f"container_cpu_usage_seconds_total{{{labels}}}", 0, fleet.cores_of(pod)
             yield f"container_memory_working_set_bytes{{{labels}}}", _POD_MEMORY, 0
+            yield f"container_memory_total_active_file_bytes{{{labels}}}", _POD_MEMORY / 10, 0
             yield f"container_pressure_io_waiting_seconds_total{{{labels}}}", 0, 0.001
 
 

@@ -95,8 +95,12 @@ signals:  # where values come from
         min by (node, instance) (
         node_memory_MemTotal_bytes{$selector} - node_memory_Active_bytes{$selector}
         - node_memory_Inactive_anon_bytes{$selector} - node_memory_Unevictable_bytes{$selector}) - 100 * 2^20
-      # Files that were read twice count in the working set, although the kernel can free them.
-      cache: min by (node, instance) (node_memory_Active_file_bytes{$selector})
+      # The pods' files that were read twice count in the working set, although the kernel can free them.
+      cache: >-
+        max by (node, instance) (last_over_time(
+        container_memory_total_active_file_bytes{id=~".*/kubepods(.slice)?",$selector}[$rateWindow]))
+        or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
+        container_memory_total_active_file_bytes{container="",pod!="",$selector}[$rateWindow])))
       # The pod's own row or the sum of its containers. The range ends the series of deleted pods early.
       pod: >-
         max by (namespace, pod) (last_over_time(
