@@ -14,7 +14,7 @@ growth:  # four pods hold 1.6 GB of a node of 2 GiB, which has about 130 MB left
   kubelet: {memory.node: [0.93, 0.95], memory.cache: [0, 1.0e+7]}
 
 page-cache:  # 3,000 MiB that were read twice fill a node of 4 GiB
-  queries: {memory.node: [3.7e+9, 3.9e+9], memory.available: [0, 2.0e+8]}
+  queries: {memory.node: [3.7e+9, 3.9e+9], memory.available: [0, 2.0e+8], memory.cache: [3.1e+9, 3.2e+9]}
   kubelet: {memory.node: [0.95, 1], memory.cache: [3.1e+9, 3.2e+9]}
 
 throttled:  # a pod is held at its limit of 0.2 cores, beside a busy neighbour
