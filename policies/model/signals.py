@@ -30,7 +30,7 @@ from policies.model.query_corrections import apply_corrections
 _ALLOCATABLE: Final = ("cpu", "memory", "ephemeral-storage")
 _METRICS_SERVER: Final = ("cpu", "memory")
 DEFAULT_RATE_WINDOW: Final = 60.0  # seconds; the policy or a long scrape interval may override it
-_QUERIES: Final = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
+QUERY_FIELDS: Final = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
 
 
 class BasicAuth(Section):
@@ -244,7 +244,7 @@ class ResourceSignal(Section):
 
     def queries(self) -> dict[str, str]:
         """Return the queries that are given and have an effect, by field name."""
-        names = (name for name in _QUERIES if name != "cache" or self.node_per == "allocatable")
+        names = (name for name in QUERY_FIELDS if name != "cache" or self.node_per == "allocatable")
         return {name: query for name in names if (query := getattr(self, name)) is not None}
 
 
@@ -423,7 +423,7 @@ def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if name not in RESOURCES:
         yield Remark(at=(), message=f"the kubelet does not measure {name!r}, only {', '.join(RESOURCES)}")
         return
-    for field in (*_QUERIES, "node_per", "pod_per"):
+    for field in (*QUERY_FIELDS, "node_per", "pod_per"):
         info = ResourceSignal.model_fields[field]
         key = info.alias or field
         given, expected = getattr(resource, field), RESOURCES[name].get(key, info.default)

@@ -292,8 +292,8 @@ class _Probing:
             if answer
             else self._empty(query)
         )
-        # An indicator is empty while there is no traffic, and nodes are measured without their page cache.
-        optional = (_of_slo(name) and expected) or name.endswith(".cache")
+        # An indicator is empty while there is no traffic.
+        optional = (_of_slo(name) and expected) or queries.is_optional(name)
         return replace(found, warnings=(why,)) if optional else replace(found, trouble=why)
 
     def _empty(self, query: str) -> str:
@@ -326,7 +326,7 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
     age = float(ages.min()) if ages.size else None
     found = replace(found, matched=len(grid.objects), expected=len(expected), fresh=fresh, age=age)
     gaps = tuple(_gap(found, state, names) for state, names in by_state.items())
-    if not gaps or found.trouble or _of_slo(found.name) or found.name.endswith(".cache"):
+    if not gaps or found.trouble or _of_slo(found.name) or queries.is_optional(found.name):
         return replace(found, warnings=gaps)
     least = policy.signals.min_coverage
     if found.kind == "node" and fresh / len(expected) < least:

@@ -387,7 +387,7 @@ def _expected(name: str, inventory: Inventory) -> bool:
     moments before Prometheus started. Page cache is optional. If the inventory does not list pods, they are assumed to
     exist whenever nodes do.
     """
-    if name.startswith("slo/") or name.endswith((_TRACES, ".cache")) or queries.is_history(name):
+    if name.startswith("slo/") or name.endswith(_TRACES) or queries.is_history(name) or queries.is_optional(name):
         return False
     of_pods = name.rpartition(".")[2] in _OF_PODS and inventory.pods is not None
     return bool(inventory.nodes) and (not of_pods or bool(inventory.pods))

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Final, Protocol
 
 from policies.model.policy import Policy, adaptive_queries, rate_window, scrape_interval
-from policies.model.signals import DEFAULT_RATE_WINDOW
+from policies.model.signals import DEFAULT_RATE_WINDOW, QUERY_FIELDS
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span, label_name
 from sources.runtime import Clock
 from sources.signals.grids import NameResolver, align_to_step
@@ -112,6 +112,11 @@ def is_history(name: str) -> bool:
     return name.endswith(".history") and not name.startswith("slo/")
 
 
+def is_optional(name: str) -> bool:
+    """Return whether nodes count as measured without the named query, as they do without their page cache."""
+    return name.endswith(".cache")
+
+
 def age_as_timestamp(name: str, query: str) -> str:
     """Rewrite a query for the age of samples to return their timestamps. Other queries are returned unchanged.
 
@@ -124,8 +129,7 @@ def age_as_timestamp(name: str, query: str) -> str:
 
 def all_queries(policy: Policy) -> dict[str, str]:
     """Return every query of the policy by name."""
-    fields = ("node", "available", "cache", "pressure", "pod", "workload", "history", "age", "pod_age")
-    return resource_queries(policy, fields) | slo_queries(policy)
+    return resource_queries(policy, QUERY_FIELDS) | slo_queries(policy)
 
 
 def selectors(query: str) -> tuple[str, ...]:

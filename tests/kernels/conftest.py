@@ -7,6 +7,7 @@ import pytest
 
 from controlplane.nodes import machine
 from tests.kernels.shop import open_shop
+from tests.on_request import select_on_request
 
 HERE = Path(__file__).parent
 TEST_SECONDS = 2400
@@ -14,13 +15,7 @@ TEST_SECONDS = 2400
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
-    ours = [item for item in items if HERE in item.path.parents]
-    if "kernels" not in config.option.markexpr:
-        items[:] = [item for item in items if item not in ours]
-        config.hook.pytest_deselected(items=ours)
-    for item in ours:
-        item.add_marker("kernels")
-        item.add_marker(pytest.mark.timeout(TEST_SECONDS))
+    select_on_request(config, items, folder=HERE, marker="kernels", seconds=TEST_SECONDS)
 
 
 @pytest.fixture(params=[None, "prometheus", "kubelet"], ids=lambda source: source or "without")

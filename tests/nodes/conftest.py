@@ -10,6 +10,7 @@ from controlplane import configs
 from controlplane.cluster import ControlPlaneOptions
 from controlplane.nodes import machine
 from controlplane.nodes.cluster import real_cluster
+from tests.on_request import select_on_request
 
 HERE = Path(__file__).parent
 TEST_SECONDS = 900
@@ -17,14 +18,7 @@ TEST_SECONDS = 900
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
-    ours = [item for item in items if HERE in item.path.parents]
-    if "nodes" not in config.option.markexpr:
-        items[:] = [item for item in items if item not in ours]
-        config.hook.pytest_deselected(items=ours)
-    for item in ours:
-        item.add_marker("nodes")
-        if item.get_closest_marker("timeout") is None:
-            item.add_marker(pytest.mark.timeout(TEST_SECONDS))
+    select_on_request(config, items, folder=HERE, marker="nodes", seconds=TEST_SECONDS)
 
 
 @pytest.fixture(autouse=True, scope="session")

@@ -11,6 +11,8 @@ from typing import Final
 
 import numpy as np
 
+GROWTH: Final = 10
+_MOST_GROWTH: Final = 12
 _PACKAGES: Final = ("flask", "gunicorn", "numpy", "orjson")
 
 _MET: Final = {True: "yes", False: "**no**", None: ""}
@@ -55,6 +57,20 @@ class BenchResult:
     ratio: str = ""
     remarks: str = ""
     cells: Sequence[str] = ()
+
+
+def growth_result(row: str, what: str, *, few: float, many: float) -> BenchResult:
+    """Return the line that compares a cost on a cluster of `GROWTH` times the size with that on the small one."""
+    seen = f"{many:.4g} ÷ {few:.3g}"
+    return BenchResult(
+        row=row,
+        what=what,
+        target=f"≤ {_MOST_GROWTH}",
+        seen=seen,
+        ratio=f"{many / few:.1f}",
+        met=many <= _MOST_GROWTH * few,
+        cells=(what, f"{seen} = {many / few:.1f}"),
+    )
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ import yaml
 
 from bench import population
 from bench.population import ClusterSize
-from bench.results import BenchResult
+from bench.results import GROWTH, BenchResult, growth_result
 from bench.rows import cycle
 from bench.setup import BenchEnvironment
 from controlplane import objects
@@ -35,8 +35,6 @@ _HOST: Final = "kubernetes.io/hostname"
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _ROUNDS: Final = 5
-_GROWTH: Final = 10
-_MOST_GROWTH: Final = 12
 # The settings that have no default.
 _NEEDED: Final[dict[str, Object]] = {
     "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
@@ -80,20 +78,11 @@ def measure(
 
 def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the row `growth`: the time to propose and choose in one process, on the same nodes with more pods."""
-    large = replace(cycle.SIZES, pods=cycle.SIZES.pods * _GROWTH, workloads=cycle.SIZES.workloads * _GROWTH)
+    large = replace(cycle.SIZES, pods=cycle.SIZES.pods * GROWTH, workloads=cycle.SIZES.workloads * GROWTH)
     clusters = [snapshot(sizes) for sizes in (cycle.SIZES, large)]
     rounds = [[seconds_to_decide(one) for one in clusters] for _ in range(_ROUNDS)]
     few, many = map(median, zip(*rounds, strict=True))
-    what, seen = "all rules, deciding, s: 100,000 ÷ 10,000 pods", f"{many:.3g} ÷ {few:.3g}"
-    yield BenchResult(
-        row="growth",
-        what=what,
-        target=f"≤ {_MOST_GROWTH}",
-        seen=seen,
-        ratio=f"{many / few:.1f}",
-        met=many <= _MOST_GROWTH * few,
-        cells=(what, f"{seen} = {many / few:.1f}"),
-    )
+    yield growth_result("growth", "all rules, deciding, s: 100,000 ÷ 10,000 pods", few=few, many=many)
 
 
 def seconds_to_decide(cluster: Cluster) -> float:

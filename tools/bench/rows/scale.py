@@ -12,14 +12,12 @@ from bench import policies, population
 from bench.loads import fleet
 from bench.policies import StubSeries
 from bench.population import ClusterSize
-from bench.results import BenchResult
+from bench.results import GROWTH, BenchResult, growth_result
 from bench.rows import cycle
 from bench.rows.cycle import Costs
 from bench.setup import BenchEnvironment
 
 NODES: Final = 5_000
-_GROWTH: Final = 10
-_MOST_GROWTH: Final = 12
 _SECONDS: Final = 3
 _MEBIBYTES: Final = 1_536
 _INTERVAL: Final = 15.0  # the preset's
@@ -28,7 +26,7 @@ _GIB: Final = 2**30
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the time of a cycle, the peak of memory, and how both grow."""
-    small, large = (costs_at(stage, nodes) for nodes in (NODES // _GROWTH, NODES))
+    small, large = (costs_at(stage, nodes) for nodes in (NODES // GROWTH, NODES))
     seconds, peak = median(large.cycles), max(large.peak)
     what = "descheduler cycle, 5,000 nodes"
     spread = f"{seconds:.2f} s ({min(large.cycles):.2f} to {max(large.cycles):.2f})"
@@ -47,16 +45,7 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
     target = f"≤ {_MEBIBYTES:,} MiB"
     yield BenchResult(row="scale", what=what, target=target, seen=seen, met=peak <= _MEBIBYTES, cells=(what, seen))
     for name, few, many in (("cycle, s", median(small.cycles), seconds), ("memory, MiB", max(small.peak), peak)):
-        what, seen = f"{name}: 5,000 ÷ 500 nodes", f"{many:.4g} ÷ {few:.3g}"
-        yield BenchResult(
-            row="scale",
-            what=what,
-            target=f"≤ {_MOST_GROWTH}",
-            seen=seen,
-            ratio=f"{many / few:.1f}",
-            met=many <= _MOST_GROWTH * few,
-            cells=(what, f"{seen} = {many / few:.1f}"),
-        )
+        yield growth_result("scale", f"{name}: 5,000 ÷ 500 nodes", few=few, many=many)
 
 
 def costs_at(stage: BenchEnvironment, nodes: int) -> Costs:
