@@ -167,9 +167,7 @@ class OverloadGain:
         return _MeasuredNodes(
             capacity=capacities(nodes, self.resource, context.policy.signals),
             pressure=np.array([self.pressure.get(node.name, 0.0) for node in nodes]),
-            deviation=context.expected.node_deviations(
-                self.resource, [context.expected.residents.get(node.name, ()) for node in nodes]
-            ),
+            deviation=context.expected.resident_deviations(self.resource, [node.name for node in nodes]),
             pods=np.array([len(residents.get(node.name, ())) for node in nodes], np.intp),
         )
 

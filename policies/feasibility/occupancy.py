@@ -5,7 +5,8 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
-from typing import Final, TypeAlias
+from itertools import chain
+from typing import Any, Final, TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -113,7 +114,8 @@ _NO_TERMS: Final[Mapping[PodTerm, AntiAffinityGroup]] = {}
 class PodIndex:
     """Bound pods and their anti-affinity terms, indexed by label so that a lookup need not test every pod."""
 
-    def __init__(self, cluster: Cluster, pods: Iterable[Pod]) -> None:
+    def __init__(self, cluster: Cluster, pods: Iterable[Pod], *, constrained: Iterable[Pod] | None = None) -> None:
+        """Index the pods. `constrained`, if given, must include all of them that have anti-affinity."""
         self._cluster = cluster
         self._groups: dict[object, LabelGroup] = {}
         self._by_label: dict[Label, list[LabelGroup]] = {}
@@ -121,7 +123,7 @@ class PodIndex:
         self._matches: dict[PodTerm, tuple[Pod, ...]] = {}
         self._anti_affinity: dict[Label | None, dict[PodTerm, AntiAffinityGroup]] = {}
         self._unindexed = list(pods)  # until a term is looked up; most pods have none
-        for term, members in _anti_affinity_terms(self._unindexed):
+        for term, members in _anti_affinity_terms(self._unindexed if constrained is None else constrained):
             self._index_term(term, members)
 
     def add(self, pod: Pod) -> None:
@@ -443,7 +445,12 @@ class Occupancy:
     @cached_property
     def crowd(self) -> PodIndex:
         """The index of all pods on known nodes."""
-        return PodIndex(self.cluster, (pod for node in self.rows.row for pod in self.on(node)))
+
+        def with_planned(pods_on: Mapping[Any, Iterable[Pod]]) -> Iterator[Pod]:
+            return chain.from_iterable(one.get(node, ()) for node in self.rows.row for one in (pods_on, self._planned))
+
+        view = self.view
+        return PodIndex(self.cluster, with_planned(view.pods_on), constrained=with_planned(view.constrained_on))
 
     @cached_property
     def attached(self) -> AttachedVolumes:
@@ -489,9 +496,8 @@ class Occupancy:
         """The total requests on each node, for all resources, computed in one pass."""
         used: dict[str, list[int]] = defaultdict(lambda: [0] * len(self.rows.nodes))
         for row, node in enumerate(self.rows.nodes):
-            for pod in self.view.pods_on.get(node.name, ()):
-                for resource, amount in pod.requests.amounts.items():
-                    used[resource][row] += amount
+            for resource, amount in self.view.requested_on.get(node.name, {}).items():
+                used[resource][row] = amount
         return dict(used)
 
     def mask(self, key: Hashable, make: Callable[[], Mask]) -> Mask:

@@ -91,6 +91,7 @@ class ExpectedUse:
     ratios: Mapping[tuple[str, str], float] = field(default_factory=dict)
     replicas: Mapping[str, ReplicaUse] = field(default_factory=dict)
     residents: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    _sums: dict[str, tuple[Sequence[str], Floats]] = field(default_factory=dict, init=False, repr=False, compare=False)
 
     def present(self, pod: Pod, workload: str, resource: str) -> float:
         """Return the use to assume for a pod that has no measurement of its own."""
@@ -109,6 +110,14 @@ class ExpectedUse:
         """Return the deviations of one replica of a workload."""
         table = self.replicas.get(resource, _NO_HISTORY)
         return np.asarray(table.deviations[table.row.get(workload, -1)])
+
+    def resident_deviations(self, resource: str, nodes: Sequence[str]) -> Floats:
+        """Return `node_deviations` of the named nodes' residents. The result is kept, and must not be changed."""
+        known = self._sums.get(resource)
+        if known is None or known[0] != nodes:
+            sums = self.node_deviations(resource, [self.residents.get(node, ()) for node in nodes])
+            known = self._sums[resource] = nodes, sums
+        return known[1]
 
     def node_deviations(self, resource: str, nodes: Sequence[Sequence[str]]) -> Floats:
         """Return a row of deviations for each node, given as the workloads of its pods with one entry per pod."""

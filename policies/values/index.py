@@ -1,7 +1,7 @@
 """Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
 
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property
 from operator import attrgetter
@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar, cast
 
 from policies.values.cluster import Cluster, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
+from policies.values.indexer import index_by, select, summarise
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import Label
 from policies.values.volumes import Claim
@@ -28,7 +29,7 @@ class ClusterIndex:
         self.left_out = left_out or {}
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
-        self._lookups = self._pod_lookups = 0
+        self._lookups = 0
         self._memos: dict[Hashable, Any] = {}
 
     def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
@@ -70,26 +71,13 @@ class ClusterIndex:
         """Return one workload's live pods, without indexing those of other workloads."""
         if ref is None:
             return self.pods_of.get(None, ())
-        pods, refs = self.cluster.pods, self.cluster.workload_of
-        return live_pods(pods[uid] for uid in self._uids_named(ref.name) if refs[uid] == ref and uid in pods)
-
-    def _uids_named(self, workload: str) -> Sequence[str]:
-        """Return the UIDs of a workload's pods.
-
-        The first call scans all pods, because a single lookup is often all that is needed. Later calls use an index.
-        """
-        self._pod_lookups += 1
-        if self._pod_lookups > 1:
-            return self._uids_by_name.get(workload, ())
-        return [uid for uid, ref in self.cluster.workload_of.items() if ref.name == workload]
+        pods = self.cluster.pods
+        namesakes = self._refs_by_name.get(ref.name, {})
+        return live_pods(pods[uid] for uid, one in namesakes.items() if one == ref and uid in pods)
 
     @cached_property
-    def _uids_by_name(self) -> Mapping[str, list[str]]:
-        """Pod UIDs by workload name. A name is faster to hash than a `WorkloadRef`."""
-        found: dict[str, list[str]] = defaultdict(list)
-        for uid, ref in self.cluster.workload_of.items():
-            found[ref.name].append(uid)
-        return found
+    def _refs_by_name(self) -> Mapping[str, Mapping[str, WorkloadRef]]:
+        return index_by(self.cluster.workload_of, workload_name)
 
     @cached_property
     def ready_of(self) -> Mapping[WorkloadRef | None, frozenset[str]]:
@@ -99,18 +87,29 @@ class ClusterIndex:
     @cached_property
     def unready_of(self) -> Mapping[WorkloadRef | None, tuple[Pod, ...]]:
         """The live pods of each workload that are neither Ready nor terminating."""
-        unready = (pod for pod in self._live if not pod.ready and not pod.terminating)
-        return _grouped(unready, lambda pod: self.cluster.workload_of.get(pod.uid))
+        return _grouped(select(self.cluster.pods, _is_unready), lambda pod: self.cluster.workload_of.get(pod.uid))
 
     @cached_property
     def pods_on(self) -> Mapping[str | None, tuple[Pod, ...]]:
         """The pods that occupy each node. Nominated pods are treated as if they were bound."""
-        return _grouped([pod if pod.node else _as_if_bound(pod) for pod in self._live], attrgetter("node"))
+        return _or_none(summarise(self.cluster.pods, occupied_node, _as_if_all_bound))
+
+    @cached_property
+    def requested_on(self) -> Mapping[str, Mapping[str, int]]:
+        """The total requests of `pods_on` each node, by resource."""
+        return summarise(self.cluster.pods, occupied_node, _total_requests)
+
+    @cached_property
+    def constrained_on(self) -> Mapping[str, tuple[Pod, ...]]:
+        """Those of `pods_on` each node that have required affinity, anti-affinity or spread."""
+        return summarise(self.cluster.pods, occupied_node, _constrained)
 
     @cached_property
     def users_of(self) -> Mapping[str, tuple[Pod, ...]]:
         """The live pods that use each PVC, by the PVC's `namespace/name`."""
-        used = ((f"{pod.namespace}/{claim}", pod) for pod in self._live for claim in pod.claims)
+        used = (
+            (f"{pod.namespace}/{claim}", pod) for pod in select(self.cluster.pods, _has_claims) for claim in pod.claims
+        )
         return {claim: tuple(pod for _, pod in uses) for claim, uses in _grouped(used, lambda use: use[0]).items()}
 
     @cached_property
@@ -215,6 +214,50 @@ class ClusterIndex:
 
 def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
     return tuple(sorted(records, key=attrgetter("at", "name")))
+
+
+def bound_node(pod: Pod) -> str | None:
+    """Return the node of a live pod, or None if it has none or has ended."""
+    return None if pod.ended else pod.node
+
+
+def occupied_node(pod: Pod) -> str | None:
+    """Return the node that a pod is bound or nominated to, "" if it waits without one, and None if it has ended."""
+    return None if pod.ended else pod.node or pod.nominated_node or ""
+
+
+def workload_name(ref: WorkloadRef) -> str:
+    """Return a workload's name, which is faster to hash than its reference."""
+    return ref.name
+
+
+def _is_unready(pod: Pod) -> bool:
+    return not (pod.ready or pod.terminating or pod.ended)
+
+
+def _has_claims(pod: Pod) -> bool:
+    return bool(pod.claims) and not pod.ended
+
+
+def _or_none(by_node: Mapping[str, Item]) -> Mapping[str | None, Item]:
+    return {node or None: item for node, item in by_node.items()}
+
+
+def _total_requests(pods: Collection[Pod]) -> Mapping[str, int]:
+    totals: dict[str, int] = {}
+    for pod in pods:
+        for resource, amount in pod.requests.amounts.items():
+            totals[resource] = totals.get(resource, 0) + amount
+    return totals
+
+
+def _constrained(pods: Collection[Pod]) -> tuple[Pod, ...]:
+    found = [pod for pod in pods if (own := pod.constraints).spread or own.anti_affinity or own.affinity]
+    return _as_if_all_bound(found)
+
+
+def _as_if_all_bound(pods: Collection[Pod]) -> tuple[Pod, ...]:
+    return tuple([pod if pod.node else _as_if_bound(pod) for pod in pods])
 
 
 def _as_if_bound(pod: Pod) -> Pod:

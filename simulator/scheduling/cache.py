@@ -6,11 +6,12 @@ It applies API changes and yields the cluster events that may requeue unschedula
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import cached_property
 from typing import Any, Final
 
 import numpy as np
 
-from policies.feasibility.occupancy import Amounts, NodeRows, Occupancy, term_matches_pod
+from policies.feasibility.occupancy import Amounts, NodeRows, Occupancy, PodIndex, term_matches_pod
 from policies.values.cluster import Cluster, Node, Taint
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod, PodTerm
@@ -145,6 +146,11 @@ class SchedulerOccupancy(Occupancy):
     def on(self, node: str) -> Iterator[Pod]:
         """Return the pods on a node."""
         return (info.pod for info in self._residents.get(node, {}).values())
+
+    @cached_property
+    def crowd(self) -> PodIndex:
+        """The index of the pods on known nodes."""
+        return PodIndex(self.cluster, (pod for node in self.rows.row for pod in self.on(node)))
 
     def stays(self, pod: Pod) -> bool:
         """Return whether a pod is counted when other pods' constraints are evaluated."""

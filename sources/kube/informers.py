@@ -15,6 +15,7 @@ from typing import Any, Final, Generic, Protocol, TypeVar
 
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
+from policies.values.indexer import Indexer
 from policies.values.pods import Pod
 from sources.kube.api import (
     ApiError,
@@ -31,7 +32,7 @@ from sources.kube.api import (
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, WatchedKind, path_of, raw_pages
 from sources.kube.refreshing import RefreshTarget, refresh
-from sources.kube.workloads import assemble_cluster, workload_of
+from sources.kube.workloads import WorkloadResolver, assemble_cluster, workload_of
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 
 _LOG = logging.getLogger("sources.kube.watching")
@@ -92,6 +93,8 @@ class Reflector(Generic[T]):
         self._clock = pace.clock
         self._random = random.Random(pace.seed)  # noqa: S311  # spreads reconnections, keeps no secret
         self._values: dict[str, T] = {}
+        self._snapshot: Indexer[T] | None = None
+        self._changes: dict[str, T | None] = {}  # since the snapshot
         self._lock = threading.Lock()
         self._version: str | None = None
         self._path = kind.path
@@ -105,6 +108,13 @@ class Reflector(Generic[T]):
         """Return all cached objects by key."""
         with self._lock:
             return dict(self._values)
+
+    def snapshot(self) -> Indexer[T]:
+        """Return all cached objects by key, with the indexes that were asked of the previous snapshot."""
+        with self._lock:
+            last, changes, self._changes = self._snapshot, self._changes, {}
+            self._snapshot = Indexer(self._values) if last is None else last.updated(changes)
+            return self._snapshot
 
     def get(self, key: str) -> T | None:
         """Return one object."""
@@ -289,16 +299,23 @@ class Reflector(Generic[T]):
         with self._lock:
             before = self._values.get(key)
             self._values[key] = value
-            self.writes += 1
+            self._note(key, value)
         if before is None or before != value:
             self._on_change(before, value)
 
     def _drop(self, key: str) -> None:
         with self._lock:
             before = self._values.pop(key, None)
-            self.writes += 1
+            self._note(key, None)
         if before is not None:
             self._on_change(before, None)
+
+    def _note(self, key: str, value: T | None) -> None:
+        self.writes += 1
+        if self._snapshot is not None:
+            self._changes[key] = value
+            if len(self._changes) > len(self._values):  # starting afresh is then quicker, and bounds the memory
+                self._snapshot, self._changes = None, {}
 
 
 def _version_of(raw: _Raw) -> str | None:
@@ -356,6 +373,7 @@ class ClusterWatch:
         self._one_at_a_time = threading.Lock()
         self._threads: list[threading.Thread] = []
         self._assembled: tuple[object, Cluster] | None = None
+        self._resolver = WorkloadResolver()
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
         self._reflectors = {
@@ -434,8 +452,9 @@ class ClusterWatch:
         state, last = (writes, unreadable, skipped), self._assembled
         if last is not None and last[0] == state:
             return replace(last[1], now=now)
-        self._assembled = last = None  # so that two snapshots of a large cluster are not kept at once
-        found = assemble_cluster(self._stores(), now=now, unreadable=unreadable, skipped=skipped)
+        found = assemble_cluster(
+            self._stores(), now=now, unreadable=unreadable, skipped=skipped, resolver=self._resolver
+        )
         self._assembled = state, found
         return found
 
@@ -449,10 +468,11 @@ class ClusterWatch:
         skipped = {**self.skipped()}
         for name, objects in fresh.skipped.items():
             skipped[name] = {**skipped.get(name, {}), **objects}
-        return assemble_cluster(fresh.stores, now=self.server_time.now(), unreadable=self.troubles(), skipped=skipped)
+        now, unreadable = self.server_time.now(), self.troubles()
+        return assemble_cluster(fresh.stores, now=now, unreadable=unreadable, skipped=skipped, resolver=self._resolver)
 
-    def _stores(self) -> dict[str, dict[str, Any]]:
-        return {name: one.values() for name, one in self._reflectors.items()}
+    def _stores(self) -> dict[str, Indexer[Any]]:
+        return {name: one.snapshot() for name, one in self._reflectors.items()}
 
     def _find(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
         reflector = self._reflectors.get(kind)

@@ -8,10 +8,12 @@ VolumeAttachments.
 
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any, Final
 
 from policies.values import cluster
 from policies.values.cluster import Node, Pdb, WorkloadRef
+from policies.values.indexer import as_indexer, index_by
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import TEMPLATE_HASH
@@ -50,13 +52,14 @@ class RefreshTarget:
 class _PartialList:
     """A request for some of the objects of one kind.
 
-    `covers` selects the cached objects that the response replaces.
+    `covers` selects the cached objects that the response replaces. All of them are `among` those that an index finds.
     """
 
     kind: WatchedKind[Any]
     select: Mapping[str, str]
     covers: Callable[[Any], bool]
     namespace: str | None = None
+    among: Callable[[Mapping[str, Any]], Mapping[str, Any]] = lambda objects: objects
 
     @property
     def path(self) -> str:
@@ -83,11 +86,14 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
     """
     fresh: dict[str, Mapping[str, Any]] = dict(stores)
     skipped: dict[str, dict[str, str]] = {}
+    read: dict[str, dict[str, Any]] = {}
     for part in _parts(fresh, focus):
-        listed = list_kind(api, part.kind, path=part.path, select=part.select)
-        known = fresh.get(part.kind.name, {})
-        fresh[part.kind.name] = {key: one for key, one in known.items() if not part.covers(one)} | listed.values
-        skipped.setdefault(part.kind.name, {}).update(listed.skipped)
+        kind, listed = part.kind.name, list_kind(api, part.kind, path=part.path, select=part.select)
+        known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
+        outdated = dict.fromkeys(key for key, one in known if part.covers(one))
+        fresh[kind] = as_indexer(fresh.get(kind, {})).updated({**outdated, **listed.values})
+        read[kind] |= listed.values
+        skipped.setdefault(kind, {}).update(listed.skipped)
     return Refreshed(stores=fresh, skipped=skipped)
 
 
@@ -114,7 +120,8 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
             yield _PartialList(kind=VOLUME_ATTACHMENTS, select={}, covers=_any)
     if focus.destination is not None:
         select = {"fieldSelector": f"spec.nodeName={focus.destination}"}
-        yield _PartialList(kind=PODS, select=select, covers=_on(focus.destination))
+        covers, among = _on(focus.destination), _group(_node, focus.destination)
+        yield _PartialList(kind=PODS, select=select, covers=covers, among=among)
 
 
 def _has_attach_limits(node: str, stores: Stores) -> bool:
@@ -149,7 +156,8 @@ def _siblings(stores: Stores, pod: Pod) -> _PartialList:
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}
-    return _PartialList(kind=PODS, select=select, covers=_selected(pod.namespace, selector), namespace=pod.namespace)
+    covers, among = _selected(pod.namespace, selector), _group(_namespace, pod.namespace)
+    return _PartialList(kind=PODS, select=select, covers=covers, namespace=pod.namespace, among=among)
 
 
 def sibling_selector(stores: Stores, pod: Pod) -> LabelSelector:
@@ -180,6 +188,18 @@ def _requirement_query(requirement: Requirement) -> str:
             return f"!{key}"
         case _:
             return key
+
+
+def _group(key: Callable[[Pod], str | None], value: str) -> Callable[[Mapping[str, Pod]], Mapping[str, Pod]]:
+    return lambda pods: index_by(pods, key).get(value, {})
+
+
+def _node(pod: Pod) -> str | None:
+    return pod.node
+
+
+def _namespace(pod: Pod) -> str:
+    return pod.namespace
 
 
 def _named(name: str) -> Callable[[Node | CsiNode], bool]:

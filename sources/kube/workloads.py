@@ -5,8 +5,10 @@ reference, so a pod is a replica only if its controller would recreate it.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
+from operator import is_
 from typing import Any, Final
 from urllib.parse import quote
 
@@ -14,6 +16,7 @@ from policies.model.eviction import ScalableOwner
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
+from policies.values.indexer import Indexer, as_indexer, index_by
 from policies.values.pods import Owner, Pod
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT, WATCHED, namesake_of, traits_of
 from sources.kube import api
@@ -25,11 +28,13 @@ from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
 
+_CONTROLLERS: Final = tuple(kind.resource for kind in (*WATCHED, ROLLOUT))
 _GROUPS: Final = (cluster.POD_GROUPS, cluster.COSCHEDULED)
 Stores = Mapping[str, Mapping[str, Any]]
 """Decoded objects by kind and key."""
 Find = Callable[[str, str], Any]
 """Looks up a decoded object by kind and key, returning None if it does not exist."""
+_OwnerKey = tuple[str, str, str]  # namespace, kind and name
 
 # A change in an owner's pods invalidates its cached Scale at once; this bounds the delay for other changes.
 _CACHED_FOR: Final = 60.0
@@ -40,7 +45,12 @@ _OUTAGES: Final = (api.Unreachable, api.Unanswered, api.TooManyRequests, api.Una
 
 
 def assemble_cluster(
-    stores: Stores, *, now: float, unreadable: Mapping[str, str], skipped: Mapping[str, Mapping[str, str]]
+    stores: Stores,
+    *,
+    now: float,
+    unreadable: Mapping[str, str],
+    skipped: Mapping[str, Mapping[str, str]],
+    resolver: "WorkloadResolver | None" = None,
 ) -> Cluster:
     """Build a `Cluster` from `stores`, which holds the decoded objects by kind and key.
 
@@ -52,13 +62,17 @@ def assemble_cluster(
         broken = skipped.get(kind)
         if broken:
             unreadable = {kind: f"malformed: {'; '.join(broken.values())}", **unreadable}
-    workloads = workloads_of(stores)
+    if resolver is None:
+        workloads = workloads_of(stores)
+        refs = Indexer(_replicas(pods.values(), partial(_find, stores), workloads))
+    else:
+        workloads, refs = resolver.resolve(stores)
     return Cluster(
         now=now,
         nodes=stores.get(cluster.NODES, {}),
-        pods=pods,
+        pods=as_indexer(pods),
         workloads=workloads,
-        workload_of=_replicas(pods.values(), stores, workloads),
+        workload_of=refs,
         pdbs=tuple(stores.get(cluster.PDBS, {}).values()),
         claims=stores.get(cluster.CLAIMS, {}),
         volumes=stores.get(cluster.VOLUMES, {}),
@@ -105,12 +119,85 @@ def _by_template_hash(pod: Pod, controller: str) -> WorkloadRef | None:
     return None if name is None else WorkloadRef(DEPLOYMENT.name, pod.namespace, name)
 
 
-def _replicas(pods: Iterable[Pod], stores: Stores, workloads: Mapping[WorkloadRef, Workload]) -> dict[str, WorkloadRef]:
+def _find(stores: Stores, kind: str, key: str) -> Any:  # noqa: ANN401  # an object of that kind
+    return stores.get(kind, {}).get(key)
+
+
+@dataclass(frozen=True, slots=True)
+class _Namespace:
+    """The controllers of one namespace, in the order of `_CONTROLLERS`, and the workloads that follow from them."""
+
+    controllers: Sequence[Mapping[str, PodController] | None]
+    workloads: Mapping[WorkloadRef, Workload]
+
+
+@dataclass(frozen=True, slots=True)
+class _Owned:
+    """The pods of one owner, their namespace, and the workloads that follow from both."""
+
+    pods: Mapping[str, Pod]
+    namespace: _Namespace | None
+    refs: Mapping[str, WorkloadRef]
+
+
+class WorkloadResolver:
+    """Resolves the workloads of one snapshot after another, repeating the work only where objects have changed.
+
+    Owner references stay within a namespace. Threads may share an instance: at worst some work is done twice.
+    """
+
+    def __init__(self) -> None:
+        self._namespaces: Mapping[str, _Namespace] = {}
+        self._last: tuple[Mapping[_OwnerKey, _Owned], Indexer[WorkloadRef]] = {}, Indexer({})
+
+    def resolve(self, stores: Stores) -> tuple[dict[WorkloadRef, Workload], Indexer[WorkloadRef]]:
+        """Return all workloads, and the workload of each pod that its controller would recreate."""
+        namespaces = self._namespaces = self._by_namespace(stores)
+        workloads: dict[WorkloadRef, Workload] = {}
+        for one in namespaces.values():
+            workloads |= one.workloads
+        (earlier, refs), owners = self._last, dict[_OwnerKey, _Owned]()
+        changes: dict[str, WorkloadRef | None] = {}
+        for owner, pods in index_by(stores.get(cluster.PODS, {}), _owner_key).items():
+            known, namespace = earlier.get(owner), namespaces.get(owner[0])
+            if known is None or known.pods is not pods or known.namespace is not namespace:
+                known = _Owned(pods, namespace, _replicas(pods.values(), partial(_find, stores), workloads))
+                changes |= known.refs
+            owners[owner] = known
+        for owner, known in earlier.items():
+            if owners.get(owner) is not known:
+                changes |= {uid: None for uid in known.refs if uid not in changes}
+        self._last = owners, (refs := refs.updated(_differing(changes, refs)))
+        return workloads, refs
+
+    def _by_namespace(self, stores: Stores) -> Mapping[str, _Namespace]:
+        kinds = [index_by(stores.get(kind, {}), _namespace_of) for kind in _CONTROLLERS]
+        found: dict[str, _Namespace] = {}
+        for name in dict.fromkeys(name for kind in kinds for name in kind):
+            known, controllers = self._namespaces.get(name), [kind.get(name) for kind in kinds]
+            if known is None or not all(map(is_, controllers, known.controllers)):
+                own = {kind: some for kind, some in zip(_CONTROLLERS, controllers, strict=True) if some}
+                known = _Namespace(controllers, workloads_of(own))
+            found[name] = known
+        return found
+
+
+def _differing(
+    changes: Mapping[str, WorkloadRef | None], refs: Mapping[str, WorkloadRef]
+) -> dict[str, WorkloadRef | None]:
+    return {uid: ref for uid, ref in changes.items() if ref != refs.get(uid)}
+
+
+def _namespace_of(controller: PodController) -> str:
+    return controller.workload.ref.namespace
+
+
+def _owner_key(pod: Pod) -> _OwnerKey | None:
+    return None if pod.owner is None else (pod.namespace, pod.owner.kind, pod.owner.name)
+
+
+def _replicas(pods: Iterable[Pod], find: Find, workloads: Container[WorkloadRef]) -> dict[str, WorkloadRef]:
     """Return the workload of each pod that its controller would recreate."""
-
-    def find(kind: str, key: str) -> Any:  # noqa: ANN401  # an object of that kind
-        return stores.get(kind, {}).get(key)
-
     known: dict[int, tuple[WorkloadRef, Callable[[Pod], bool]]] = {}  # by owner, which its pods share as one object
     # By owner too: the labels and namespace of a pod that speaks for all pods like it. This spares most pods the test.
     proven: dict[int, tuple[object, str, WorkloadRef]] = {}
@@ -141,8 +228,8 @@ def workloads_of(stores: Stores) -> dict[WorkloadRef, Workload]:
     """
     found: dict[WorkloadRef, Workload] = {}
     below: dict[WorkloadRef, list[Workload]] = {}
-    for kind in (*WATCHED, ROLLOUT):
-        for controller in stores.get(kind.resource, {}).values():
+    for kind in _CONTROLLERS:
+        for controller in stores.get(kind, {}).values():
             ref = _top(controller)
             if ref is controller.workload.ref or ref == controller.workload.ref:
                 found[ref] = controller.workload

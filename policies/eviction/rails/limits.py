@@ -12,7 +12,8 @@ from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope, Urgency
 from policies.values.formatting import format_count, format_duration
-from policies.values.index import ClusterIndex
+from policies.values.index import ClusterIndex, bound_node
+from policies.values.indexer import index_by
 from policies.values.plans import RELIEF, RULE, SWAP
 from policies.values.pods import Phase, Pod
 from policies.values.surges import Cause, SurgePhase
@@ -172,14 +173,17 @@ def _count_pods(limit: Limit, view: ClusterIndex) -> Counter[LimitKey]:
     """Count the live, bound pods under each key of a limit."""
 
     def count() -> Counter[LimitKey]:
-        refs = view.cluster.workload_of
-        return Counter(
-            limit_key(limit, workload=refs.get(pod.uid), namespace=pod.namespace, node=pod.node)
-            for pod in view.cluster.pods.values()
-            if pod.node is not None and not pod.ended
-        )
+        pods = view.cluster.pods
+        if limit.scope == "namespace":
+            return Counter({name: len(group) for name, group in index_by(pods, _namespace_if_bound).items()})
+        counts = Counter[LimitKey]({name: len(group) for name, group in index_by(pods, bound_node).items()})
+        return counts if limit.scope == "node" else Counter({None: counts.total()})
 
     return view.memo((_count_pods, limit.scope), count)
+
+
+def _namespace_if_bound(pod: Pod) -> str | None:
+    return None if bound_node(pod) is None else pod.namespace
 
 
 def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:

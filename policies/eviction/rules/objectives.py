@@ -4,7 +4,6 @@ Series that match no live pod or workload are ignored, because a pod's series li
 """
 
 import math
-from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias, TypeVar
@@ -20,7 +19,9 @@ from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
 from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_kept
 from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.pods import Pod, live_pods
+from policies.values.index import bound_node
+from policies.values.indexer import summarise
+from policies.values.pods import Pod
 from policies.values.signals import Grid, SignalHistory
 
 Key = TypeVar("Key")
@@ -41,15 +42,11 @@ class LiveBoundPods:
     @staticmethod
     def of(cluster: Cluster) -> "LiveBoundPods":
         """Index the bound pods of a cluster that have not ended."""
-        live = [pod for pod in live_pods(cluster.pods.values()) if pod.node is not None]
-        by_node: dict[str, list[Pod]] = defaultdict(list)
-        for pod in live:
-            by_node[pod.node or ""].append(pod)
-        return LiveBoundPods(
-            by_node={node: tuple(pods) for node, pods in by_node.items()},
-            by_name={f"{pod.namespace}/{pod.name}": pod for pod in live},
-            workload_of=cluster.workload_of,
-        )
+        by_name: dict[str, Pod] = {}
+        for named in summarise(cluster.pods, bound_node, _by_name).values():
+            by_name |= named
+        by_node = summarise(cluster.pods, bound_node, tuple)
+        return LiveBoundPods(by_node=by_node, by_name=by_name, workload_of=cluster.workload_of)
 
     def __iter__(self) -> Iterator[Pod]:
         return iter(self.by_name.values())
@@ -61,6 +58,10 @@ class LiveBoundPods:
     def workload(self, pod: Pod) -> WorkloadRef | None:
         """Return a pod's workload, or None for a bare pod."""
         return self.workload_of.get(pod.uid)
+
+
+def _by_name(pods: Iterable[Pod]) -> dict[str, Pod]:
+    return {f"{pod.namespace}/{pod.name}": pod for pod in pods}
 
 
 @dataclass(frozen=True, slots=True)

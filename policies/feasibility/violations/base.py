@@ -69,13 +69,11 @@ def constrained_pods(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
         by_identity: dict[tuple[str, int], list[Pod]] = {}  # siblings share their constraints, which hash slowly
         by_value: dict[object, list[Pod]] = {}
         for node in occupancy.rows.row:
-            for pod in occupancy.view.pods_on.get(node, ()):
-                own = pod.constraints
-                if own.spread or own.anti_affinity or own.affinity:
-                    key = pod.namespace, id(own)
-                    if key not in by_identity:
-                        by_identity[key] = by_value.setdefault((pod.namespace, own), [])
-                    by_identity[key].append(pod)
+            for pod in occupancy.view.constrained_on.get(node, ()):
+                key = pod.namespace, id(pod.constraints)
+                if key not in by_identity:
+                    by_identity[key] = by_value.setdefault((pod.namespace, pod.constraints), [])
+                by_identity[key].append(pod)
         return list(by_value.values())
 
     return occupancy.view.memo(constrained_pods, group)

@@ -7,7 +7,7 @@ from tests.descheduler.cycles import hot
 
 ROOT = Path(__file__).parents[3]
 SHIPPED = ("descheduler", "policies", "sources")
-MOST_FILES = 75
+MOST_FILES = 76
 
 
 def test_an_eviction_enters_few_files():

@@ -1,0 +1,139 @@
+"""Indexes that one snapshot passes on to the next, so that a lookup costs as much as has changed.
+
+The cluster is read again before every eviction, and one pass over 150,000 pods takes a tenth of a second. The functions
+accept any mapping, and scan it unless it is an `Indexer`.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Hashable, Mapping
+from dataclasses import dataclass, field
+from functools import cache, wraps
+from typing import Any, Generic, TypeAlias, TypeVar
+
+Key = TypeVar("Key", bound=Hashable)
+Value = TypeVar("Value")
+Summary = TypeVar("Summary")
+_Groups: TypeAlias = Mapping[Any, Mapping[str, Value]]
+
+
+@dataclass(frozen=True, slots=True)
+class _Index(Generic[Value]):
+    """The groups under one key, and their summaries by function.
+
+    All versions of an index share the summaries, which therefore keep the groups that they were made of.
+    """
+
+    groups: _Groups[Value]
+    summaries: dict[Callable[..., Any], tuple[_Groups[Value], Mapping[Any, Any]]] = field(default_factory=dict)
+
+
+class Indexer(dict[str, Value]):
+    """Immutable objects by name or UID, with every index that has been asked of them. It must not be changed.
+
+    Threads may share one: at worst an index is built twice.
+    """
+
+    __slots__ = ("_indexes",)
+
+    def __init__(self, objects: Mapping[str, Value]) -> None:
+        super().__init__(objects)
+        self._indexes: dict[Callable[[Value], Any], _Index[Value]] = {}
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return Indexer, (dict(self),)
+
+    def updated(self, changes: Mapping[str, Value | None]) -> "Indexer[Value]":
+        """Return a copy with objects added, replaced or, for None, removed. Unchanged groups are shared."""
+        if not changes:
+            return self
+        updated = Indexer(self)
+        for name, value in changes.items():
+            _store(updated, name, value)
+        for key, index in [*self._indexes.items()]:
+            updated._indexes[key] = _Index(_regroup(index.groups, key, self, changes), index.summaries)
+        return updated
+
+    def index(self, key: Callable[[Value], Any]) -> _Index[Value]:
+        """Return the index under a key, building it if there is none yet."""
+        if key not in self._indexes:
+            self._indexes[_lasting(key)] = _Index(_group(self, key))
+        return self._indexes[key]
+
+
+def as_indexer(objects: Mapping[str, Value]) -> Indexer[Value]:
+    """Return the objects as an `Indexer`, which they may already be."""
+    return objects if isinstance(objects, Indexer) else Indexer(objects)
+
+
+def index_by(objects: Mapping[str, Value], key: Callable[[Value], Key | None]) -> Mapping[Key, Mapping[str, Value]]:
+    """Return the objects in groups, without those whose key is None. `key` must depend on nothing but its argument."""
+    return as_indexer(objects).index(key).groups
+
+
+def summarise(
+    objects: Mapping[str, Value], key: Callable[[Value], Key | None], summary: Callable[[Collection[Value]], Summary]
+) -> Mapping[Key, Summary]:
+    """Return a value for each group of `index_by`. `summary` must depend on nothing but its argument."""
+    index = as_indexer(objects).index(key)
+    groups, known = index.summaries.get(summary) or ({}, {})
+    if groups is not index.groups:
+        known = {
+            name: known[name] if groups.get(name) is group else summary(group.values())
+            for name, group in index.groups.items()
+        }
+        index.summaries[_lasting(summary)] = index.groups, known
+    return known
+
+
+def select(objects: Mapping[str, Value], test: Callable[[Value], bool]) -> Collection[Value]:
+    """Return the objects that pass a test, which should be few. `test` must depend on nothing but its argument."""
+    return index_by(objects, _as_key(test)).get(True, {}).values()
+
+
+@cache
+def _as_key(test: Callable[[Value], bool]) -> Callable[[Value], bool | None]:
+    return wraps(_lasting(test))(lambda value: test(value) or None)
+
+
+def _lasting(function: Callable[..., Summary]) -> Callable[..., Summary]:
+    """Refuse a function that is made anew for each call: its indexes would be passed on for ever, and never found."""
+    if "<" in getattr(function, "__qualname__", "<"):
+        raise TypeError(f"expected a function of a module, got {function!r}")
+    return function
+
+
+def _group(objects: Mapping[str, Value], key: Callable[[Value], Any]) -> _Groups[Value]:
+    groups: dict[Any, dict[str, Value]] = defaultdict(dict)
+    for name, value in objects.items():
+        if (found := key(value)) is not None:
+            groups[found][name] = value
+    return dict(groups)
+
+
+def _regroup(
+    groups: _Groups[Value],
+    key: Callable[[Value], Any],
+    before: Mapping[str, Value],
+    changes: Mapping[str, Value | None],
+) -> _Groups[Value]:
+    changed: dict[Any, dict[str, Value]] = {}
+    for name, value in changes.items():
+        old, new = (None if one is None else key(one) for one in (before.get(name), value))
+        for found in {old: None, new: None}:
+            if found is not None:
+                if found not in changed:
+                    changed[found] = dict(groups.get(found, {}))
+                _store(changed[found], name, value if found == new else None)
+    if not changed:
+        return groups
+    regrouped = {**groups, **changed}
+    for found in [found for found, group in changed.items() if not group]:
+        del regrouped[found]
+    return regrouped
+
+
+def _store(objects: dict[str, Value], name: str, value: Value | None) -> None:
+    if value is None:
+        objects.pop(name, None)
+    else:
+        objects[name] = value

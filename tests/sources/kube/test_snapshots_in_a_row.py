@@ -1,0 +1,72 @@
+"""A watch builds each snapshot from the one before, and still shows what a list of the whole cluster shows."""
+
+import random
+import threading
+from dataclasses import replace
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from policies.eviction.rules.objectives import LiveBoundPods
+from policies.values.index import ClusterIndex
+from simulator.clock import ManualClock
+from simulator.kube.objects import merged
+from simulator.kube.server import ApiServer, NonBlockingApi
+from sources.kube.informers import ClusterWatch, WatchSettings
+from sources.kube.listing import list_cluster
+from sources.kube.refreshing import RefreshTarget
+from tests.raw import raw_node, raw_workload
+
+NODES = ("n1", "n2", "n3")
+KINDS = ("pods", "pods", "pods", "replicasets", "deployments")
+PATCHES = {
+    "pods": [
+        {"status": {"phase": "Succeeded"}},
+        {"status": {"conditions": [{"type": "Ready", "status": "False"}]}},
+        {"status": {"nominatedNodeName": "n2"}},
+        {"metadata": {"labels": {"app": "other"}}},
+        {"metadata": {"ownerReferences": None}},
+    ],
+    "replicasets": [{"spec": {"replicas": 7}}, {"metadata": {"ownerReferences": None}}],
+    "deployments": [{"spec": {"replicas": 1}}],
+}
+
+
+def change(server, chance):
+    kind = chance.choice(KINDS)
+    found = server.all(kind)
+    if not found or chance.random() < 0.25:
+        nodes = chance.choices((*NODES, None), k=3)
+        name, namespace = chance.choice([("web", "a"), ("api", "a"), ("db", "b")])
+        server.put(*raw_workload(name, nodes=nodes, namespace=namespace))
+        return
+    raw = chance.choice(found)
+    if chance.random() < 0.3:
+        server.remove(kind, raw["metadata"]["name"], raw["metadata"]["namespace"])
+    else:
+        server.put(merged(raw, chance.choice(PATCHES[kind])))
+
+
+def lookups(cluster):
+    view = ClusterIndex(cluster, ())
+    groups = (view.pods_on, view.unready_of, {ref: view.pods_in(ref) for ref in cluster.workloads})
+    unordered = [{key: {pod.uid: pod for pod in pods} for key, pods in one.items()} for one in groups]
+    return replace(cluster, now=0), unordered, view.requested_on, LiveBoundPods.of(cluster).by_name
+
+
+@given(st.integers(0, 2**32))
+def test_snapshots_equal_lists_whatever_changes_and_is_reread_in_between(seed):
+    chance, clock = random.Random(seed), ManualClock()
+    server = ApiServer(clock)
+    server.put(*map(raw_node, NODES))
+    watch = ClusterWatch(NonBlockingApi(server, "test"), settings=WatchSettings(clock=clock))
+    for _ in range(8):
+        for _ in range(chance.randrange(4)):
+            change(server, chance)
+        watch.step(threading.Event())
+        listed = list_cluster(server)
+
+        assert lookups(watch.snapshot()) == lookups(listed)
+        for pod in [*listed.pods.values()][:1]:
+            target = RefreshTarget(pod=pod, workload=listed.workload_of.get(pod.uid), destination="n2")
+            assert lookups(watch.refreshed(target)) == lookups(listed)
