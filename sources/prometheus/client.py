@@ -10,6 +10,7 @@ import threading
 from collections.abc import Callable, Sequence
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
+from functools import partial
 from pathlib import Path
 from typing import Any, Final, Literal
 from urllib.parse import urlencode
@@ -96,7 +97,7 @@ class PrometheusSource:
             QueryError: the query failed.
         """
         exact = {"time": f"{at:.3f}", "timeout": _duration(self._seconds)}
-        result = self._asked(lambda patience: self._client.custom_query(query, exact, timeout=patience))
+        result = self._asked(query, partial(self._client.custom_query, query, exact))
         return result if isinstance(result, ColumnarSeries) else vector(result)
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
@@ -113,24 +114,22 @@ class PrometheusSource:
             "timeout": _duration(self._seconds),
         }
         start, end = (datetime.fromtimestamp(moment, UTC) for moment in (span.start, span.end))
-        result = self._asked(
-            lambda patience: self._client.custom_query_range(query, start, end, exact["step"], exact, timeout=patience)
-        )
+        result = self._asked(query, partial(self._client.custom_query_range, query, start, end, exact["step"], exact))
         return result if isinstance(result, ColumnarSeries) else matrix(result)
 
     def close(self) -> None:
         """Close every connection."""
         self._session.close()
 
-    def _asked(self, ask: Callable[[Any], object]) -> object:
-        posted = self._session.posts
+    def _asked(self, query: str, ask: Callable[..., object]) -> object:
+        posted = len(query) >= self._session.posts_from
         try:
-            return ask(urllib3.Timeout(total=self._seconds))
+            return ask(timeout=urllib3.Timeout(total=self._seconds))
         except QueryRefused as refusal:
             if posted or refusal.status not in _URL_TOO_LONG:
                 raise
-            self._session.posts = True
-            return self._asked(ask)
+            self._session.posts_from = min(self._session.posts_from, len(query))
+            return self._asked(query, ask)
         except QueryError:
             raise
         except (requests.RequestException, HTTPError, OSError) as problem:
@@ -269,19 +268,20 @@ def _auth(settings: Prometheus) -> AuthBase | None:
 
 
 class _Session(requests.Session):
-    """A session that sends the query in the URL, or in the body of a POST once `posts` is set.
+    """A session that sends the query in the URL, or in the body of a POST if it has `posts_from` characters.
 
     GET comes first because some proxies admit nothing else.
     """
 
-    posts = False
+    posts_from = 32_768
 
     def prepare_request(self, request: requests.Request) -> requests.PreparedRequest:
         # The query is added last, or requests would parse and quote several kilobytes of PromQL three times.
         query, auth = urlencode(request.params), request.auth
+        posts = len(request.params.get("query", "")) >= self.posts_from
         request.params, request.auth = {}, None
         prepared = super().prepare_request(request)
-        if self.posts:
+        if posts:
             prepared.method = "POST"
             prepared.headers["Content-Type"] = "application/x-www-form-urlencoded"
             prepared.prepare_body(query, files=None)

@@ -1,6 +1,7 @@
 """Restrict signal queries to the nodes and pods that a descheduler cycle or `explain` needs."""
 
 import json
+import math
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -25,6 +26,7 @@ from sources.signals.queries import (
     ThreadedQueryRunner,
     age_as_timestamp,
     is_age,
+    is_optional,
     slo_name,
     with_matcher,
 )
@@ -32,7 +34,9 @@ from sources.signals.reader import Inventory
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
-_MOST_OBJECTS: Final = 1_000  # that a cycle selects by name
+_MOST_OBJECTS: Final = 1_000  # that a cycle selects by name; of pods, also twice the number of nodes
+_MANY_NODES: Final = 500  # with more, a query over all pods takes Prometheus seconds
+_SAMPLED_NODES: Final = 50
 _MOST_BATCHES: Final = 8
 _LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request line above 8 KiB
 # Functions of PromQL and MetricsQL whose value at one time depends on where the range query starts.
@@ -67,9 +71,25 @@ def _any_of(names: Iterable[str]) -> str:
     return "|".join(sorted(name.replace(".", "[.]") for name in set(names)))
 
 
-def _pod_pattern(pods: Collection[str]) -> str:
+def sample_nodes(nodes: Mapping[str, Node]) -> Mapping[str, Node]:
+    """Return the nodes that stand for the cluster in checks of pods' series: all, or some of many, evenly spaced."""
+    if len(nodes) < _MANY_NODES:
+        return nodes
+    ready = sorted(name for name, node in nodes.items() if node.ready)
+    return {name: nodes[name] for name in ready[:: max(1, len(ready) // _SAMPLED_NODES)]}
+
+
+def on_sampled_nodes(selector: str, policy: Policy, nodes: Mapping[str, Node]) -> list[str]:
+    """Return a selector restricted to `sample_nodes` by each label that may name a node; nothing if that is all."""
+    if (sample := sample_nodes(nodes)) is nodes:
+        return []
+    quoted = json.dumps(node_pattern(sample.values()))
+    return [with_matcher(selector, f"{label_name(label)}=~{quoted}") for label in policy.signals.node_label]
+
+
+def _pod_pattern(pods: Collection[str], *, most: float = _MOST_NAMES) -> str:
     names = {pod.partition("/")[2] for pod in pods}
-    return _any_of(names) if len(names) <= _MOST_NAMES else f"({_any_of(name.rsplit('-', 1)[0] for name in names)}).*"
+    return _any_of(names) if len(names) <= most else f"({_any_of(name.rsplit('-', 1)[0] for name in names)}).*"
 
 
 def node_pattern(nodes: Iterable[Node]) -> str:
@@ -115,9 +135,11 @@ class NarrowingReader(PrometheusReader):
             {text for name, text in texts.items() if name.startswith("slo/")},
             times[-scope.slo_evaluations :],
         )
-        recent = self._round(query_texts, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
+        needed = {name: query for name, query in query_texts.items() if not is_optional(name)}
+        recent = self._round(needed, last, lambda text: self._over(last if text in of_slos else last[-1:])(text))
 
-        wanted = _by_query(scope.undecided(self._history(recent, workloads=False)), recent.tables)
+        undecided = scope.undecided(self._history(recent, workloads=False))
+        wanted = _by_query(undecided, recent.tables)
         for name, node in islice(_witnesses(recent), 1):
             wanted[name] = wanted.get(name, frozenset()) | {node}
         run: dict[str, RunQuery] = {}
@@ -136,11 +158,38 @@ class NarrowingReader(PrometheusReader):
             if name not in failed
         }
         errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
-        return QueryRound(texts=query_texts, tables=tables, errors=errors | failed, times=times)
+        found = QueryRound(texts=dict(needed), tables=tables, errors=errors | failed, times=times)
+        for name in query_texts.keys() - needed.keys():
+            resource = name.rpartition(".")[0]
+            measured = tables[f"{resource}.node"].objects if f"{resource}.node" in tables else ()
+            if nodes := undecided.resources.get(resource, frozenset()).intersection(measured):
+                self._add_newest(found, name, query_texts[name], nodes)
+            else:
+                self._troubles.tell(name, None)
+        return found
+
+    def _add_newest(self, found: QueryRound, name: str, query: str, nodes: Collection[str]) -> None:
+        """Add a query's newest values for some nodes to a round."""
+        last = found.times[-1:]
+        newest = self._round({name: query}, last, self._only(name, nodes, self._over(last)))
+        found.texts[name] = query
+        found.errors.update(newest.errors)
+        if name in newest.tables:
+            found.tables[name] = _extended(newest.tables[name], None, (), columns=len(found.times))
+
+    def _sample(self, selector: str) -> Sequence[str]:
+        return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
+
+    def _selected(self, name: str, selector: str) -> str:
+        inventory = self._inventory()
+        if len(inventory.nodes) < _MANY_NODES or not isinstance(inventory.pods, Collection):
+            return selector
+        selection = _Selection(self._policy, inventory, name, inventory.pods)
+        return selection.by_name(selector) if selection.kind == "pod" and selection.possible else selector
 
     def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
-        pods = self._inventory().pods
-        if not (self._large and texts and isinstance(pods, Collection) and 0 < len(pods) <= _MOST_OBJECTS):
+        pods, most = self._inventory().pods, _most_pods(self._inventory())
+        if not (self._large and texts and isinstance(pods, Collection) and 0 < len(pods) <= most):
             return super()._read_pods(texts, at)
         whole = self._at(at)
         narrowed = self._only(next(iter(texts)), pods, whole)
@@ -167,9 +216,13 @@ class NarrowingReader(PrometheusReader):
         return len(self._inventory().nodes) >= _FEWEST_NODES
 
     def _only(self, name: str, objects: Collection[str], ask: RunQuery) -> RunQuery:
-        """Return a function that runs the named query, restricted to `objects` where possible."""
-        selection = _Selection(self._policy, self._inventory(), name, objects)
-        return partial(selection.ask_in_batches, ask=ask) if selection.possible else ask
+        return only_for(objects, ask, name=name, policy=self._policy, inventory=self._inventory())
+
+
+def only_for(objects: Collection[str], ask: RunQuery, *, name: str, policy: Policy, inventory: Inventory) -> RunQuery:
+    """Return a function that runs the named query, restricted to `objects` where possible."""
+    selection = _Selection(policy, inventory, name, objects)
+    return partial(selection.ask_in_batches, ask=ask) if selection.possible else ask
 
 
 class _Selection:
@@ -177,28 +230,44 @@ class _Selection:
 
     def __init__(self, policy: Policy, inventory: Inventory, name: str, objects: Collection[str]) -> None:
         resolver = NameResolvers(policy, inventory).of(name)
-        self._kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
+        self.kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
+        self._most = _MOST_OBJECTS if self.kind == "node" else _most_pods(inventory)
         self._labels = [one for one in resolver.labels if one not in policy.signals.namespace_label]
 
     @property
     def possible(self) -> bool:
-        return self._kind != "workload" and len(self._objects) <= _MOST_OBJECTS
+        return self.kind != "workload" and len(self._objects) <= self._most
 
     def narrow(self, query: str) -> str:
         """Return one restricted query, however long it is."""
-        return query if self._kind == "workload" else narrow(query, self._labels, self._pattern(self._objects))
+        return query if self.kind == "workload" else narrow(query, self._labels, self._pattern(self._objects))
+
+    def by_name(self, query: str) -> str:
+        """Return one query that names every object, which Prometheus answers from its index."""
+        exact = self._pattern(self._objects) if self.kind == "node" else _pod_pattern(self._objects, most=math.inf)
+        return narrow(query, self._labels, exact)
 
     def ask_in_batches(self, query: str, ask: RunQuery) -> Sequence[Series]:
-        """Run restricted queries that fit in a URL, or else the whole query."""
+        """Run restricted queries that fit in a URL, or else the whole query.
+
+        With many nodes each request is costly and the whole query may time out, so one long query is tried first.
+        """
+        if self.possible and len(self._nodes) >= _MANY_NODES and _preserved(query, frozenset(self._labels)):
+            with suppress(QueryRefused):
+                return ask(self.by_name(query))
         if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
             with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
                 return _distinct(map(ask, texts))
         return ask(query)
 
     def _pattern(self, names: Collection[str]) -> str:
-        if self._kind == "node":
+        if self.kind == "node":
             return node_pattern(self._nodes[one] for one in names if one in self._nodes)
         return _pod_pattern(names)
+
+
+def _most_pods(inventory: Inventory) -> int:
+    return max(_MOST_OBJECTS, 2 * len(inventory.nodes))
 
 
 def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:

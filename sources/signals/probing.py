@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final
 
 import numpy as np
@@ -23,13 +24,14 @@ from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from sources.kube.api import KubeApi
 from sources.kubelet.client import SUMMARY_PATH
-from sources.prometheus.responses import QueryError, QueryRefused
+from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut
 from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
+from sources.signals.narrowing import NarrowingReader, on_sampled_nodes, only_for, sample_nodes
 from sources.signals.opening import open_signals
-from sources.signals.prometheus_reader import NameResolvers, PrometheusReader, QuerySource, clock_skew
+from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
 from sources.signals.queries import RESOLUTION, ScrapeIntervals, ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
 
@@ -37,6 +39,8 @@ _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
 NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan judges their nodes by use"
 _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are chosen only by their use"
+_NEED_RULES: Final = 1_000  # nodes
+_USE_RULES: Final = "; a cluster of this size needs recording rules (docs/large-clusters.md)"
 _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh sample", Freshness.NAN: "no number"}
 
 
@@ -47,6 +51,8 @@ class Targets:
     `expected` is keyed by `node`, `pod`, `workload`, and the query name of each SLO. Nothing is expected of the nodes
     in `left_out`, nor of their pods. `by_node` has, under the same keys, the names that each node contributes. It holds
     no pods, because sending 150,000 of them to the probing process takes seconds and 60 MiB.
+
+    If there is a `sample` of pods, queries for the use of pods are checked for those alone.
     """
 
     at: float
@@ -54,6 +60,7 @@ class Targets:
     expected: Mapping[str, Collection[str]] = field(default_factory=dict)
     left_out: Mapping[str, str] = field(default_factory=dict)
     by_node: Mapping[str, Mapping[str | None, Collection[str]]] = field(default_factory=dict)
+    sample: Collection[str] = ()
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
@@ -72,6 +79,15 @@ class Targets:
             return self
         left_out = left_out_nodes(self.inventory.nodes, policy, measured=nodes_with_series(history))
         return self if left_out == self.left_out or not self.expected else self._without(left_out)
+
+    def sampled(self) -> "Targets":
+        """Return the targets with a sample of the pods if a query for all of them might time out."""
+        nodes, pods = sample_nodes(self.inventory.nodes), self.by_node.get("pod", {})
+        some = {node: names for node, names in pods.items() if node in nodes}
+        if nodes is self.inventory.nodes or not some:
+            return self
+        sample = {name for names in some.values() for name in names}
+        return replace(self, by_node={**self.by_node, "pod": some}, sample=sample)._without(self.left_out)  # noqa: SLF001
 
     def _without(self, left_out: Mapping[str, str]) -> "Targets":
         ready = {name for name, node in self.inventory.nodes.items() if node.ready and name not in left_out}
@@ -192,11 +208,13 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
         lost = f"Prometheus refuses queries: {problem}" if isinstance(problem, QueryRefused) else str(problem)
         return Report(policy=policy, probes=failed, lost=lost)
     skew = clock_skew(source.dated, at=targets.at, began=began)
-    sampling = ScrapeIntervals(policy, source, clock, also=written.values())
+    sample = partial(on_sampled_nodes, policy=policy, nodes=targets.inventory.nodes)
+    sampling = ScrapeIntervals(policy, source, clock, also=written.values(), sample=sample)
     policy = with_rate_windows(policy, sampling.windows(targets.at))
-    probes, targets = _Probing(policy, source, targets, sampling).run()
+    probes, targets = _Probing(policy, source, targets.sampled(), sampling).run()
     with closing(ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=clock)) as asker:
-        reader = PrometheusReader(policy, source, lambda: targets.inventory, asker=asker)
+        inventory = replace(targets.inventory, pods=targets.sample or targets.inventory.pods)
+        reader = NarrowingReader(policy, source, lambda: inventory, asker=asker)
         # These queries are expensive, and one resource shows whether several clusters are mixed.
         mixed = reader.clusters(list(policy.signals.resources)[:1], targets.at)
     return _report(policy, targets, probes, troubles=(skew, mixed))
@@ -277,7 +295,10 @@ class _Probing:
             window=min(map(seconds, fixed_ranges(query)), default=None),
         )
         try:
-            answer = self._source.instant(queries.age_as_timestamp(name, query), self._targets.at)
+            answer = self._run(name, queries.age_as_timestamp(name, query))
+        except SourceTimedOut as problem:
+            large = resolver.what != "pod" and len(self._targets.inventory.nodes) >= _NEED_RULES
+            return replace(found, trouble=f"{problem}{_USE_RULES if large else ''}")
         except QueryError as problem:
             return replace(found, trouble=str(problem))
         table = tabulate(answer, resolver, times, merge=self._namings.merges(name))
@@ -295,6 +316,16 @@ class _Probing:
         # An indicator is empty while there is no traffic.
         optional = (_of_slo(name) and expected) or queries.is_optional(name)
         return replace(found, warnings=(why,)) if optional else replace(found, trouble=why)
+
+    def _run(self, name: str, query: str) -> Sequence[Series]:
+        targets = self._targets
+
+        def ask(text: str) -> Sequence[Series]:
+            return self._source.instant(text, targets.at)
+
+        if not targets.sample or _of_slo(name) or self._namings.of(name).what != "pod":
+            return ask(query)
+        return only_for(targets.sample, ask, name=name, policy=self._policy, inventory=targets.inventory)(query)
 
     def _empty(self, query: str) -> str:
         absent = [one for one in self._sampling.absent(query) if one != query]

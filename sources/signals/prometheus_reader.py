@@ -102,7 +102,7 @@ class PrometheusReader:
         self._clock = clock or SystemClock()
         self._asker = asker or ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=self._clock)
         self._troubles = QueryErrorLog()
-        self._sampling = ScrapeIntervals(policy, source, self._clock)
+        self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample)
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
         self._caches: defaultdict[str, HistoryCache] = defaultdict(HistoryCache)
@@ -149,6 +149,14 @@ class PrometheusReader:
         query = self._policy.signals.queries(resource).get("pod")
         return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
 
+    def _sample(self, selector: str) -> Sequence[str]:  # noqa: ARG002  # for subclasses
+        """Return narrower selectors to try first when the scrape interval is measured."""
+        return ()
+
+    def _selected(self, name: str, selector: str) -> str:  # noqa: ARG002  # for subclasses
+        """Return an expression for at least those series of a query's selector that the inventory has objects for."""
+        return selector
+
     def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
         return self._range(texts, at, span)
 
@@ -186,7 +194,9 @@ class PrometheusReader:
         """Describe the first node or pod that has series from several clusters, or return None if there is none."""
         namings = self._resolvers()
         texts = {
-            f"{name} {one}": duplicate_objects_query(one, namings.of(name).labels, by=CLUSTER_LABELS)
+            f"{name} {one}": duplicate_objects_query(
+                self._selected(name, one), namings.of(name).labels, by=CLUSTER_LABELS
+            )
             for resource in resources
             for name, query in queries.resource_queries(self._policy, _SUMMED, resource=resource).items()
             for one in selectors(query)

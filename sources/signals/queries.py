@@ -10,6 +10,7 @@ import re
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final, Protocol
 
@@ -65,6 +66,7 @@ _LOOK_BACK: Final = 600.0
 RESOLUTION: Final = 5.0  # shorter scrape intervals are measured as 5 s
 _REMEASURE_AFTER: Final = 600.0  # scrape intervals change with an upgrade, if ever
 _MEASURE_WORKERS: Final = 8
+_MEASURE_WORKERS_IF_LARGE: Final = 2
 _MEASURE_RETRY_AFTER: Final = 60.0  # before repeating a measurement that failed or is in doubt
 _DOUBTFUL_INTERVAL: Final = _LOOK_BACK / 4  # above it there are so few samples that outages could explain them
 
@@ -293,10 +295,19 @@ class ScrapeIntervals:
     are none, no requests are sent.
 
     Intervals are derived from sample timestamps, which every PromQL server provides. Only Prometheus itself exposes its
-    targets and configuration.
+    targets and configuration. In a large cluster, `sample` returns narrower selectors to try first.
     """
 
-    def __init__(self, policy: Policy, source: SampleSource, clock: Clock, *, also: Iterable[str] = ()) -> None:
+    def __init__(
+        self,
+        policy: Policy,
+        source: SampleSource,
+        clock: Clock,
+        *,
+        also: Iterable[str] = (),
+        sample: Callable[[str], Sequence[str]] = lambda _: (),
+    ) -> None:
+        self._sample = sample
         self._source = source
         self._clock = clock
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
@@ -325,8 +336,12 @@ class ScrapeIntervals:
         return [one for one in selectors(query) if self._absent.get(one)]
 
     def _measure(self, due: Sequence[str], at: float) -> None:
-        """Measure the selectors' scrape intervals, in parallel because this blocks the reading of signals."""
-        with ThreadPoolExecutor(_MEASURE_WORKERS, thread_name_prefix="sampling") as pool:
+        """Measure the selectors' scrape intervals, in parallel because this blocks the reading of signals.
+
+        In a large cluster, many queries at once would make each other time out.
+        """
+        workers = _MEASURE_WORKERS_IF_LARGE if self._sample(due[0]) else _MEASURE_WORKERS
+        with ThreadPoolExecutor(workers, thread_name_prefix="sampling") as pool:
             answers = dict(zip(due, pool.map(lambda one: self._of_jobs(one, at), due), strict=True))
         now = self._clock.monotonic()
         for selector, found in answers.items():
@@ -356,7 +371,7 @@ class ScrapeIntervals:
         """
         first = []
         try:
-            first = [one.labels for one in self._source.instant(f"topk by (job) (1, {selector})", at)]
+            first = self._one_of_each_job(selector, at)
             self._absent[selector] = not first
             found = self._shortest_by_job(first, at)
             rare = [one for one in first if "instance" in one and _is_rare(found[one.get("job", "")])]
@@ -369,6 +384,16 @@ class ScrapeIntervals:
             # A dialect's keyword that was mistaken for a metric is rejected at once, and has no samples.
             return {} if misread and not first else problem
         return found
+
+    def _one_of_each_job(self, selector: str, at: float) -> list[Mapping[str, str]]:
+        def ask(one: str) -> list[Mapping[str, str]]:
+            return [series.labels for series in self._source.instant(f"topk by (job) (1, {one})", at)]
+
+        for narrower in self._sample(selector):
+            with suppress(QueryRefused):
+                if found := ask(narrower):
+                    return found
+        return ask(selector)
 
     def _shortest_by_job(self, series: Sequence[Mapping[str, str]], at: float) -> dict[str, float | None]:
         found: dict[str, float | None] = dict.fromkeys(one.get("job", "") for one in series)

@@ -64,6 +64,17 @@ def test_a_query_too_long_for_a_url_is_posted_once(server, source):
     ]
 
 
+def test_a_proxy_that_refuses_a_long_query_still_gets_short_ones_by_get(server, source):
+    server.script(INSTANT, Reply(status=414), Reply(status=403), Reply(status=403), Reply(body=success(one())))
+
+    for length in (10_000, 100_000):
+        with pytest.raises(QueryRefused):
+            source.instant("up" + " " * length, AT)
+
+    assert len(source.instant("up", AT)) == 1
+    assert [it.method for it in server.asked] == ["GET", "POST", "POST", "GET"]
+
+
 def test_label_names_with_dots_are_quoted_wherever_they_are_written():
     labels = Signals.model_validate({"nodeLabel": ["k8s.node.name"]}).node_label
 

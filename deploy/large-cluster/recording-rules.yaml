@@ -1,0 +1,72 @@
+# The costly queries of the preset recommended, computed once for all replicas. See docs/large-clusters.md.
+# A timestamp is recorded only after its value, so a value never looks fresher than it is.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: bayplan-signals
+  namespace: bayplan-system
+spec:
+  groups:
+  - name: bayplan-cpu
+    interval: 30s
+    rules:
+    - record: bayplan:node_cpu:ratio
+      expr: >-
+        1 - max by (node, instance) (
+        avg by (node, instance) (sum without (mode) (
+        rate(node_cpu_seconds_total{mode=~"idle|iowait"}[1m])))
+        or label_replace(avg by (node, instance) (sum without (mode) (
+        deriv(node_cpu_seconds_total{mode=~"idle|iowait"}[1m]))), "of", "slope", "", ""))
+    - record: bayplan:node_cpu:timestamp
+      expr: >-
+        min by (node, instance) (
+        label_replace(max by (node, instance) (max_over_time(timestamp(
+        node_cpu_seconds_total{cpu="0",mode="idle"})[5m:15s])), "of", "use", "", "")
+        or label_replace(max by (node, instance) (max_over_time(timestamp(
+        node_pressure_cpu_waiting_seconds_total)[5m:15s])), "of", "pressure", "", ""))
+        and on () (timestamp(bayplan:node_cpu:ratio) == time())
+  - name: bayplan-memory
+    interval: 30s
+    rules:
+    - record: bayplan:node_memory:bytes
+      expr: >-
+        max by (node, instance) (last_over_time(
+        container_memory_working_set_bytes{id=~".*/kubepods(.slice)?"}[1m]))
+        or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
+        container_memory_working_set_bytes{container="",pod!=""}[1m]))
+        or sum by (node, instance, namespace, pod) (max by (node, instance, namespace, pod, container) (last_over_time(
+        container_memory_working_set_bytes{container!="",container!="POD",pod!=""}[1m]))))
+    - record: bayplan:node_memory:timestamp
+      expr: >-
+        max by (node, instance) (max_over_time(timestamp(machine_memory_bytes)[5m:15s]))
+        and on () (timestamp(bayplan:node_memory:bytes) == time())
+  - name: bayplan-workloads-and-cache
+    interval: 1m
+    rules:
+    - record: bayplan:node_cache:bytes
+      expr: >-
+        max by (node, instance) (last_over_time(
+        container_memory_total_active_file_bytes{id=~".*/kubepods(.slice)?"}[1m]))
+        or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
+        container_memory_total_active_file_bytes{container="",pod!=""}[1m])))
+    - record: bayplan:workload_cpu:sum
+      expr: >-
+        sum by (namespace, workload) (label_replace(label_replace(
+        max by (namespace, pod) (
+        rate(container_cpu_usage_seconds_total{container="",pod!=""}[1m])
+        or sum by (namespace, pod) (max by (namespace, pod, container) (
+        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!=""}[1m])))),
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
+  - name: bayplan-history
+    interval: 4m  # read every five minutes, which is also how far Prometheus looks back for a sample
+    rules:
+    - record: bayplan:workload_cpu:avg
+      expr: >-
+        avg by (namespace, workload) (label_replace(label_replace(
+        max by (namespace, pod) (
+        rate(container_cpu_usage_seconds_total{container="",pod!=""}[1m])
+        or sum by (namespace, pod) (max by (namespace, pod, container) (
+        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!=""}[1m])))),
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))

@@ -1,0 +1,118 @@
+"""With many nodes, no query of a cycle or of a probe makes Prometheus read the series of all pods."""
+
+import re
+from contextlib import closing
+
+import pytest
+
+from policies.values.signals import Undecided
+from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
+from sources.signals.narrowing import NarrowingReader
+from sources.signals.probing import Targets, probe_prometheus
+from sources.signals.queries import selectors
+from sources.signals.reader import HistoryScope, Inventory
+from tests.builders import NOW, make_node, make_pod
+from tests.policies.test_presets import policy
+
+NODES = {f"n{number}": make_node(f"n{number}") for number in range(1_000)}
+POLICY = policy("recommended")
+
+
+class Source:
+    """Has a series for each pod that a query names, and calls `fail` with every query."""
+
+    dated = None
+
+    def __init__(self, fail=lambda _: None):
+        self.asked, self._fail = [], fail
+
+    def instant(self, query, at):
+        """Answer at one moment."""
+        self.asked.append(query)
+        self._fail(query)
+        if "max by (node, instance) (last_over_time( container_memory_working" in query:
+            return [Series({"node": "n7"}, [at], [0.5])]
+        named = re.search(r'\{pod=~"([^"]*)"', query) if " and on " not in query else None
+        value = at if query.lstrip("(\n").startswith("time()") else 0.5
+        return (
+            [Series({"namespace": "default", "pod": pod}, [at], [value]) for pod in named[1].split("|")]
+            if named
+            else []
+        )
+
+    def range(self, query, span):
+        """Answer at the end of a span."""
+        return self.instant(query, span.end)
+
+    def close(self):
+        """Do nothing."""
+
+    def over_all_pods(self, part):
+        """Return the queries with this part that select pods without naming them or their nodes."""
+        of_pods = (
+            (query, one) for query in self.asked if part in query for one in selectors(query) if 'pod!=""' in one
+        )
+        return [query for query, one in of_pods if "=~" not in one]
+
+
+def reader(source, **inventory):
+    return closing(NarrowingReader(POLICY, source, lambda: Inventory(nodes=NODES, **inventory)))
+
+
+def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
+    source, pods = Source(), {f"default/web-{number}" for number in range(1_500)}
+
+    with reader(source, pods=pods) as signals:
+        grid = signals.pods("cpu", NOW)
+        assert signals.clusters(["cpu"], NOW) is None
+
+    assert {pod for pod in pods if grid.newest(pod) == 0.5} == pods
+    assert not source.over_all_pods("by (namespace, pod")
+
+
+def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
+    def refuse_long(query):
+        if len(query) > 7_000:
+            raise QueryRefused(422, "too long")
+
+    pods = {f"default/a-long-name-of-a-deployment-{number}" for number in range(150)}
+
+    with reader(Source(refuse_long), pods=pods) as signals:
+        assert set(signals.pods("cpu", NOW).objects) == pods
+
+
+@pytest.mark.parametrize("short", [set(), {"n7", "n8"}])
+def test_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
+    source = Source()
+    undecided = Undecided(resources={"memory": frozenset(short)}, slos={})
+    scope = HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)
+
+    with reader(source, history=scope) as signals:
+        signals.history(NOW, span=180)
+
+    asked = [query for query in source.asked if "active_file" in query and not query.startswith("topk")]
+    assert [set(re.findall(r"\bn\d+\b", query)) for query in asked] == ([{"n7"}] if short else [])  # n8 has no value
+
+
+def probed(source):
+    pods = [make_pod(f"web-{name}", node=name) for name in NODES]
+    report = probe_prometheus(POLICY, source, Targets.of(POLICY, nodes=NODES, pods=pods, at=NOW))
+    return {one.name: one for one in report.probes}
+
+
+def test_a_probe_takes_the_pods_of_some_nodes():
+    source = Source()
+
+    found = probed(source)["cpu.pod"]
+
+    assert (found.fresh, found.expected, found.trouble) == (50, 50, None)
+    assert not source.over_all_pods('container_pressure_io_waiting_seconds_total{pod!=""}[')
+    assert any(query.startswith("topk by (job) (1, node_cpu_seconds_total{node=~") for query in source.asked)
+
+
+def test_a_timeout_points_to_the_recording_rules():
+    def time_out(query):
+        if "iowait" in query:
+            raise SourceTimedOut("late")
+
+    assert "docs/large-clusters.md" in probed(Source(time_out))["cpu.node"].trouble
