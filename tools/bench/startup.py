@@ -13,7 +13,7 @@ import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Final
+from typing import IO, Final
 
 from controlplane import build
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
@@ -23,10 +23,10 @@ from launching.cluster_objects import install
 _RUNS: Final = 11
 
 
-def processor_seconds(command: Sequence[str], *, quiet: bool = False) -> float:
-    """Run a command, and return its user and system time; `quiet` drops its log too."""
+def processor_seconds(command: Sequence[str], *, log: IO[bytes] | None = None) -> float:
+    """Run a command, and return its user and system time. Its standard error goes to `log`."""
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL if quiet else None)
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL, stderr=log)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 

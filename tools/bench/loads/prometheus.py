@@ -23,6 +23,7 @@ from bench.loads.serving import Handler, serve
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)
 _PLACES = re.compile(r"count by \([^)]*\) \(count_over_time\(")
+_NAMES = re.compile(r'"[-|a-z0-9]+"')
 _NARROWED = re.compile(r'(?s)\(\n(?P<query>.*?\{(?P<matcher>\w+=~(?P<pattern>"[^"]*"),).*?)\n\)(?: or \(\n|$)')
 
 
@@ -88,7 +89,10 @@ class Answers:
             query = narrowed["query"].replace(narrowed["matcher"], "")
         age = _AS_TIMESTAMP.fullmatch(query)
         series = self._placed if _PLACES.match(query) else self._queries.get(age[1] if age else query, [])
-        if narrowed:
+        if narrowed and _NAMES.fullmatch(narrowed["pattern"]):  # thousands of alternatives are slow to match
+            names = set(orjson.loads(narrowed["pattern"]).split("|"))
+            series = [one for one in series if not names.isdisjoint(one[0].split('"'))]
+        elif narrowed:
             wanted = re.compile(f'"(?:{orjson.loads(narrowed["pattern"])})"')
             series = [one for one in series if wanted.search(one[0])]
         return series, age is not None

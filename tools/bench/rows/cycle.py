@@ -11,6 +11,7 @@ import time
 import warnings
 from collections.abc import Callable, Generator, Iterator, Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import pairwise
 from pathlib import Path
 from statistics import fmean, median
@@ -74,7 +75,7 @@ profiles:
 class Costs:
     """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds.
 
-    The seconds of each loop's `first` cycle are not among the others.
+    The seconds of each loop's `first` cycle are not among the others. `chosen` has the victims of each single run.
     """
 
     steps: list[dict[str, float]] = field(default_factory=list)
@@ -83,6 +84,7 @@ class Costs:
     resident: list[float] = field(default_factory=list)
     peak: list[float] = field(default_factory=list)
     runs: list[float] = field(default_factory=list)
+    chosen: list[int] = field(default_factory=list)
 
     @property
     def cycles(self) -> list[float]:
@@ -149,8 +151,9 @@ def _take_turns(
         for _ in range(_RUNS):
             plane.admin.delete(records_path(cluster_objects.OWN))  # so that every run chooses victims
             ours.runs.append(processor_seconds(once))
+            ours.chosen.append(len(plane.admin.items(records_path(cluster_objects.OWN))))
             if dry_run:
-                theirs.runs.append(processor_seconds(dry_run, quiet=True))
+                _peer_run(stage, dry_run, theirs)
         for _ in range(_TURNS):
             measure_loop(stage, policy, kubeconfig, ours, interval=_INTERVAL)
             if dry_run:
@@ -241,6 +244,13 @@ def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: 
         _sample(read, service.program.pid, costs, interval=interval)
 
 
+def _peer_run(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
+    file = stage.run.folder / f"peer-run-{len(costs.runs)}.log"
+    with file.open("wb") as log:
+        costs.runs.append(processor_seconds([*command, "-v=1"], log=log))
+    costs.chosen.append(file.read_bytes().count(b"Evicted pod in dry run mode"))
+
+
 def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
     arguments = [*command, f"--descheduling-interval={_INTERVAL:g}s"]
     with (
@@ -266,18 +276,23 @@ def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> Non
 
 def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs: Costs, *, interval: float) -> None:
     """Add the costs of a loop's next cycles. `read` returns its count of cycles and its seconds by step so far."""
+
+    def has_passed(count: float) -> bool:
+        return read()[0] > count
+
     wait_until(lambda: read()[0], "the first cycle", timeout=900, interval=0.25)
     costs.first.append(sum(read()[1].values()))
     wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=900, interval=0.25)
-    began = time.monotonic() + interval / 3  # between cycles, so that each is seen whole and none is disturbed
     readings: list[tuple[float, dict[str, float], float]] = []
-    while len(readings) <= _CYCLES or readings[-1][0] < readings[0][0] + _WARM:  # a cycle may outlast the interval
-        time.sleep(max(0.0, began + len(readings) * interval - time.monotonic()))
+    while len(readings) <= _CYCLES:
+        last = read()[0]
+        time.sleep(interval * 0.8)  # then poll: a reading just after a cycle has all of it, and none of the next
+        wait_until(partial(has_passed, last), "the next cycle", timeout=900, interval=interval / 10)
         readings.append((*read(), setup.processor_time(pid)))
     for (before, earlier, used_before), (count, steps, used) in pairwise(readings):
-        if cycles := count - before:
-            costs.steps.append({step: (seconds - earlier[step]) / cycles for step, seconds in steps.items()})
-            costs.processor.append((used - used_before) / cycles)
+        cycles = count - before
+        costs.steps.append({step: (seconds - earlier[step]) / cycles for step, seconds in steps.items()})
+        costs.processor.append((used - used_before) / cycles)
     costs.resident.append(setup.tree_resident_bytes(pid) / _MIB)
     costs.peak.append(setup.tree_peak_bytes(pid) / _MIB)
 
@@ -307,6 +322,17 @@ def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
         yield replace(cycle, remarks=f"{cycle.remarks}; {used}")
         yield compare("resident memory, MiB", ours.resident, theirs.resident, target=0.5)
         yield compare("single run, processor time, s", ours.runs, theirs.runs, target=1)
+        yield compare_work("pods chosen by a single run", ours, theirs, row="cycle")
+
+
+def compare_work(what: str, ours: Costs, theirs: Costs, *, row: str) -> BenchResult:
+    """Return the line that shows whether both programs had as much to do, and did it in every run."""
+    seen = "; ".join(
+        f"{name} {min(costs.chosen)}" + (f" to {max(costs.chosen)}" if len({*costs.chosen}) > 1 else "")
+        for name, costs in (("Bayplan", ours), ("peer", theirs))
+    )
+    runs = ", ".join(f"{count} in {seconds:.1f} s" for count, seconds in zip(theirs.chosen, theirs.runs, strict=True))
+    return BenchResult(row=row, what=what, target="", seen=seen, met=None, remarks=f"peer: {runs}", cells=(what, seen))
 
 
 def compare(what: str, ours: list[float], theirs: list[float], *, target: float, row: str = "cycle") -> BenchResult:

@@ -1,4 +1,7 @@
-"""Row `queries`: what the descheduler and one extender ask of a real Prometheus with its default limits."""
+"""Row `queries`: what the descheduler and one extender ask of a real Prometheus with its default limits.
+
+The smaller cluster has the preset unchanged. The larger has the rules and the patch of `deploy/large-cluster/`.
+"""
 
 import time
 from collections.abc import Iterator, Sequence
@@ -21,6 +24,7 @@ _FILLING: Final = 300  # seconds until the longest range of a query is full
 _SETTLING: Final = 60
 _MEASURED: Final = 180
 _TIMEOUT: Final = 5  # the preset's
+_LARGE_CLUSTER: Final = Path(__file__).parents[3] / "deploy" / "large-cluster"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -36,8 +40,9 @@ class LoggedQuery:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class QueryLoad:
-    """The queries of some minutes, and the cores that Prometheus used for them beyond its scrapes."""
+    """All queries, those after the first minute, and the cores that these took beyond the scrapes."""
 
+    every: Sequence[LoggedQuery]
     queries: Sequence[LoggedQuery]
     cores: float
     series: int
@@ -45,32 +50,36 @@ class QueryLoad:
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Yield the slowest query and the load, at two sizes."""
-    for nodes in (NODES // 10, NODES):
-        load = load_at(stage, nodes)
-        slowest, failed = max(load.queries, key=lambda one: one.seconds), sum(one.failed for one in load.queries)
-        what, seen = (
-            f"slowest query, {nodes:,} nodes",
-            f"{slowest.seconds:.1f} s; {failed} of {len(load.queries)} failed",
-        )
-        yield BenchResult(
-            row="queries",
-            what=what,
-            target=f"≤ {_TIMEOUT} s, none fails",
-            seen=seen,
-            met=slowest.seconds <= _TIMEOUT and not failed,
-            remarks=f"at most {max(one.peak for one in load.queries):,} samples in memory; {load.series:,} series",
-            cells=(what, seen),
-        )
-        minutes = _MEASURED / 60
-        samples = sum(one.samples for one in load.queries) / minutes
-        what = f"load on Prometheus, {nodes:,} nodes"
-        count = len(load.queries) / minutes
-        seen = f"{load.cores:.2f} cores; {count:.0f} queries and {samples / 1e6:.1f} million samples a minute"
-        yield BenchResult(row="queries", what=what, target="", seen=seen, met=None, cells=(what, seen))
+    for nodes, recorded in ((NODES // 10, False), (NODES, True)):
+        rules, services = loads_at(stage, nodes, recorded=recorded)
+        if rules is not None:
+            yield from _results(rules, f"recording rules, {nodes:,} nodes", limit=None)
+        yield from _results(services, f"queries, {nodes:,} nodes" + " with the rules" * recorded, limit=_TIMEOUT)
 
 
-def load_at(stage: BenchEnvironment, nodes: int) -> QueryLoad:
-    """Let a Prometheus scrape a cluster of this size, and then run the services against it."""
+def _results(load: QueryLoad, subject: str, *, limit: float | None) -> Iterator[BenchResult]:
+    slowest, failed = max(one.seconds for one in load.every), sum(one.failed for one in load.every)
+    what, seen = f"slowest of the {subject}", f"{slowest:.1f} s; {failed} of {len(load.every)} failed"
+    yield BenchResult(
+        row="queries",
+        what=what,
+        target="none fails" if limit is None else f"≤ {limit} s, none fails",
+        seen=seen,
+        met=not failed and (limit is None or slowest <= limit),
+        remarks=f"at most {max(one.peak for one in load.every):,} samples in memory; {load.series:,} series",
+        cells=(what, seen),
+    )
+    count, samples = (total / _MEASURED * 60 for total in (len(load.queries), sum(q.samples for q in load.queries)))
+    what = f"load of the {subject}"
+    seen = f"{load.cores:.2f} cores; {count:.0f} queries and {samples / 1e6:.1f} million samples a minute"
+    yield BenchResult(row="queries", what=what, target="", seen=seen, met=None, cells=(what, seen))
+
+
+def loads_at(stage: BenchEnvironment, nodes: int, *, recorded: bool) -> tuple[QueryLoad | None, QueryLoad]:
+    """Let a Prometheus scrape a cluster of this size. Return the load of the rules, if any, and that of the services.
+
+    Two cores cannot carry both at once, so the rules only repeat their last values while the services run.
+    """
     address, log = stage.url("exporters").removeprefix("http://"), stage.run.folder / f"queries-{nodes}.log"
     jobs = [scrape(f"nodes-{one}", address, path=f"/metrics/{one}") for one in range(nodes // NODES_PER_TARGET)]
     with (
@@ -80,14 +89,29 @@ def load_at(stage: BenchEnvironment, nodes: int) -> QueryLoad:
     ):
         time.sleep(_FILLING - _SETTLING)
         scraping = _cores_used(prometheus, _SETTLING)
-        series = prometheus.value("sum(scrape_samples_scraped)") or 0
-        policy = yaml.safe_dump(fleet.policy(prometheus.url), sort_keys=False)
+        series = int(prometheus.value("sum(scrape_samples_scraped)") or 0)
+
+        def observe(*, of_rules: bool) -> QueryLoad:
+            time.sleep(_SETTLING)
+            skipped = len(_read_log(log, of_rules=of_rules))
+            cores, every = _cores_used(prometheus, _MEASURED) - scraping, _read_log(log, of_rules=of_rules)
+            return QueryLoad(every=every, queries=every[skipped:], cores=cores, series=series)
+
+        policy, rules = yaml.safe_dump(fleet.policy(prometheus.url), sort_keys=False), None
+        if recorded:
+            groups = yaml.safe_load((_LARGE_CLUSTER / "recording-rules.yaml").read_text())["spec"]["groups"]
+            prometheus.evaluate(groups)
+            rules = observe(of_rules=True)
+            prometheus.evaluate([group | {"rules": [*map(_repeating, group["rules"])]} for group in groups])
+            policy += (_LARGE_CLUSTER / "policy-patch.yaml").read_text()
         kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
         with stage.descheduler(policy, kubeconfig, interval="15s"), stage.extender(policy, kubeconfig):
-            time.sleep(_SETTLING)
-            skipped = len(_read_log(log))
-            cores = _cores_used(prometheus, _MEASURED)
-            return QueryLoad(queries=_read_log(log)[skipped:], cores=cores - scraping, series=int(series))
+            return rules, observe(of_rules=False)
+
+
+def _repeating(rule: dict[str, str]) -> dict[str, str]:
+    last = f"last_over_time({rule['record']}[1h])"
+    return rule | {"expr": f"0 * {last} + time()" if rule["record"].endswith(":timestamp") else last}
 
 
 def _cores_used(prometheus: PrometheusProcess, seconds: float) -> float:
@@ -96,7 +120,7 @@ def _cores_used(prometheus: PrometheusProcess, seconds: float) -> float:
     return (setup.processor_time(prometheus.program.pid) - before) / seconds
 
 
-def _read_log(file: Path) -> list[LoggedQuery]:
+def _read_log(file: Path, *, of_rules: bool) -> list[LoggedQuery]:
     *lines, _unfinished = file.read_bytes().split(b"\n")
     return [
         LoggedQuery(
@@ -107,4 +131,5 @@ def _read_log(file: Path) -> list[LoggedQuery]:
             failed="error" in entry,
         )
         for entry in map(orjson.loads, lines)
+        if ("ruleGroup" in entry) == of_rules
     ]

@@ -74,6 +74,7 @@ def measure(
         yield replace(loop, remarks=f"{loop.remarks}; {ours.by_step}")
         yield cycle.compare("all rules, resident memory, MiB", ours.resident, theirs.resident, target=0.5, row="rules")
         yield cycle.compare("all rules, single run, processor time, s", ours.runs, theirs.runs, target=1, row="rules")
+        yield cycle.compare_work("all rules, pods chosen by a single run", ours, theirs, row="rules")
 
 
 def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> Iterator[BenchResult]:

@@ -40,11 +40,14 @@ def scrape(
     }
 
 
-def configuration(jobs: Sequence[Mapping[str, Any]], *, interval: str, query_log: Path | None = None) -> str:
-    """Return a configuration that scrapes these jobs at this interval."""
+def configuration(
+    jobs: Sequence[Mapping[str, Any]], *, interval: str, query_log: Path | None = None, rules: Path | None = None
+) -> str:
+    """Return a configuration that scrapes these jobs at this interval, and evaluates a file of rules."""
     pace = {"scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval}
     pace |= {"query_log_file": str(query_log)} if query_log else {}
-    return yaml.safe_dump({"global": pace, "scrape_configs": [dict(job) for job in jobs]}, sort_keys=False)
+    content = {"global": pace, "scrape_configs": [dict(job) for job in jobs]}
+    return yaml.safe_dump(content | ({"rule_files": [str(rules)]} if rules else {}), sort_keys=False)
 
 
 class PrometheusProcess:
@@ -62,6 +65,7 @@ class PrometheusProcess:
         self._run = run
         self._name = name
         self._interval = interval
+        self._jobs, self._query_log = jobs, query_log
         self.url = f"http://127.0.0.1:{run.port(name)}"
         self._session = requests.Session()
         self._session.trust_env = False
@@ -81,6 +85,13 @@ class PrometheusProcess:
         """Scrape these jobs instead, at this interval, from now on."""
         self._interval = interval or self._interval
         self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval))
+        self._session.post(f"{self.url}/-/reload", timeout=10).raise_for_status()
+
+    def evaluate(self, groups: Sequence[Mapping[str, Any]]) -> None:
+        """Start to evaluate groups of rules, beside the jobs that it was started with."""
+        rules = self._run.write(f"{self._name}-rules.yaml", yaml.safe_dump({"groups": [*groups]}))
+        content = configuration(self._jobs, interval=self._interval, query_log=self._query_log, rules=rules)
+        self._run.write(f"{self._name}.yaml", content)
         self._session.post(f"{self.url}/-/reload", timeout=10).raise_for_status()
 
     def query(self, expression: str, *, at: float | None = None) -> list[tuple[dict[str, str], float]]:
