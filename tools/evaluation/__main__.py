@@ -13,12 +13,14 @@ from evaluation import pages, preset_changes, runner
 from evaluation.autoscaled import runs as autoscaled
 from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
+from evaluation.latency import runs as latency
 from evaluation.placement import report as placement
 from evaluation.recorded import report as recorded
 
 STUDIES: Final[Sequence[pages.Study]] = (
     recorded.STUDY,
     autoscaled.STUDY,
+    latency.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
     preset_changes.STUDY,

@@ -1,4 +1,4 @@
-"""OCI images of one static program, as archives to import or from a registry to pull."""
+"""OCI images of one program, as archives to import or from a registry to pull."""
 
 import contextlib
 import hashlib
@@ -24,14 +24,19 @@ _MANIFEST = f"{_MEDIA}manifest.v1+json"
 
 
 class ProgramImage:
-    """An image that runs one static program from /usr/local/bin, by default not as root, with a writable /scratch."""
+    """An image that runs one program from /usr/local/bin, by default not as root, with a writable /scratch.
 
-    def __init__(self, name: str, program: Path, *, user: str = "65532:65532") -> None:
+    `files` has what else it needs, such as shared libraries.
+    """
+
+    def __init__(
+        self, name: str, program: Path, *, user: str = "65532:65532", files: Mapping[str, bytes] | None = None
+    ) -> None:
         self.name = name
         self.blobs: dict[str, bytes] = {}
         # With the name in the layer, a node that has the same program under another name still has to pull it.
-        files = {f"usr/local/bin/{program.name}": program.read_bytes(), "image-name": name.encode(), "scratch/": b""}
-        self.layer = self._add(_tar(files), f"{_MEDIA}layer.v1.tar")
+        own = {f"usr/local/bin/{program.name}": program.read_bytes(), "image-name": name.encode(), "scratch/": b""}
+        self.layer = self._add(_tar({**(files or {}), **own}), f"{_MEDIA}layer.v1.tar")
         settings = {
             "os": "linux",
             "architecture": execute(["dpkg", "--print-architecture"]).strip(),

@@ -70,6 +70,19 @@ def ensure_guest(say: build.Say = print) -> None:
         _unpack(lambda: ["busybox-static", *_dependencies(_KERNEL_PACKAGE)], into=folder)
 
 
+def ensure_packages(packages: Sequence[str]) -> Path:
+    """Return a folder with these packages of Debian and the libraries that they name, fetching them if need be."""
+
+    def with_libraries() -> list[str]:
+        needed = (name for package in packages for name in _dependencies(package))
+        return [*packages, *{name for name in needed if name.startswith("lib") and name != "libc6"}]
+
+    folder = build.cache_root() / f"packages-{build.build_key({}, packages)}"
+    if not folder.exists():
+        _unpack(with_libraries, into=folder)
+    return folder
+
+
 def _dependencies(package: str) -> list[str]:
     return re.findall(r"Depends: (\S+)", execute(["apt-cache", "depends", package]))
 

@@ -1,0 +1,1 @@
+"""Latency of real servers on real nodes, beside neighbours that follow a recorded trace."""

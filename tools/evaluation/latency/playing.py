@@ -1,0 +1,137 @@
+"""Plays one episode on two real nodes, each with one CPU of this machine."""
+
+import os
+import time
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Final
+
+from controlplane import objects
+from controlplane.cluster import ControlPlane, ControlPlaneOptions
+from controlplane.exporter import Exporter
+from controlplane.nodes.cluster import RealCluster, real_cluster
+from controlplane.nodes.images import WORKLOAD_IMAGE
+from controlplane.nodes.namespaced import NamespacedShape
+from controlplane.objects import Object, PodShape
+from controlplane.observer import Observer, is_healthy
+from controlplane.programs.prometheus import scrape
+from controlplane.waiting import wait_until
+from evaluation.experiments import Figures
+from evaluation.latency import arms, servers
+from evaluation.latency.clients import RequestGenerator, call, figures_of
+from launching import cluster_objects
+from policies.values.signals import Floats
+
+SLOT_SECONDS: Final = 15
+_NAMESPACE: Final = "shop"
+_PODS: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
+_QUIET_SECONDS: Final = 40  # before the neighbours begin, for the rates to fill
+_SHAPE: Final = NamespacedShape(pinned=True, kubelet_flags=("--housekeeping-interval=2s",))
+_NICE: Final = 10
+
+
+def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures:
+    """Return the requests' figures and the number of moves. `episode` has each neighbour's cores in each slot."""
+    options, generator = ControlPlaneOptions(kwok=False, scheduler=None, keep=keep), RequestGenerator(_NAMESPACE)
+    with (
+        real_cluster(2, shape=_SHAPE, options=options) as cluster,
+        Exporter() as exporter,
+        cluster.prometheus(interval="3s", jobs=[scrape("requests", exporter.address)]) as prometheus,
+    ):
+        exporter.put("requests", generator.exposition)
+        _lay_out(cluster, neighbours=len(episode))
+        with (
+            arms.running(arm, cluster.plane, prometheus.url),
+            Observer(cluster.plane.admin, _PODS) as pods,
+            _favoured(),
+        ):
+            quiet = figures_of(generator.send(_QUIET_SECONDS, seed=seed))
+            before = len(pods.bound())
+            with ThreadPoolExecutor(1) as pool:
+                following = pool.submit(_follow, episode, pods)
+                responses = generator.send(episode.shape[1] * SLOT_SECONDS, seed=seed)
+                following.result()
+            moves = len(pods.bound()) - before
+    return {**figures_of(responses), "moves": moves, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
+
+
+def _neighbour(number: int) -> Object:
+    container = {
+        "name": "main",
+        "image": WORKLOAD_IMAGE,
+        "args": ["-serve"],
+        "resources": {"requests": {"cpu": "50m", "memory": "16Mi"}},
+        "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
+    }
+    shape = PodShape(scheduler="default-scheduler", spec={"containers": [container]})
+    return objects.deployment(f"neighbour-{number}", 1, shape)
+
+
+def _lay_out(cluster: RealCluster, *, neighbours: int) -> None:
+    """Spread the pods evenly, as kube-scheduler does with equal requests, but alike in every arm."""
+    plane, nodes = cluster.plane, [*cluster.nodes]
+    cluster_objects.install(plane)
+    servers.import_images(cluster)
+    plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
+    for body in (*servers.web_objects(), *map(_neighbour, range(neighbours))):
+        plane.admin.create(objects.collection(body, _NAMESPACE), body)
+    wait_until(lambda: len(plane.admin.items(_PODS)) == servers.WEB_REPLICAS + 1 + neighbours, "all pods")
+    seen = Counter[str]()
+    for pod in plane.admin.items(_PODS):
+        number = _app(pod).partition("-")[2]
+        _bind(plane, pod, nodes[int(number or seen[_app(pod)]) % len(nodes)])
+        seen[_app(pod)] += 1
+    wait_until(lambda: all(map(is_healthy, plane.admin.items(_PODS))), "the pods to be Ready", timeout=120, interval=1)
+    wait_until(lambda: call(servers.STORE_ADDRESS, "/SET/page", body=servers.page()) is not None, "Redis", interval=1)
+    wait_until(lambda: call(servers.WEB_ADDRESS, "/page"), "nginx", interval=1)
+
+
+def _app(pod: Object) -> str:
+    return str(pod["metadata"]["labels"]["app"])
+
+
+def _bind(plane: ControlPlane, pod: Object, node: str) -> None:
+    name = pod["metadata"]["name"]
+    body = {"kind": "Binding", "metadata": {"name": name}, "target": {"kind": "Node", "name": node}}
+    plane.admin.create(f"{_PODS}/{name}/binding", body)
+
+
+@contextmanager
+def _favoured() -> Iterator[None]:
+    """Put this process before the pods, and its children behind them. All would have machines of their own.
+
+    Otherwise the requests would measure their sender's wait, and the work of the control plane and the deschedulers.
+    Each program is an autogroup (sched(7)).
+    """
+    tasks = Path("/proc/self/task").glob("*/children")
+    _renice((int(child) for task in tasks for child in task.read_text().split()), _NICE)
+    _renice([os.getpid()], -_NICE)
+    try:
+        yield
+    finally:
+        _renice([os.getpid()], 0)
+
+
+def _renice(processes: Iterable[int], nice: int) -> None:
+    for pid in processes:
+        with suppress(OSError):  # it has just ended, or the kernel has no autogroups
+            Path(f"/proc/{pid}/autogroup").write_text(str(nice))
+
+
+def _follow(episode: Floats, pods: Observer) -> None:
+    """Give each neighbour its load, shared among its Ready pods as a Service would."""
+    began, given = time.monotonic(), dict[str, float]()
+    while (slot := int((time.monotonic() - began) / SLOT_SECONDS)) < episode.shape[1]:
+        ready = [pod for pod in pods.newest().values() if is_healthy(pod) and _app(pod).startswith("neighbour-")]
+        replicas = Counter(map(_app, ready))
+        for pod in ready:
+            uid, cores = (
+                pod["metadata"]["uid"],
+                episode.item(int(_app(pod).partition("-")[2]), slot) / replicas[_app(pod)],
+            )
+            if given.get(uid) != cores and call(pod["status"]["podIP"], f"/load?cores={cores}") is not None:
+                given[uid] = cores
+        time.sleep(1)
