@@ -1,6 +1,7 @@
 """Lets each descheduler repair its own copy of one cluster, and prints a table. A full run also writes it to docs/."""
 
 import argparse
+import math
 import re
 import time
 from collections.abc import Callable, Sequence
@@ -76,6 +77,7 @@ class Repair:
     evictions: int
     unserved_seconds: float
     seconds: float
+    seconds_for_most: float
     processor_seconds: float
     peak_bytes: int
     churn_evictions: int
@@ -87,6 +89,7 @@ class Repair:
             "evictions": str(self.evictions),
             "evictions in vain": str(max(0, self.evictions - self.mended)),
             "seconds in which a workload had no Ready pod": f"{self.unserved_seconds:.0f}",
+            "time to mend two thirds": f"{self.seconds_for_most:.0f} s",
             "time to repair": f"{self.seconds:.0f} s",
             "evictions during churn": str(self.churn_evictions),
             "CPU time in all": f"{self.processor_seconds:.0f} s",
@@ -151,7 +154,9 @@ def _measure(plane: ControlPlane, contender: Contender, *, nodes: int, minutes: 
         misplaced = cluster.count_misplaced(workloads, plane.admin.items(cluster.PODS), nodes=nodes)
         began = time.monotonic()
         with contender(plane) as program:
-            left, since = _await_repair(observer, workloads, nodes=nodes)
+            seen = _await_repair(observer, workloads, nodes=nodes)
+            left, since = min(seen.items())
+            most = min((at for count, at in seen.items() if count <= misplaced / 3), default=math.inf)
             unserved = cluster.seconds_without_ready_pod(observer.changes, until=time.time())
             evictions = _count_evictions(plane)
             cluster.churn(plane.admin, workloads, seconds=minutes * 60, seed=seed)
@@ -161,21 +166,22 @@ def _measure(plane: ControlPlane, contender: Contender, *, nodes: int, minutes: 
                 evictions=evictions,
                 unserved_seconds=unserved,
                 seconds=since - began,
+                seconds_for_most=most - began,
                 processor_seconds=setup.processor_time(program.pid),
                 peak_bytes=setup.tree_peak_bytes(program.pid),
                 churn_evictions=_count_evictions(plane) - evictions,
             )
 
 
-def _await_repair(observer: Observer, workloads: Sequence[Workload], *, nodes: int) -> tuple[int, float]:
-    """Return the fewest pods that were misplaced at once, and when that was first seen (monotonic seconds)."""
-    fewest, since = None, time.monotonic()
-    while (now := time.monotonic()) - since < (_QUIET if fewest == 0 else _PATIENCE):
+def _await_repair(observer: Observer, workloads: Sequence[Workload], *, nodes: int) -> dict[int, float]:
+    """Return each new low of the misplaced pods, with when it was first seen (monotonic seconds)."""
+    seen, since = dict[int, float](), time.monotonic()
+    while (now := time.monotonic()) - since < (_QUIET if 0 in seen else _PATIENCE):
         left = cluster.count_misplaced(workloads, observer.newest().values(), nodes=nodes)
-        if fewest is None or left < fewest:
-            fewest, since = left, now
+        if left < min(seen, default=math.inf):
+            seen[left] = since = now
         time.sleep(1.0)
-    return fewest or 0, since
+    return seen
 
 
 def _count_evictions(plane: ControlPlane) -> int:
