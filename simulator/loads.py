@@ -8,6 +8,7 @@ import math
 import zlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import Final
 
 import numpy as np
@@ -105,6 +106,8 @@ class DemandModel:
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
         """Return each pod's demand and latency, assuming that all the given (pod, app) pairs run on one node."""
         demands = [self.of(pod, app, moment) for pod, app in pods]
+        if all(one.latency is None for one in demands):
+            return demands
         node = contention(demands, machine)
         return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]
 
@@ -121,9 +124,14 @@ def cache_misses(demand: Floats) -> Floats:
 
 def demand_oscillation(pod: str, moment: float, *, share: float = _SWAY) -> float:
     """Return the sinusoidal factor applied to a pod's demand. Its period and phase depend on the pod's name."""
+    period, phase = _period_and_phase(pod)
+    return 1.0 + share * math.sin(2 * math.pi * (moment / period + phase))
+
+
+@lru_cache(maxsize=20_000)
+def _period_and_phase(pod: str) -> tuple[float, float]:
     seed = zlib.crc32(pod.encode())
-    period = 120.0 + seed % 240
-    return 1.0 + share * math.sin(2 * math.pi * (moment / period + seed / 1000 % 1))
+    return 120.0 + seed % 240, seed / 1000 % 1
 
 
 def contention(demands: list[Profile], machine: Machine) -> NodeDemand:

@@ -142,9 +142,12 @@ def without_departed(
     load does. `gone` is the measured load of pods that have left. For evicted pods the larger amount counts, because
     a record's score is too low if the pod's rate was still rising.
     """
-    evicted = [departure for departure in departures if departure.node in saturation.row]
+    if not len(saturation.times):
+        return saturation
+    since = _seen_before(saturation, arithmetic)  # the ledger holds a day of evictions
+    evicted = [departure for departure in departures if departure.at >= since and departure.node in saturation.row]
     left = [one for one in gone if one.node in saturation.row and len(one.scores)]
-    if not (evicted or left) or not len(saturation.times):
+    if not (evicted or left):
         return saturation
     recorded, measured, others, peak = np.zeros((4, *saturation.scores.shape))
     for departure in evicted:
@@ -176,6 +179,13 @@ def _subtract_load(saturation: Saturation, taken: Floats, *, peak: Floats) -> Sa
     scores = np.where(taken != 0, left + pressure, saturation.scores)  # avoid rounding errors on nodes that no pod left
     dropped = np.isfinite(saturation.scores) & ~np.isfinite(scores)
     return replace(saturation, scores=scores, pressure=pressure, whole=saturation.whole & ~dropped)
+
+
+def _seen_before(saturation: Saturation, arithmetic: ResourceArithmetic) -> float:
+    """Return a time before which every eviction's effect shows in full in every evaluation."""
+    newest = saturation.newest_sample[np.isfinite(saturation.newest_sample)]
+    lag = saturation.now - newest.min(initial=saturation.now)
+    return float(saturation.times[0] - lag - max(arithmetic.rate_windows.values(), default=0.0) - saturation.step)
 
 
 def _unseen(saturation: Saturation, k: int, row: int, at: float, *, window: float) -> Floats:

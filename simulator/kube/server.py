@@ -31,7 +31,7 @@ from simulator.kube.store import Lister, Store, StoreChange
 from simulator.kube.watches import Stream, Watches, bookmark
 from simulator.kube.writes import PODS, DeleteOptions, Writer, evict
 from sources.kube.api import ApiResponse, Interrupted, Unreachable
-from sources.kube.trimming import trimmed_list
+from sources.kube.trimming import KEPT, trimmed_list
 
 _MERGE_PATCH = "application/merge-patch+json"
 
@@ -408,7 +408,8 @@ class NonBlockingApi:
     ) -> ApiResponse:
         """Handle one request. Lists are trimmed as by the services' real client."""
         answer = self._api.request(method, path, query=query, body=body, content_type=content_type, timeout=timeout)
-        trimmed = trimmed_list(orjson.dumps(answer.body)) if "items" in answer.body else None
+        trims = "items" in answer.body and answer.body.get("kind", "").removesuffix("List") in KEPT
+        trimmed = trimmed_list(orjson.dumps(answer.body)) if trims else None
         return answer if trimmed is None else replace(answer, body=trimmed)
 
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[Raw]:
