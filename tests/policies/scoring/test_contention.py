@@ -1,6 +1,7 @@
 """Headroom, debounce and hysteresis, oversubscribed nodes, and corrections for departed pods."""
 
 import math
+from dataclasses import replace
 
 import numpy as np
 import pytest
@@ -275,6 +276,18 @@ def test_a_gauge_shows_the_departure_at_once() -> None:
     )
 
     assert found.scores[0, 0].tolist() == pytest.approx([0.9, 1.1, 1.1])
+
+
+@pytest.mark.parametrize("lag", [0, 50])
+@pytest.mark.parametrize("ago", range(0, 300, 20))
+def test_an_eviction_is_left_out_only_once_it_changes_nothing(ago: int, lag: int, monkeypatch) -> None:
+    hot, left = make_hot(), [Departure(node="n", at=NOW - ago, scores={"cpu": 0.2})]
+    hot = replace(hot, newest_sample=np.full_like(hot.newest_sample, NOW - lag))
+
+    found = without_departed(hot, left, arithmetic=ARITHMETIC)
+    monkeypatch.setattr("policies.scoring.contention._seen_before", lambda *_: -math.inf)
+
+    assert np.array_equal(found.scores, without_departed(hot, left, arithmetic=ARITHMETIC).scores, equal_nan=True)
 
 
 def test_several_departures_add_up_and_never_go_below_0() -> None:
