@@ -9,7 +9,8 @@ import numpy as np
 from bayplan.doctor.findings import Finding, note, warning
 from policies.model.policy import Policy
 from policies.values.formatting import format_duration
-from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.narrowing import NarrowingReader
+from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory
 
 _HOUR: Final = 3600
@@ -17,7 +18,7 @@ _HOUR: Final = 3600
 
 def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> Iterator[Finding]:
     """Read each resource's history as the services do, and report a failure or a short one. Closes `source`."""
-    with closing(PrometheusReader(policy, source, lambda: inventory)) as reader:
+    with closing(NarrowingReader(policy, source, lambda: inventory)) as reader:
         for resource in policy.signals.with_history:
             name, history = f"{resource}.history", reader.use_history(resource, at)
             measured = history.times[np.isfinite(history.values).any(axis=0)]

@@ -25,7 +25,7 @@ from sources.prometheus.responses import Series
 UNKNOWN_OBJECT: Final = ""
 _CADVISOR: Final = "container_label_io_kubernetes_pod_"
 _CADVISOR_POD: Final = f"{_CADVISOR}name"
-_CADVISOR_NAMESPACE: Final = f"{_CADVISOR}namespace"
+CADVISOR_NAMESPACE: Final = f"{_CADVISOR}namespace"
 Labels = Mapping[str, str]
 
 Flags: TypeAlias = NDArray[np.bool_]
@@ -94,7 +94,7 @@ class PodNameResolver:
 
     def __init__(self, live: Container[str] | None, *, namespaces: Iterable[str], pods: Iterable[str]) -> None:
         self._live = live
-        self._namespaces = (*namespaces, _CADVISOR_NAMESPACE)
+        self._namespaces = (*namespaces, CADVISOR_NAMESPACE)
         self._pods = (*pods, _CADVISOR_POD)
         self.labels = (*self._namespaces, *self._pods)
 
@@ -115,7 +115,7 @@ class WorkloadNameResolver:
     what = "workload"
 
     def __init__(self, *, namespaces: Iterable[str], workloads: Iterable[str]) -> None:
-        self._namespaces = (*namespaces, _CADVISOR_NAMESPACE)
+        self._namespaces = (*namespaces, CADVISOR_NAMESPACE)
         self._workloads = tuple(workloads)
         self.labels = (*self._namespaces, *self._workloads)
 

@@ -16,9 +16,9 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.signals import Traces, Undecided
-from sources.prometheus.responses import QueryRefused, Series, label_name
+from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
-from sources.signals.grids import SampleTable, grid_of
+from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
 from sources.signals.queries import (
     QueryFailure,
@@ -34,7 +34,7 @@ from sources.signals.reader import Inventory
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
-_MOST_OBJECTS: Final = 1_000  # that a cycle selects by name; of pods, also twice the number of nodes
+MOST_OBJECTS: Final = 1_000  # that a cycle selects by name; of pods, also twice the number of nodes
 _MANY_NODES: Final = 500  # with more, a query over all pods takes Prometheus seconds
 _SAMPLED_NODES: Final = 50
 _MOST_BATCHES: Final = 8
@@ -180,12 +180,12 @@ class NarrowingReader(PrometheusReader):
     def _sample(self, selector: str) -> Sequence[str]:
         return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
 
-    def _selected(self, name: str, selector: str) -> str:
+    def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:
         inventory = self._inventory()
-        if len(inventory.nodes) < _MANY_NODES or not isinstance(inventory.pods, Collection):
-            return selector
-        selection = _Selection(self._policy, inventory, name, inventory.pods)
-        return selection.by_name(selector) if selection.kind == "pod" and selection.possible else selector
+        of_pods = NameResolvers(self._policy, inventory).of(name).what == "pod"
+        if not (of_pods and len(inventory.nodes) >= _MANY_NODES and isinstance(inventory.pods, Collection)):
+            return ask
+        return self._only(name, inventory.pods, ask)
 
     def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
         pods, most = self._inventory().pods, _most_pods(self._inventory())
@@ -230,21 +230,23 @@ class _Selection:
 
     def __init__(self, policy: Policy, inventory: Inventory, name: str, objects: Collection[str]) -> None:
         resolver = NameResolvers(policy, inventory).of(name)
-        self.kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
-        self._most = _MOST_OBJECTS if self.kind == "node" else _most_pods(inventory)
-        self._labels = [one for one in resolver.labels if one not in policy.signals.namespace_label]
+        self._kind, self._nodes, self._objects = resolver.what, inventory.nodes, objects
+        self._most = MOST_OBJECTS if self._kind == "node" else _most_pods(inventory)
+        self._labels = [
+            one for one in resolver.labels if one not in (*policy.signals.namespace_label, CADVISOR_NAMESPACE)
+        ]
 
     @property
     def possible(self) -> bool:
-        return self.kind != "workload" and len(self._objects) <= self._most
+        return self._kind != "workload" and len(self._objects) <= self._most
 
     def narrow(self, query: str) -> str:
         """Return one restricted query, however long it is."""
-        return query if self.kind == "workload" else narrow(query, self._labels, self._pattern(self._objects))
+        return query if self._kind == "workload" else narrow(query, self._labels, self._pattern(self._objects))
 
-    def by_name(self, query: str) -> str:
+    def _by_name(self, query: str) -> str:
         """Return one query that names every object, which Prometheus answers from its index."""
-        exact = self._pattern(self._objects) if self.kind == "node" else _pod_pattern(self._objects, most=math.inf)
+        exact = self._pattern(self._objects) if self._kind == "node" else _pod_pattern(self._objects, most=math.inf)
         return narrow(query, self._labels, exact)
 
     def ask_in_batches(self, query: str, ask: RunQuery) -> Sequence[Series]:
@@ -253,21 +255,21 @@ class _Selection:
         With many nodes each request is costly and the whole query may time out, so one long query is tried first.
         """
         if self.possible and len(self._nodes) >= _MANY_NODES and _preserved(query, frozenset(self._labels)):
-            with suppress(QueryRefused):
-                return ask(self.by_name(query))
+            with suppress(QueryRefused, SourceUnreachable):  # a proxy may also drop the connection
+                return ask(self._by_name(query))
         if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
             with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
                 return _distinct(map(ask, texts))
         return ask(query)
 
     def _pattern(self, names: Collection[str]) -> str:
-        if self.kind == "node":
+        if self._kind == "node":
             return node_pattern(self._nodes[one] for one in names if one in self._nodes)
         return _pod_pattern(names)
 
 
 def _most_pods(inventory: Inventory) -> int:
-    return max(_MOST_OBJECTS, 2 * len(inventory.nodes))
+    return max(MOST_OBJECTS, 2 * len(inventory.nodes))
 
 
 def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:

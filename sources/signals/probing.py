@@ -29,7 +29,7 @@ from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
-from sources.signals.narrowing import NarrowingReader, on_sampled_nodes, only_for, sample_nodes
+from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, on_sampled_nodes, only_for, sample_nodes
 from sources.signals.opening import open_signals
 from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
 from sources.signals.queries import RESOLUTION, ScrapeIntervals, ThreadedQueryRunner
@@ -83,7 +83,8 @@ class Targets:
     def sampled(self) -> "Targets":
         """Return the targets with a sample of the pods if a query for all of them might time out."""
         nodes, pods = sample_nodes(self.inventory.nodes), self.by_node.get("pod", {})
-        some = {node: names for node, names in pods.items() if node in nodes}
+        most = MOST_OBJECTS // max(1, len(nodes))
+        some = {node: [*names][:most] for node, names in pods.items() if node in nodes}
         if nodes is self.inventory.nodes or not some:
             return self
         sample = {name for names in some.values() for name in names}
@@ -325,7 +326,8 @@ class _Probing:
 
         if not targets.sample or _of_slo(name) or self._namings.of(name).what != "pod":
             return ask(query)
-        return only_for(targets.sample, ask, name=name, policy=self._policy, inventory=targets.inventory)(query)
+        narrowed = only_for(targets.sample, ask, name=name, policy=self._policy, inventory=targets.inventory)
+        return narrowed(query) or ask(query)  # without any match, the whole answer shows which labels are wrong
 
     def _empty(self, query: str) -> str:
         absent = [one for one in self._sampling.absent(query) if one != query]

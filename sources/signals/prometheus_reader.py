@@ -153,9 +153,9 @@ class PrometheusReader:
         """Return narrower selectors to try first when the scrape interval is measured."""
         return ()
 
-    def _selected(self, name: str, selector: str) -> str:  # noqa: ARG002  # for subclasses
-        """Return an expression for at least those series of a query's selector that the inventory has objects for."""
-        return selector
+    def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
+        """Return a function that runs the named query for at least the inventory's pods."""
+        return ask
 
     def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
         return self._range(texts, at, span)
@@ -193,15 +193,24 @@ class PrometheusReader:
     def clusters(self, resources: Iterable[str], at: float) -> str | None:
         """Describe the first node or pod that has series from several clusters, or return None if there is none."""
         namings = self._resolvers()
-        texts = {
-            f"{name} {one}": duplicate_objects_query(
-                self._selected(name, one), namings.of(name).labels, by=CLUSTER_LABELS
-            )
+        checks = {
+            f"{name} {one}": (name, one)
             for resource in resources
             for name, query in queries.resource_queries(self._policy, _SUMMED, resource=resource).items()
             for one in selectors(query)
         }
-        answers = self._asker.ask(texts, self._at(at))
+
+        def query_of(name: str, selector: str) -> str:
+            return duplicate_objects_query(selector, namings.of(name).labels, by=CLUSTER_LABELS)
+
+        texts = {key: query_of(*check) for key, check in checks.items()}
+        by_text = {texts[key]: check for key, check in checks.items()}
+
+        def run(text: str) -> Sequence[Series]:
+            name, selector = by_text[text]
+            return self._for_known_pods(name, lambda some: self._source.instant(query_of(name, some), at))(selector)
+
+        answers = self._asker.ask(texts, run)
         for name, answer in answers.items():
             query = name.partition(" ")[0]
             if not isinstance(answer, QueryFailure):

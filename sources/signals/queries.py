@@ -391,8 +391,9 @@ class ScrapeIntervals:
 
         for narrower in self._sample(selector):
             with suppress(QueryRefused):
-                if found := ask(narrower):
-                    return found
+                if found := ask(narrower):  # a job may scrape none of the sampled nodes
+                    others = ",".join(f"job!={_quoted(one.get('job', ''))}" for one in found)
+                    return found + ask(with_matcher(selector, others))
         return ask(selector)
 
     def _shortest_by_job(self, series: Sequence[Mapping[str, str]], at: float) -> dict[str, float | None]:

@@ -1,4 +1,4 @@
-"""The recording rules and their patch give what `recommended` gives by itself."""
+"""The recording rules and their policy give what `recommended` gives by itself."""
 
 import json
 from pathlib import Path
@@ -13,12 +13,11 @@ from tests.sources.signals.test_real_kernel import SPAN, as_input
 
 FOLDER = Path(__file__).parents[2] / "deploy" / "large-cluster"
 RULES = yaml.safe_load((FOLDER / "recording-rules.yaml").read_text())["spec"]
-SHORT = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: recommended\n"
 
 
 def patched_queries():
     preset = all_queries(policy("recommended"))
-    patched = all_queries(load(SHORT + (FOLDER / "policy-patch.yaml").read_text(), file="policy").policy)
+    patched = all_queries(load((FOLDER / "policy.yaml").read_text(), file="policy").policy)
     return {name: (preset[name], query) for name, query in patched.items() if query != preset[name]}
 
 

@@ -3,6 +3,7 @@
 import re
 from contextlib import closing
 
+import numpy as np
 import pytest
 
 from policies.values.signals import Undecided
@@ -116,3 +117,42 @@ def test_a_timeout_points_to_the_recording_rules():
             raise SourceTimedOut("late")
 
     assert "docs/large-clusters.md" in probed(Source(time_out))["cpu.node"].trouble
+
+
+@pytest.mark.parametrize("status", [400, 403, 422])
+def test_mixed_clusters_are_found_behind_a_server_that_refuses_long_queries(status):
+    class Mixed(Source):
+        def instant(self, query, at):
+            if len(query) > 7_000:
+                raise QueryRefused(status, "too long")
+            of_pods = " and on " in query and "container_cpu" in query
+            return [
+                Series({"namespace": "default", "pod": "web-1", "cluster": one}, [at], [1]) for one in "ab" * of_pods
+            ]
+
+    with reader(Mixed(), pods={f"default/web-{number}" for number in range(900)}) as signals:
+        assert 'pod default/web-1 has series with cluster="a"' in signals.clusters(["cpu"], NOW)
+
+
+def test_a_job_that_scrapes_none_of_the_sampled_nodes_sets_the_window():
+    class TwoJobs(Source):
+        def instant(self, query, at):
+            job = "rare" if 'job!="usual"' in query else "usual"
+            return [Series({"job": job}, [at], [1])] if query.startswith("topk by (job)") else []
+
+        def range(self, query, span):
+            times = np.arange(span.start, span.end, span.step)
+            jobs = {job: every for job, every in {"usual": 15, "rare": 60}.items() if job in query}
+            return [Series({"job": job}, times, times // every * every) for job, every in jobs.items()]
+
+    with reader(TwoJobs()) as signals:
+        assert signals.latest(NOW).rate_windows["cpu.node"] == 240
+
+
+def test_a_probe_of_full_nodes_still_names_its_pods():
+    source = Source()
+    pods = [make_pod(f"web-{name}-{number}", node=name) for name in NODES for number in range(45)]
+
+    probe_prometheus(POLICY, source, Targets.of(POLICY, nodes=NODES, pods=pods, at=NOW))
+
+    assert not source.over_all_pods("max by (namespace, pod) (rate(container_pressure")

@@ -1,15 +1,17 @@
 """Row `queries`: what the descheduler and one extender ask of a real Prometheus with its default limits.
 
-The smaller cluster has the preset unchanged. The larger has the rules and the patch of `deploy/large-cluster/`.
+The smaller cluster has the preset unchanged. The larger has the rules and the policy of `deploy/large-cluster/`.
 """
 
+import re
 import time
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
 import orjson
+import requests
 import yaml
 
 from bench import setup
@@ -22,7 +24,7 @@ from controlplane.programs.prometheus import PrometheusProcess, scrape
 
 _FILLING: Final = 300  # seconds until the longest range of a query is full
 _SETTLING: Final = 60
-_MEASURED: Final = 180
+_MEASURED: Final = 240  # the longest interval of the rules
 _TIMEOUT: Final = 5  # the preset's
 _LARGE_CLUSTER: Final = Path(__file__).parents[3] / "deploy" / "large-cluster"
 
@@ -46,6 +48,7 @@ class QueryLoad:
     queries: Sequence[LoggedQuery]
     cores: float
     series: int
+    skipped: int = 0  # evaluations of rules, because the last one had not ended
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -58,8 +61,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
 
 
 def _results(load: QueryLoad, subject: str, *, limit: float | None) -> Iterator[BenchResult]:
-    slowest, failed = max(one.seconds for one in load.every), sum(one.failed for one in load.every)
-    what, seen = f"slowest of the {subject}", f"{slowest:.1f} s; {failed} of {len(load.every)} failed"
+    slowest, failed = max(one.seconds for one in load.every), sum(one.failed for one in load.every) + load.skipped
+    what, seen = f"slowest of the {subject}", f"{slowest:.1f} s; {failed} of {len(load.every) + load.skipped} failed"
     yield BenchResult(
         row="queries",
         what=what,
@@ -101,12 +104,20 @@ def loads_at(stage: BenchEnvironment, nodes: int, *, recorded: bool) -> tuple[Qu
         if recorded:
             groups = yaml.safe_load((_LARGE_CLUSTER / "recording-rules.yaml").read_text())["spec"]["groups"]
             prometheus.evaluate(groups)
-            rules = observe(of_rules=True)
+            rules = replace(observe(of_rules=True), skipped=_skipped_evaluations(prometheus))
             prometheus.evaluate([group | {"rules": [*map(_repeating, group["rules"])]} for group in groups])
-            policy += (_LARGE_CLUSTER / "policy-patch.yaml").read_text()
+            content = yaml.safe_load((_LARGE_CLUSTER / "policy.yaml").read_text())
+            policy = yaml.safe_dump(content | {"signals": content["signals"] | {"prometheus": {"url": prometheus.url}}})
         kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
         with stage.descheduler(policy, kubeconfig, interval="15s"), stage.extender(policy, kubeconfig):
             return rules, observe(of_rules=False)
+
+
+def _skipped_evaluations(prometheus: PrometheusProcess) -> int:
+    with requests.Session() as session:
+        session.trust_env = False
+        text = session.get(f"{prometheus.url}/metrics", timeout=30).text
+    return sum(map(int, re.findall(r"(?m)^prometheus_rule_group_iterations_missed_total\S* (\d+)", text)))
 
 
 def _repeating(rule: dict[str, str]) -> dict[str, str]:

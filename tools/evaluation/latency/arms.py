@@ -95,7 +95,10 @@ def _bayplan(plane: ControlPlane, policy: Object) -> Iterator[None]:
 
 
 def _peer(plane: ControlPlane, prometheus: str) -> Command:
-    """Return the peer with its best thresholds in section C. It talks to Prometheus only with a ServiceAccount."""
+    """Return the peer with its best thresholds in section C.
+
+    It may evict from a node as often as Bayplan's limit allows. It talks to Prometheus only with a ServiceAccount.
+    """
     plugin = {
         "useDeviationThresholds": True,
         "thresholds": {"MetricResource": 10},

@@ -49,13 +49,17 @@ def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures
             _favoured(),
         ):
             quiet = figures_of(generator.send(_QUIET_SECONDS, seed=seed))
-            before = len(pods.bound())
             with ThreadPoolExecutor(1) as pool:
                 following = pool.submit(_follow, episode, pods)
                 responses = generator.send(episode.shape[1] * SLOT_SECONDS, seed=seed)
-                following.result()
-            moves = len(pods.bound()) - before
-    return {**figures_of(responses), "moves": moves, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
+                unserved = following.result()
+            moves = len(pods.bound()) - _pod_count(len(episode))
+    others = {"moves": moves, "unserved": unserved, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
+    return {**figures_of(responses), **others}
+
+
+def _pod_count(neighbours: int) -> int:
+    return servers.WEB_REPLICAS + 1 + neighbours
 
 
 def _neighbour(number: int) -> Object:
@@ -78,7 +82,7 @@ def _lay_out(cluster: RealCluster, *, neighbours: int) -> None:
     plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
     for body in (*servers.web_objects(), *map(_neighbour, range(neighbours))):
         plane.admin.create(objects.collection(body, _NAMESPACE), body)
-    wait_until(lambda: len(plane.admin.items(_PODS)) == servers.WEB_REPLICAS + 1 + neighbours, "all pods")
+    wait_until(lambda: len(plane.admin.items(_PODS)) == _pod_count(neighbours), "all pods")
     seen = Counter[str]()
     for pod in plane.admin.items(_PODS):
         number = _app(pod).partition("-")[2]
@@ -121,12 +125,18 @@ def _renice(processes: Iterable[int], nice: int) -> None:
             Path(f"/proc/{pid}/autogroup").write_text(str(nice))
 
 
-def _follow(episode: Floats, pods: Observer) -> None:
-    """Give each neighbour its load, shared among its Ready pods as a Service would."""
+def _follow(episode: Floats, pods: Observer) -> float:
+    """Give each neighbour its load, shared among its Ready pods as a Service would.
+
+    Return the percentage of all that load for which there was no Ready pod.
+    """
+    demanded = served = 0.0
     began, given = time.monotonic(), dict[str, float]()
     while (slot := int((time.monotonic() - began) / SLOT_SECONDS)) < episode.shape[1]:
         ready = [pod for pod in pods.newest().values() if is_healthy(pod) and _app(pod).startswith("neighbour-")]
         replicas = Counter(map(_app, ready))
+        demanded += episode[:, slot].sum()
+        served += sum(episode.item(int(app.partition("-")[2]), slot) for app in replicas)
         for pod in ready:
             uid, cores = (
                 pod["metadata"]["uid"],
@@ -135,3 +145,4 @@ def _follow(episode: Floats, pods: Observer) -> None:
             if given.get(uid) != cores and call(pod["status"]["podIP"], f"/load?cores={cores}") is not None:
                 given[uid] = cores
         time.sleep(1)
+    return max(0.0, 100 * (1 - served / demanded))

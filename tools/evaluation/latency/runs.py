@@ -44,6 +44,7 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     """Return the table of the complete rounds."""
     found = results[EXPERIMENT.name].whole()
     head = ["", "rounds", "slow requests, %", "against stock", "p99, ms", "failed requests", "moves"]
+    head += ["neighbours' load without a pod, %"]
     rows = [
         [label, *_cells(runs, found.where(arm="stock"))]
         for arm, label in ARMS.items()
@@ -59,7 +60,15 @@ def _cells(runs: ResultSet, stock: ResultSet) -> list[str]:
 
     ratio = "" if runs == stock else f"{paired_ratio(runs, stock, 'slow'):.2f}"
     failed, moves = (f"{sum(runs.values(figure)):.0f}" for figure in ("failed", "moves"))
-    return [str(len(runs)), spread("slow", 1), ratio, spread("p99", 0), failed, moves]
+    return [
+        str(len(runs)),
+        spread("slow", 1),
+        ratio,
+        spread("p99", 0),
+        failed,
+        moves,
+        f"{fmean(runs.values('unserved')):.1f}",
+    ]
 
 
 STUDY: Final = pages.Study(experiments=(EXPERIMENT,), blocks=blocks)

@@ -1,7 +1,7 @@
-# Append this to a policy that is based on recommended, once Prometheus has loaded recording-rules.yaml.
----
+# The preset recommended on the series of recording-rules.yaml. They mean something else under other presets.
 apiVersion: bayplan.dev/v1alpha1
-kind: PolicyPatch
+kind: Policy
+preset: recommended
 signals:
   staleAfter: 2m  # the rules' interval and the time that they take add to a sample's age
   resources:
