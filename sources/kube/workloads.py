@@ -167,7 +167,8 @@ class WorkloadResolver:
         for owner, known in earlier.items():
             if owners.get(owner) is not known:
                 changes |= {uid: None for uid in known.refs if uid not in changes}
-        self._last = owners, (refs := refs.updated(_differing(changes, refs)))
+        refs = refs.updated({uid: ref for uid, ref in changes.items() if ref != refs.get(uid)})
+        self._last = owners, refs
         return workloads, refs
 
     def _by_namespace(self, stores: Stores) -> Mapping[str, _Namespace]:
@@ -180,12 +181,6 @@ class WorkloadResolver:
                 known = _Namespace(controllers, workloads_of(own))
             found[name] = known
         return found
-
-
-def _differing(
-    changes: Mapping[str, WorkloadRef | None], refs: Mapping[str, WorkloadRef]
-) -> dict[str, WorkloadRef | None]:
-    return {uid: ref for uid, ref in changes.items() if ref != refs.get(uid)}
 
 
 def _namespace_of(controller: PodController) -> str:
