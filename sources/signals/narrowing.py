@@ -29,6 +29,7 @@ from sources.signals.queries import (
     is_optional,
     slo_name,
     with_matcher,
+    without_any_value,
 )
 from sources.signals.reader import Inventory
 
@@ -246,8 +247,13 @@ class _Selection:
 
     def _by_name(self, query: str) -> str:
         """Return one query that names every object, which Prometheus answers from its index."""
-        exact = self._pattern(self._objects) if self._kind == "node" else _pod_pattern(self._objects, most=math.inf)
-        return narrow(query, self._labels, exact)
+        if self._kind == "node":
+            return self.narrow(query)
+        quoted = json.dumps(_pod_pattern(self._objects, most=math.inf))
+        return " or ".join(
+            f"(\n{with_matcher(without_any_value(query, label), f'{label_name(label)}=~{quoted}')}\n)"
+            for label in _preserved(query, frozenset(self._labels))
+        )
 
     def ask_in_batches(self, query: str, ask: RunQuery) -> Sequence[Series]:
         """Run restricted queries that fit in a URL, or else the whole query.

@@ -155,6 +155,19 @@ def with_matcher(query: str, matcher: str) -> str:
     return _TOKENS.sub(extended, query)
 
 
+def without_any_value(query: str, label: str) -> str:
+    """Return a query without the matchers `label!=""`, for a caller that names the label's values.
+
+    For such a matcher Prometheus merges the index of every value, which takes a fifth of a second with 150,000 pods.
+    """
+    matcher = re.compile(rf'{STRING_LITERAL}|(?<=[{{,])(?P<any>{re.escape(label)}!=""(?:,|(?=}})))')
+
+    def shortened(token: re.Match[str]) -> str:
+        return matcher.sub(lambda one: "" if one["any"] else one[0], token[0]) if token["selector"] else token[0]
+
+    return _TOKENS.sub(shortened, query)
+
+
 def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> str:
     """Build a query for the combinations of `labels` seen on a query's raw series in the last `window` seconds."""
     by, seconds = _label_list(labels), max(1, round(window))

@@ -7,10 +7,11 @@ import numpy as np
 import pytest
 
 from policies.values.signals import Undecided
-from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
+from simulator.clock import ManualClock
+from sources.prometheus.responses import DateHeader, QueryRefused, Series, SourceTimedOut
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
-from sources.signals.queries import selectors
+from sources.signals.queries import selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory
 from tests.builders import NOW, make_node, make_pod
 from tests.policies.test_presets import policy
@@ -68,7 +69,7 @@ def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
         assert signals.clusters(["cpu"], NOW) is None
 
     assert {pod for pod in pods if grid.newest(pod) == 0.5} == pods
-    assert not source.over_all_pods("by (namespace, pod")
+    assert not [query for query in source.asked if "by (namespace, pod" in query and 'pod!=""' in query]
 
 
 def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
@@ -156,3 +157,32 @@ def test_a_probe_of_full_nodes_still_names_its_pods():
     probe_prometheus(POLICY, source, Targets.of(POLICY, nodes=NODES, pods=pods, at=NOW))
 
     assert not source.over_all_pods("max by (namespace, pod) (rate(container_pressure")
+
+
+@pytest.mark.parametrize(
+    ("query", "shorter"),
+    [
+        ('a{pod!=""} or b{c="",pod!="",d="e"}', 'a{} or b{c="",d="e"}'),
+        ('a{c="d",pod!=""}', 'a{c="d",}'),
+        ('a{other_pod!="",pod!="x",pod!~""}', None),
+        ('a{b=`,pod!="",`} # {pod!=""}', None),
+    ],
+)
+def test_only_the_matcher_for_any_pod_is_dropped(query, shorter):
+    assert without_any_value(query, "pod") == (shorter or query)
+
+
+def test_slow_measuring_of_scrape_intervals_is_no_clock_skew():
+    clock = ManualClock()
+
+    def take_a_while(_query):
+        clock.advance(2)
+        source.dated = DateHeader(clock.now(), clock.monotonic())
+
+    source = Source(take_a_while)
+
+    with closing(NarrowingReader(POLICY, source, lambda: Inventory(nodes=NODES), clock=clock)) as signals:
+        history = signals.history(clock.now(), span=0)
+
+    assert not [text for text in history.failures.values() if "clock" in text]
+    assert history.resources["memory"].node.objects == ("n7",)

@@ -19,6 +19,7 @@ from urllib.parse import parse_qsl
 import orjson
 
 from bench.loads.serving import Handler, serve
+from sources.signals.queries import without_any_value
 
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)
@@ -67,6 +68,7 @@ class Answers:
             query: list(zip(heads[given["of"]], (f'"{value:.6g}"' for value in given["values"]), strict=True))
             for query, given in plan["queries"].items()
         }
+        self._queries |= {without_any_value(query, "pod"): found for query, found in self._queries.items()}
         self._placed = [(labels, '"1"') for labels in heads.get("placed", ())]
         self._selected = lru_cache(maxsize=256)(self._select)
 
