@@ -47,7 +47,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 from policies.values.sightings import Sightings
 from policies.values.signals import Traces
 from policies.values.status import State
@@ -349,7 +349,8 @@ class LiveInputs:
         finally:
             reader.close()
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
-        return replace(case, context=context, history=history, pod_use=use, past_memory=self.traces.get(MEMORY))
+        memory, cpu = self.traces.get(MEMORY), self.traces.get(CPU, Traces())
+        return replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
         """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""

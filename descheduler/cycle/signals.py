@@ -27,6 +27,7 @@ from policies.eviction.rules.analysis import (
     arithmetic,
     build_candidate,
     pod_scores,
+    pods_to_check_for_throttling,
     pods_to_size,
     short_of_memory,
     troubled_source_nodes,
@@ -42,7 +43,7 @@ from policies.scoring.contention import without_departed
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Landing, Proposal
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
 from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
 
@@ -81,7 +82,7 @@ class CycleSignals:
         state = self._without_gone(state, loaded)
         with self._timed("signals"):
             state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)
-            state = state.with_failures(
+            state = self._with_past_cpu(state, loaded).with_failures(
                 reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
             )
             state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
@@ -186,6 +187,17 @@ class CycleSignals:
         if short and past is None:  # a leak could not be told from a large pod
             return replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
         return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
+
+    def _with_past_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Add the recent CPU use of the pods whose own limit may explain the trouble."""
+        if state.analysis is None or CPU not in state.wanted:
+            return state
+        if not (pods := pods_to_check_for_throttling(state.analysis)):
+            return state
+        scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
+        few = Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
+        past = self._open_reader(loaded, few).traces(CPU, state.cluster.now, span=state.policy.debounce)
+        return replace(state, analysis=replace(state.analysis, past_cpu=past))
 
     def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
         """Yield the top users of the hottest nodes, as far as their usage is known without another query.

@@ -12,13 +12,11 @@ from typing import Final, Literal
 import numpy as np
 
 from policies.eviction.memory import MOVE_TAKES, MemoryOutlook, PodsToSize, bytes_at_limit, memory_outlook
-from policies.eviction.own_limits import is_throttled
 from policies.eviction.rules.departures import PastEvictions, departed_loads, read_ledger
 from policies.eviction.rules.objectives import LiveBoundPods, Objective, evaluate_objectives, possibly_breaching
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.model.signals import ResourceSignal, Signals
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, left_out_nodes, nodes_with_series
-from policies.scoring.assumed_load import full_capacity
 from policies.scoring.contention import (
     NOTABLE_SHARE,
     DepartedLoad,
@@ -36,6 +34,7 @@ from policies.scoring.resource_scores import (
     below,
     capacity,
     compute_saturation,
+    estimated_pressure,
     fresh_values,
     normalise,
     shares_of,
@@ -59,6 +58,7 @@ class SignalAnalysis:
 
     `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
+    `past_cpu` covers the pods that may be throttled, and is None if it could not be read.
     """
 
     cluster: Cluster
@@ -71,6 +71,7 @@ class SignalAnalysis:
     pod_scores: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     memory: MemoryOutlook = field(default_factory=MemoryOutlook)
     page_cache: Grid | None = None
+    past_cpu: Traces | None = field(default_factory=Traces)
 
 
 def analyse_signals(
@@ -241,6 +242,24 @@ def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
     return frozenset(str(pod) for node in troubled_source_nodes(analysis) for pod in analysis.bound_pods.on(node))
 
 
+def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
+    """Return the CPU use of a node that has pressure and would not be oversubscribed by its use alone; else None."""
+    pressure, _ = analysis.contention.pressure_on(node, CPU)
+    if not pressure > 0:
+        return None
+    use = analysis.contention.scores_on(node)[CPU] - pressure
+    by_use = use + float(estimated_pressure(np.array(use)))
+    return None if below(1.0 - by_use, analysis.policy.buoyancy.deschedule_below) else use
+
+
+def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:
+    """Return the pods whose own CPU limit may explain a node's pressure, or their missed objective."""
+    nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
+    pods = [pod for node in nodes for pod in analysis.bound_pods.on(node)]
+    pods.extend(pod for objective in analysis.objectives for pod in objective.lasting())
+    return [pod for pod in pods if pod.limits[CPU]]
+
+
 def with_pod_use(analysis: SignalAnalysis, use: Mapping[str, Grid]) -> SignalAnalysis:
     """Return the analysis with pod scores added, computed from the latest usage of each resource."""
     scores = {name: pod_scores(analysis, grid, resource=name) for name, grid in use.items()}
@@ -300,15 +319,6 @@ def pod_scores(analysis: SignalAnalysis, grid: Grid, *, resource: str) -> Mappin
     scores = _scores(grid, signal, capacities=_capacities(grid, analysis, resource))
     named = zip(grid.objects, scores.tolist(), strict=True)
     return {name: score for name, score in named if name in analysis.bound_pods.by_name and math.isfinite(score)}
-
-
-def throttled_pods(analysis: SignalAnalysis, node: str) -> list[Pod]:
-    """Return the pods of a node that are measured at their own CPU limit."""
-    scores, signal = analysis.pod_scores.get(CPU), analysis.policy.signals.resources.get(CPU)
-    if not scores or signal is None or signal.pod_per != "allocatable":
-        return []
-    cores = full_capacity(analysis.cluster.nodes.get(node), CPU, Anchors(signal.zero, signal.full))
-    return [pod for pod in analysis.bound_pods.on(node) if is_throttled(pod, scores.get(str(pod), 0.0) * cores)]
 
 
 def _scores(grid: Grid, signal: ResourceSignal, *, capacities: Floats) -> Floats:

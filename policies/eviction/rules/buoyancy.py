@@ -11,17 +11,15 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-import numpy as np
-
-from policies.eviction.own_limits import OWN_LIMIT, describe_throttling
+from policies.eviction.own_limits import OWN_LIMIT, throttling
 from policies.eviction.placeholders import looks_like_placeholder
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, throttled_pods
+from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, use_without_pressure
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy, memory_rules, move_cost
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.signals import ResourceSignal
 from policies.scope import excluded_nodes, unmeasurable_kind
-from policies.scoring.resource_scores import below, coverage, estimated_pressure, round_to_tolerance
+from policies.scoring.resource_scores import below, coverage, round_to_tolerance
 from policies.values.evictions import Candidate, Overload, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_share
 from policies.values.pods import Pod
@@ -245,15 +243,13 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
 
 def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
     """Judge a node with a throttled pod by its use, since the kernel counts throttled time as pressure."""
-    pressure, _ = analysis.contention.pressure_on(node, CPU)
-    use = analysis.contention.scores_on(node)[CPU] - pressure
-    by_use = use + float(estimated_pressure(np.array(use)))
-    if not pressure > 0 or below(1.0 - by_use, analysis.policy.buoyancy.deschedule_below):
+    if (use := use_without_pressure(analysis, node)) is None:
         return None
-    if not (throttled := throttled_pods(analysis, node)):
+    found = (throttling(analysis, pod) for pod in analysis.bound_pods.on(node))
+    if (throttled := next(filter(None, found), None)) is None:
         return None
     message = (
-        f"{describe_throttling(throttled[0])}, which the kernel reports as pressure; "
+        f"{throttled}, which the kernel reports as pressure; "
         f"{node} uses only {format_share(use)} of its CPU, so raise the limit"
     )
     return Refusal(OWN_LIMIT, message, Scope.NODE)

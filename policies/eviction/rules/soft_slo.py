@@ -9,8 +9,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from policies.eviction.own_limits import OWN_LIMIT, describe_throttling
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, throttled_pods
+from policies.eviction.own_limits import OWN_LIMIT, throttling
+from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.model.slos import Slo
 from policies.scoring.resource_scores import above, below, round_to_tolerance
@@ -87,10 +87,10 @@ def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Can
     if limit == "off":
         yield _proposal(analysis, empty, candidates)
         return
-    if throttled := [one.pod for one in candidates if one.pod in throttled_pods(analysis, one.node)]:
-        message = f"{_listed(map(describe_throttling, throttled))}, as it would be on any node"
+    if throttled := {one.pod.uid: words for one in candidates if (words := throttling(analysis, one.pod))}:
+        message = f"{_listed(throttled.values())}, as it would be on any node"
         yield replace(empty, refusal=Refusal(OWN_LIMIT, message, Scope.POD))
-        candidates = [one for one in candidates if one.pod not in throttled]
+        candidates = [one for one in candidates if one.pod.uid not in throttled]
     rooms = {candidate.node: analysis.contention.headroom_of(candidate.node) for candidate in candidates}
     contended = [one for one in candidates if (room := rooms[one.node]) is not None and below(room, limit)]
     roomy = [one for one in candidates if (room := rooms[one.node]) is not None and not below(room, limit)]

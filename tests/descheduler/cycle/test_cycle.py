@@ -7,6 +7,7 @@ import pytest
 
 from policies.model.signals import Signals
 from policies.values.evictions import Landing
+from policies.values.resources import Resources
 from tests.builders import NOW
 from tests.descheduler.cycles import hot
 from tests.descheduler.scripted import ScriptedSignals
@@ -130,6 +131,23 @@ def test_a_soft_slo_breach_is_acted_upon_before_buoyancy() -> None:
     assert (line.kind, line.rule) == ("evicted", "soft-slo")
     assert site.evictions() == ["web-0"]
     assert site.records()["web-0"]["before"]["slack"] == pytest.approx(-0.5)
+
+
+@pytest.mark.parametrize(
+    ("past", "evicted"),
+    [({"default/web-0": 1.0}, ["web-0"]), ({"default/web-0": 1.9}, [])],
+    ids=["below its limit", "throttled until now"],
+)
+def test_a_limited_pod_that_misses_its_objective_is_judged_by_its_past(past, evicted):
+    site = Site()
+    site.add("web", "n1", "rest", "rest", limits=Resources({"cpu": 2000}))
+    breach = {"default/web-0": 0.3, "default/web-1": 0.1, "default/web-2": 0.1}
+    nodes = {"n1": 0.8, "n2": 0.2, "n3": 0.2, "rest": 0.2}
+    site.signals = ScriptedSignals(nodes=nodes, pods_use=dict.fromkeys(breach, 1.0), slos={"p99": breach}, left=past)
+
+    site.process().run()
+
+    assert site.evictions() == evicted
 
 
 def test_pauses_between_cycles_do_not_matter_for_what_is_decided() -> None:

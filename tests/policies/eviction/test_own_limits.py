@@ -9,34 +9,62 @@ from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import analyse_signals, resources_to_query, with_pod_use
 from policies.values.health import ContainerHealth, PodHealth
 from policies.values.resources import Resources
-from policies.values.signals import ResourceReadings
+from policies.values.signals import ResourceReadings, Traces
 from sources.kube.decode_pods import decode_pod
 from tests.builders import make_pod
 from tests.policies.eviction.rules.breaches import WEB, breached
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
-from tests.policies.scoring.histories import make_grid, make_history
+from tests.policies.scoring.histories import make_grid, make_history, make_times
 
 LIMITS = Resources({"cpu": 1000, "memory": 48 * 2**20})
 KILLED = PodHealth(containers=(ContainerHealth(restarts=3, out_of_memory=True),))
 
 
-def propose(*, use, cores):
+def propose(*, use, cores, past=Traces(), ready=True):  # noqa: B008  # frozen
     """Return the proposals for a node with much pressure, on which a pod with a limit of one core uses `cores`."""
-    given = Given(pods=[make_pod("limited", limits=LIMITS), make_pod("other")])
+    given = Given(pods=[make_pod("limited", limits=LIMITS, ready=ready), make_pod("other")])
     readings = ResourceReadings(node=make_grid({"n1": steady(use)}), pressure=make_grid({"n1": steady(0.9)}))
     policy = make_policy("cpu", signal={"pressure": "q"})
     analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
     pods = make_grid({"default/limited": [cores], "default/other": [2.0]})
-    return buoyancy.propose(with_pod_use(analysis, {"cpu": pods}))
+    return buoyancy.propose(with_pod_use(replace(analysis, past_cpu=past), {"cpu": pods}))
 
 
-def test_pressure_beside_a_throttled_pod_moves_nothing():
-    (proposal,) = propose(use=0.78, cores=0.97)
+def used(*cores):
+    return Traces(times=make_times(len(cores)), use=make_grid({"default/limited": list(cores)}))
+
+
+@pytest.mark.parametrize("cores", [0.97, 0.87], ids=["at its limit", "losing periods to neighbours"])
+def test_pressure_beside_a_throttled_pod_moves_nothing(cores):
+    (proposal,) = propose(use=0.78, cores=cores)
 
     assert str(proposal.refusal) == (
         "own-limit: default/limited is throttled at its own CPU limit of 1, which the kernel reports as pressure; "
         "n1 uses only 78% of its CPU, so raise the limit"
     )
+
+
+@pytest.mark.parametrize(
+    ("given", "words"),
+    [
+        ({"cores": 0.3, "past": used(1.0, 1.0, 0.6, 0.3)}, "was recently throttled"),
+        ({"cores": None}, "is not measured and may be throttled"),
+        ({"cores": 0.3, "past": None}, "is not measured and may be throttled"),
+    ],
+    ids=["calmed down", "no sample", "past not readable"],
+)
+def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
+    (proposal,) = propose(use=0.78, **given)
+
+    assert str(proposal.refusal).startswith(f"own-limit: default/limited {words} at its own CPU limit of 1")
+
+
+def test_throttling_before_the_debounce_does_not_count():
+    assert victims(propose(use=0.78, cores=0.3, past=used(1.0, *[0.3] * 40))) == [["other", "limited"]]
+
+
+def test_a_pod_that_has_not_started_is_not_throttled():
+    assert victims(propose(use=0.78, cores=None, ready=False)) == [["other"]]
 
 
 @pytest.mark.parametrize(("use", "cores"), [(0.92, 1.0), (0.78, 0.6)], ids=["full by use", "below its limit"])
