@@ -24,10 +24,12 @@ def test_pods_at_their_own_limits_stay(start_shop, record_property):
         return
 
     cores, refusals = 0.25, {}
-    for _ in range(18):  # the kubelet's own use depends on how fast this machine is
+    for turn in range(36):  # the kubelet's own use depends on how fast this machine is
+        if turn >= 18 and "own-limit" in refusals:
+            break
         never(shop.records, "a move", during=MINUTE / 2, interval=5)
         refusals |= {one["rail"]: one["message"] for one in shop.decisions()}
-        cores = max(0.01, cores + (0.78 - (1 - rate(shop, 'node_cpu_seconds_total{mode="idle",'))) / 3)
+        cores = max(0.01, cores + (0.8 - (1 - rate(shop, 'node_cpu_seconds_total{mode="idle",'))) / 4)
         shop.load(neighbour, f"cores={cores:.3f}")
     if shop.source == "prometheus":
         record(shop, "throttled", FIRST)

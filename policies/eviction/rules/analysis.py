@@ -26,6 +26,7 @@ from policies.scoring.contention import (
     detect_contention,
     ends_trouble,
     evaluations_over,
+    in_trouble,
     without_departed,
 )
 from policies.scoring.resource_scores import (
@@ -243,13 +244,17 @@ def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
 
 
 def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
-    """Return the CPU use of a node that has pressure and would not be oversubscribed by its use alone; else None."""
+    """Return a node's mean CPU use over the debounce, if it has pressure and is not oversubscribed by use alone."""
     pressure, _ = analysis.contention.pressure_on(node, CPU)
     if not pressure > 0:
         return None
-    use = analysis.contention.scores_on(node)[CPU] - pressure
-    by_use = use + float(estimated_pressure(np.array(use)))
-    return None if below(1.0 - by_use, analysis.policy.buoyancy.deschedule_below) else use
+    saturation = analysis.contention.saturation
+    at = saturation.resources.index(CPU), saturation.row[node]
+    use = np.where(saturation.whole[at], saturation.scores[at] - saturation.pressure[at], np.nan)
+    room, trigger = 1.0 - use - estimated_pressure(use), buoyancy_trigger(analysis.policy, step=saturation.step)
+    if in_trouble(room[None, :], trigger)[0] and below(room[-1], trigger.below):
+        return None
+    return float(np.nanmean(use[-trigger.needed :]))
 
 
 def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:

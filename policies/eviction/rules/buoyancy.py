@@ -250,7 +250,7 @@ def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
         return None
     message = (
         f"{throttled}, which the kernel reports as pressure; "
-        f"{node} uses only {format_share(use)} of its CPU, so raise the limit"
+        f"{node} uses {format_share(use)} of its CPU on average, so raise the limit"
     )
     return Refusal(OWN_LIMIT, message, Scope.NODE)
 

@@ -23,7 +23,8 @@ KILLED = PodHealth(containers=(ContainerHealth(restarts=3, out_of_memory=True),)
 def propose(*, use, cores, past=Traces(), ready=True):  # noqa: B008  # frozen
     """Return the proposals for a node with much pressure, on which a pod with a limit of one core uses `cores`."""
     given = Given(pods=[make_pod("limited", limits=LIMITS, ready=ready), make_pod("other")])
-    readings = ResourceReadings(node=make_grid({"n1": steady(use)}), pressure=make_grid({"n1": steady(0.9)}))
+    series = steady(use) if isinstance(use, float) else use
+    readings = ResourceReadings(node=make_grid({"n1": series}), pressure=make_grid({"n1": steady(0.9)}))
     policy = make_policy("cpu", signal={"pressure": "q"})
     analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
     pods = make_grid({"default/limited": [cores], "default/other": [2.0]})
@@ -40,7 +41,7 @@ def test_pressure_beside_a_throttled_pod_moves_nothing(cores):
 
     assert str(proposal.refusal) == (
         "own-limit: default/limited is throttled at its own CPU limit of 1, which the kernel reports as pressure; "
-        "n1 uses only 78% of its CPU, so raise the limit"
+        "n1 uses 78% of its CPU on average, so raise the limit"
     )
 
 
@@ -57,6 +58,10 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     (proposal,) = propose(use=0.78, **given)
 
     assert str(proposal.refusal).startswith(f"own-limit: default/limited {words} at its own CPU limit of 1")
+
+
+def test_one_busy_minute_beside_a_throttled_pod_moves_nothing():
+    assert rails(propose(use=[*steady(0.78, 38), 0.95, 0.95], cores=0.97)) == ["own-limit"]
 
 
 def test_throttling_before_the_debounce_does_not_count():
