@@ -18,8 +18,7 @@ from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors, fresh_values
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import EvictionRecord
-from policies.values.index import bound_node, workload_name
-from policies.values.indexer import index_by
+from policies.values.index import ClusterIndex, bound_node
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import Floats, Grid, Traces
@@ -58,11 +57,8 @@ class PodsToSize:
         )
         candidates = tuple(candidates)
         refs = (workload_of.get(pod.uid) for pod in (*candidates, *young))
-        members: dict[WorkloadRef, list[Pod]] = {ref: [] for ref in refs if ref is not None}
-        namesakes = index_by(workload_of, workload_name)
-        for ref, pods in members.items():
-            siblings = (cluster.pods.get(uid) for uid, one in namesakes[ref.name].items() if one == ref)
-            pods.extend(pod for pod in siblings if pod is not None and bound_node(pod) is not None)
+        index = ClusterIndex(cluster, ())
+        members = {ref: filter(bound_node, index.pods_in(ref)) for ref in dict.fromkeys(refs) if ref is not None}
         oldest: dict[WorkloadRef | None, list[Pod]] = {
             ref: heapq.nsmallest(_SIBLINGS + 1, pods, key=lambda pod: (pod.created_at, pod.name))
             for ref, pods in members.items()

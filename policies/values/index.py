@@ -77,7 +77,7 @@ class ClusterIndex:
 
     @cached_property
     def _refs_by_name(self) -> Mapping[str, Mapping[str, WorkloadRef]]:
-        return index_by(self.cluster.workload_of, workload_name)
+        return index_by(self.cluster.workload_of, _name_of)
 
     @cached_property
     def ready_of(self) -> Mapping[WorkloadRef | None, frozenset[str]]:
@@ -226,7 +226,7 @@ def occupied_node(pod: Pod) -> str | None:
     return None if pod.ended else pod.node or pod.nominated_node or ""
 
 
-def workload_name(ref: WorkloadRef) -> str:
+def _name_of(ref: WorkloadRef) -> str:
     """Return a workload's name, which is faster to hash than its reference."""
     return ref.name
 
