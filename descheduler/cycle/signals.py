@@ -48,6 +48,7 @@ from policies.values.signals import Grid, Traces
 from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
+_NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
 
@@ -197,7 +198,8 @@ class CycleSignals:
         scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
         few = Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
         past = self._open_reader(loaded, few).traces(CPU, state.cluster.now, span=state.policy.debounce)
-        return replace(state, analysis=replace(state.analysis, past_cpu=past))
+        troubles = state.troubles if past is not None else {**state.troubles, f"signal/{CPU}.pod": _NO_PAST_CPU}
+        return replace(state, analysis=replace(state.analysis, past_cpu=past), troubles=troubles)
 
     def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
         """Yield the top users of the hottest nodes, as far as their usage is known without another query.

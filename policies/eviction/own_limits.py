@@ -4,6 +4,7 @@ The kernel counts throttled time as pressure, which stays in the debounce after 
 judge a pod by its recent use as well as by its newest.
 """
 
+import math
 from typing import Final
 
 import numpy as np
@@ -11,52 +12,79 @@ import numpy as np
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors
-from policies.values.formatting import format_quantity
+from policies.values.formatting import format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 
 OWN_LIMIT: Final = "own-limit"
-# Of the limit. On a busy node, a pod that is always throttled loses some periods to its neighbours: 87% was measured.
-_REACHED_AT: Final = 0.75
+_REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
+_NEAR_AT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
 
 
-def throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
-    """Say that a pod is throttled, was during the debounce, or may be. Return None if nothing suggests it."""
-    if not pod.limits[CPU] or CPU not in analysis.pod_scores:
+def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
+    """Say that a pod is at its CPU limit, or was during the debounce; None if it was not measured there."""
+    newest, peak = _cores(analysis, pod)
+    return _describe_use(pod, newest, peak) if _reaches(pod, peak, _REACHED_AT) else None
+
+
+def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
+    """Say which pod's CPU limit may be the cause of a node's pressure, and what to do; None if no pod's can be."""
+    if not _measures_cores(analysis):
         return None
-    signal, score = analysis.policy.signals.resources[CPU], analysis.pod_scores[CPU].get(str(pod))
-    if signal.pod_per != "allocatable":  # the use is not in cores
-        return None
-    cores = full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, Anchors(signal.zero, signal.full))
-    if score is not None and _reaches_limit(pod, score * cores):
-        return _describe(pod, "is throttled")
-    if (past := analysis.past_cpu) is not None and (row := past.use.row.get(str(pod))) is not None:
-        recent = past.use.values[row, past.times >= analysis.cluster.now - analysis.policy.debounce]
-        if _reaches_limit(pod, float(np.nanmax(recent, initial=0.0))):
-            return _describe(pod, "was recently throttled")
-    # A pod that is not Ready may have no series for a long time, as while its image is pulled.
-    is_unknown = past is None or (score is None and pod.ready)
-    return _describe(pod, "is not measured and may be throttled") if is_unknown else None
+    use = [(pod, *_cores(analysis, pod)) for pod in analysis.bound_pods.on(node) if pod.limits[CPU]]
+    for pod, newest, peak in use:
+        if _reaches(pod, peak, _NEAR_AT):
+            return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
+    for pod, newest, _ in use:
+        # A pod that is not Ready may have no series for a long time, as while its image is pulled.
+        if analysis.past_cpu is None or (math.isnan(newest) and pod.ready):
+            unknown = "recent use could not be read" if analysis.past_cpu is None else "use is not measured"
+            return f"{pod} may be throttled at {_own_limit(pod)}, but its {unknown}; run bayplan doctor"
+    return None
 
 
 def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
     """Say how a pod's limits hold it back. `cores` is its use, if that is known."""
     found = []
     if cores is None and pod.limits[CPU]:
-        limit = format_quantity(CPU, pod.limits[CPU])
-        found.append(f"its use is not known; if that reaches its own CPU limit of {limit}, it is throttled on any node")
-    elif cores is not None and _reaches_limit(pod, cores):
-        found.append(f"{_describe(pod, 'is throttled')}, as it would be on any node; raise the limit")
+        found.append(f"its use is not known; if that reaches {_own_limit(pod)}, it is throttled on any node")
+    elif cores is not None and _reaches(pod, cores, _REACHED_AT):
+        found.append(f"{_describe_use(pod, cores, cores)}, as it would be on any node; raise the limit")
+    elif cores is not None and _reaches(pod, cores, _NEAR_AT):
+        found.append(_describe_use(pod, cores, cores))
     if pod.limits[MEMORY] and pod.health is not None and any(one.out_of_memory for one in pod.health.containers):
         limit = format_quantity(MEMORY, pod.limits[MEMORY])
         found.append(f"it was killed for lack of memory, and would have its own memory limit of {limit} on any node")
     return found
 
 
-def _reaches_limit(pod: Pod, cores: float) -> bool:
-    """Return whether a pod that uses so many cores is held at its CPU limit. Throttled bursts are not seen."""
-    return 0 < _REACHED_AT * pod.limits[CPU] <= cores * 1000
+def _measures_cores(analysis: SignalAnalysis) -> bool:
+    return CPU in analysis.pod_scores and analysis.policy.signals.resources[CPU].pod_per == "allocatable"
 
 
-def _describe(pod: Pod, state: str) -> str:
-    return f"{pod} {state} at its own CPU limit of {format_quantity(CPU, pod.limits[CPU])}"
+def _cores(analysis: SignalAnalysis, pod: Pod) -> tuple[float, float]:
+    """Return a pod's newest use, and its highest during the debounce. What is not known is NaN."""
+    if not _measures_cores(analysis):
+        return math.nan, math.nan
+    signal, past = analysis.policy.signals.resources[CPU], analysis.past_cpu
+    capacity = full_capacity(analysis.cluster.nodes.get(pod.node or ""), CPU, Anchors(signal.zero, signal.full))
+    newest = analysis.pod_scores[CPU].get(str(pod), math.nan) * capacity
+    if past is None or (row := past.use.row.get(str(pod))) is None:
+        return newest, newest
+    recent = past.use.values[row, past.times >= analysis.cluster.now - analysis.policy.debounce]
+    return newest, float(np.fmax.reduce(recent, initial=newest))
+
+
+def _reaches(pod: Pod, cores: float, share: float) -> bool:
+    """Return whether so many cores are a share of a pod's CPU limit, or more. Throttled bursts are not seen."""
+    return 0 < share * pod.limits[CPU] <= cores * 1000
+
+
+def _describe_use(pod: Pod, newest: float, peak: float) -> str:
+    if _reaches(pod, peak, _REACHED_AT):
+        return f"{pod} {'is' if _reaches(pod, newest, _REACHED_AT) else 'was recently'} throttled at {_own_limit(pod)}"
+    return f"{pod} has used {format_share(peak * 1000 / pod.limits[CPU])} of {_own_limit(pod)} and may be throttled"
+
+
+def _own_limit(pod: Pod) -> str:
+    return f"its own CPU limit of {format_quantity(CPU, pod.limits[CPU])}"

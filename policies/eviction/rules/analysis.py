@@ -26,7 +26,6 @@ from policies.scoring.contention import (
     detect_contention,
     ends_trouble,
     evaluations_over,
-    in_trouble,
     without_departed,
 )
 from policies.scoring.resource_scores import (
@@ -244,17 +243,18 @@ def pods_to_compare(analysis: SignalAnalysis) -> frozenset[str]:
 
 
 def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
-    """Return a node's mean CPU use over the debounce, if it has pressure and is not oversubscribed by use alone."""
-    pressure, _ = analysis.contention.pressure_on(node, CPU)
-    if not pressure > 0:
+    """Return the CPU use of a node that has pressure and is not oversubscribed by its use alone; else None.
+
+    The use is the newest or the mean over the debounce, whichever is lower, so that one busy minute decides nothing.
+    """
+    if not analysis.contention.pressure_on(node, CPU)[0] > 0:
         return None
     saturation = analysis.contention.saturation
+    trigger = buoyancy_trigger(analysis.policy, step=saturation.step)
     at = saturation.resources.index(CPU), saturation.row[node]
-    use = np.where(saturation.whole[at], saturation.scores[at] - saturation.pressure[at], np.nan)
-    room, trigger = 1.0 - use - estimated_pressure(use), buoyancy_trigger(analysis.policy, step=saturation.step)
-    if in_trouble(room[None, :], trigger)[0] and below(room[-1], trigger.below):
-        return None
-    return float(np.nanmean(use[-trigger.needed :]))
+    recent = (saturation.scores[at] - saturation.pressure[at])[-trigger.needed :]
+    use = np.fmin(recent[-1:], np.nanmean(recent))
+    return None if below(1.0 - use - estimated_pressure(use), trigger.below).item() else use.item()
 
 
 def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:

@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
 
-from policies.eviction.own_limits import OWN_LIMIT, throttling
+from policies.eviction.own_limits import OWN_LIMIT, explain_pressure
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, use_without_pressure
 from policies.eviction.rules.objectives import slack_by_pod
@@ -243,16 +243,9 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
 
 def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
     """Judge a node with a throttled pod by its use, since the kernel counts throttled time as pressure."""
-    if (use := use_without_pressure(analysis, node)) is None:
+    if (use := use_without_pressure(analysis, node)) is None or (cause := explain_pressure(analysis, node)) is None:
         return None
-    found = (throttling(analysis, pod) for pod in analysis.bound_pods.on(node))
-    if (throttled := next(filter(None, found), None)) is None:
-        return None
-    message = (
-        f"{throttled}, which the kernel reports as pressure; "
-        f"{node} uses {format_share(use)} of its CPU on average, so raise the limit"
-    )
-    return Refusal(OWN_LIMIT, message, Scope.NODE)
+    return Refusal(OWN_LIMIT, f"{node} uses only {format_share(use)} of its CPU, and {cause}", Scope.NODE)
 
 
 def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal | None:

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from policies.eviction.own_limits import OWN_LIMIT, throttling
+from policies.eviction.own_limits import OWN_LIMIT, describe_throttling
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.model.slos import Slo
@@ -87,7 +87,7 @@ def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Can
     if limit == "off":
         yield _proposal(analysis, empty, candidates)
         return
-    if throttled := {one.pod.uid: words for one in candidates if (words := throttling(analysis, one.pod))}:
+    if throttled := {one.pod.uid: words for one in candidates if (words := describe_throttling(analysis, one.pod))}:
         message = f"{_listed(throttled.values())}, as it would be on any node"
         yield replace(empty, refusal=Refusal(OWN_LIMIT, message, Scope.POD))
         candidates = [one for one in candidates if one.pod.uid not in throttled]

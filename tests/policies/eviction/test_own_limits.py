@@ -35,29 +35,33 @@ def used(*cores):
     return Traces(times=make_times(len(cores)), use=make_grid({"default/limited": list(cores)}))
 
 
-@pytest.mark.parametrize("cores", [0.97, 0.87], ids=["at its limit", "losing periods to neighbours"])
-def test_pressure_beside_a_throttled_pod_moves_nothing(cores):
-    (proposal,) = propose(use=0.78, cores=cores)
+def test_pressure_beside_a_throttled_pod_moves_nothing():
+    (proposal,) = propose(use=0.78, cores=0.97)
 
     assert str(proposal.refusal) == (
-        "own-limit: default/limited is throttled at its own CPU limit of 1, which the kernel reports as pressure; "
-        "n1 uses 78% of its CPU on average, so raise the limit"
+        "own-limit: n1 uses only 78% of its CPU, and default/limited is throttled at its own CPU limit of 1, "
+        "which the kernel reports as pressure; raise the limit"
     )
 
 
 @pytest.mark.parametrize(
     ("given", "words"),
     [
-        ({"cores": 0.3, "past": used(1.0, 1.0, 0.6, 0.3)}, "was recently throttled"),
-        ({"cores": None}, "is not measured and may be throttled"),
-        ({"cores": 0.3, "past": None}, "is not measured and may be throttled"),
+        ({"cores": 0.87}, "has used 87% of its own CPU limit of 1 and may be throttled"),
+        ({"cores": 0.3, "past": used(1.0, 1.0, 0.6, 0.3)}, "was recently throttled at its own CPU limit of 1"),
+        ({"cores": None}, "but its use is not measured; run bayplan doctor"),
+        ({"cores": 0.3, "past": None}, "but its recent use could not be read; run bayplan doctor"),
     ],
-    ids=["calmed down", "no sample", "past not readable"],
+    ids=["losing periods to neighbours", "calmed down", "no sample", "past not readable"],
 )
 def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     (proposal,) = propose(use=0.78, **given)
 
-    assert str(proposal.refusal).startswith(f"own-limit: default/limited {words} at its own CPU limit of 1")
+    assert words in str(proposal.refusal)
+
+
+def test_one_quiet_sample_does_not_hide_a_full_node():
+    assert victims(propose(use=[*steady(0.99, 34), 0.89, *steady(0.99, 5)], cores=1.0)) == [["other", "limited"]]
 
 
 def test_one_busy_minute_beside_a_throttled_pod_moves_nothing():
@@ -77,7 +81,7 @@ def test_a_limit_does_not_hide_real_contention(use, cores):
     assert victims(propose(use=use, cores=cores)) == [["other", "limited"]]
 
 
-@pytest.mark.parametrize(("cores", "refused", "moved"), [(1.0, ["own-limit"], []), (0.5, [], [["web-0"]])])
+@pytest.mark.parametrize(("cores", "refused", "moved"), [(1.0, ["own-limit"], []), (0.8, [], [["web-0"]])])
 def test_a_pod_that_misses_its_objective_at_its_limit_stays(cores, refused, moved):
     given = breached(pods=(make_pod("web-0", node="n0", limits=LIMITS), *WEB[1:]), use={"cpu": {"web-0": cores}})
 
@@ -120,6 +124,7 @@ def test_a_sidecars_limit_is_not_the_pods(main, sidecar, whole, limits):
     [
         ({"limits": LIMITS}, 0.95, ["is throttled at its own CPU limit of 1"]),
         ({"limits": LIMITS}, None, ["its use is not known"]),
+        ({"limits": LIMITS}, 0.8, ["80% of its own CPU limit of 1 and may be throttled"]),
         ({"limits": LIMITS}, 0.2, []),
         ({"limits": LIMITS, "health": KILLED}, 0.2, ["own memory limit of 48Mi"]),
         ({"health": KILLED}, None, []),
