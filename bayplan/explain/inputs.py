@@ -4,6 +4,7 @@ In both cases, inputs that are unavailable are recorded as missing.
 """
 
 import threading
+import time
 from collections.abc import Callable, Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
@@ -234,7 +235,8 @@ class LiveInputs:
         if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
             self._objects.read([ObjectQuery(listing.NODES)])
         owners = {ref for pod in pods for ref in controller_refs(pod)}
-        cluster = ScaleReader(self._api, SystemClock()).add_to(self._enrolled(pods), policy, only=owners)
+        cluster, taken = self._enrolled(pods), time.monotonic()
+        cluster = ScaleReader(self._api, SystemClock()).add_to(cluster, policy, only=owners)
         measured = tuple(name for name in nodes if name in cluster.nodes)
         counted = [row for row in rows if not row.get("leftOut")]
         # Rails only count the other nodes, and a list of thousands would take seconds.
@@ -253,7 +255,8 @@ class LiveInputs:
         )
         with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
         context = _context(cluster, policy, records, self.namespace, measured=with_series)
-        case = self._with_signals(EvictionCase(context=context, measured=measured, siblings_unknown=unknown))
+        case = EvictionCase(context=context, measured=measured, siblings_unknown=unknown)
+        case = self._with_signals(case, age=time.monotonic() - taken)
         # The extender's verdict comes first: one node's history does not show which series the others have.
         if case.history is not None and not rows:
             with_series -= set(measured) - nodes_with_series(case.history)
@@ -318,7 +321,7 @@ class LiveInputs:
         if may_stop_cluster(_context(cluster, policy, self.records, self.namespace, measured=())):
             self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, listing.CONTROLLERS.values())])
 
-    def _with_signals(self, case: EvictionCase) -> EvictionCase:
+    def _with_signals(self, case: EvictionCase, *, age: float) -> EvictionCase:
         policy, cluster = case.context.policy, case.context.cluster
         if policy.signals.source == "none":
             return case
@@ -329,7 +332,7 @@ class LiveInputs:
             self.missing["rules and history"] = why
             return case
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}
-        inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live)
+        inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live, age=age)
         residents = [pod for pod, node in live.items() if node in case.measured]
         measured = [*live] if memory_rules(policy) else residents  # a pod's memory is compared with its siblings'
         runner = NarrowedQueryRunner(policy, inventory, residents=measured, replicas=live)

@@ -1,6 +1,7 @@
 """Takes a snapshot of a live cluster with its ledger and signals, for `snapshot save` and `plan solve --live`."""
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import TypeAlias
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
@@ -31,9 +32,10 @@ def take_live_snapshot(
         ApiError: nothing at all can be read.
     """
     cluster, ledger = on_one_clock(listing.list_cluster(api), _ledger(api, namespace, clock))
+    taken = clock.monotonic()
     cluster = ScaleReader(api, clock).add_to(cluster, policy)
     cluster = EnrolmentReader(api, namespace, clock).add_to(cluster, policy)
-    inventory = inventory_of(cluster)
+    inventory = replace(inventory_of(cluster), age=clock.monotonic() - taken)
     reader = open_signals(policy, lambda: inventory)
     try:
         history = reader.history(cluster.now, span=policy.history_span)

@@ -70,12 +70,13 @@ class CycleSignals:
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
 
-    def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy) -> CycleState:
-        """Read and analyse the current signals."""
+    def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0) -> CycleState:
+        """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago."""
         policy = loaded.policy
         if not policy.needs_steering:
             return without_signals(cluster, ledger, policy)
-        reader = self._reader(cluster, loaded, history_scope(cluster, ledger, policy) if self._scoped else None)
+        scope = history_scope(cluster, ledger, policy) if self._scoped else None
+        reader = self._reader(cluster, loaded, scope=scope, age=age)
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
@@ -229,10 +230,12 @@ class CycleSignals:
         resources = state.wanted or state.policy.signals.resources
         return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
 
-    def _reader(self, cluster: Cluster, loaded: LoadedPolicy, scope: HistoryScope | None = None) -> SignalReader:
+    def _reader(
+        self, cluster: Cluster, loaded: LoadedPolicy, *, scope: HistoryScope | None = None, age: float = 0.0
+    ) -> SignalReader:
         """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
-            return self._open_reader(loaded, replace(self._index(cluster)[1], history=scope))
+            return self._open_reader(loaded, replace(self._index(cluster)[1], history=scope, age=age))
 
     def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
         """Index the pods, once per snapshot."""

@@ -202,6 +202,7 @@ class Cycle:
             ledger = self.moves.advance(self.settle())
         with self._timed("snapshot"):
             cluster, known = on_one_clock(deps.clusters.snapshot(), ledger)
+            taken = deps.clock.monotonic()
             self.moves.sweep(cluster)
             if loaded.policy.steering.gates or any(pod.gated for pod in cluster.pods.values()):
                 lift_forgotten_gates(deps.api, cluster, loaded.policy)
@@ -211,7 +212,8 @@ class Cycle:
             if loaded.policy.steers_by_webhook:
                 deps.controls.probe_webhook(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
-        return replace(self._signals.evaluate(cluster, known, loaded), controls=controls)
+        state = self._signals.evaluate(cluster, known, loaded, age=deps.clock.monotonic() - taken)
+        return replace(state, controls=controls)
 
     def _decide(
         self, state: CycleState, loaded: LoadedPolicy

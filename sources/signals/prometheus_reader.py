@@ -130,7 +130,7 @@ class PrometheusReader:
         to postdate evictions that they do not reflect. A clock that is behind needs no check, as its samples look
         stale.
         """
-        began = self._clock.monotonic()  # before any query, whose time would look like clock skew
+        began = self._clock.monotonic() - self._inventory().age  # before any query, whose time would look like skew
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
         found = self._reported(self._read_history(texts, at, span))

@@ -89,12 +89,15 @@ class Inventory:
 
     `pods` is None if the caller does not list pods (the extender requests no pod series). `history` and `traces`, if
     set, say which past samples the caller needs, and a reader may omit the rest.
+
+    `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
     pods: Container[str] | None = None
     history: HistoryScope | None = None
     traces: TraceScope | None = None
+    age: float = 0.0
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

@@ -8,7 +8,7 @@ from policies.model.eviction import ScalableOwner
 from policies.model.loading import load
 from policies.values.cluster import WorkloadRef
 from policies.values.pods import Owner
-from simulator.kube.faults import After, Fail, Unconnected
+from simulator.kube.faults import After, Delayed, Fail, Unconnected
 from simulator.kube.objects import Failure
 from simulator.kube.rbac import rights_of
 from sources.kube.listing import list_cluster
@@ -19,7 +19,7 @@ from sources.snapshots.snapshot import dump_snapshot
 from tests.descheduler.cycles import refusals
 from tests.descheduler.plans import site as plans
 from tests.descheduler.plans.under_way import released, started
-from tests.descheduler.site import OWN, Site, policy
+from tests.descheduler.site import OWN, Process, Site, policy
 from tests.manifests import DEPLOY, documents, rendered, rights
 from tests.raw import raw_object, raw_pod
 
@@ -239,3 +239,20 @@ def test_no_pod_gives_way_for_an_owner_that_was_deleted_meanwhile():
     operate(site, delete)
 
     assert (started(site).attempt().outcome, site.evictions()) == ("Completed", ["a-0"])
+
+
+def test_the_signals_reader_learns_how_long_the_owners_took_to_read(monkeypatch):
+    site, ages = hot(), []
+    site.server.faults.add(Delayed(4.0), path="*/scale", times=2)
+
+    def open_reader(inventory):
+        ages.append(inventory.age)
+        return site.measured()
+
+    monkeypatch.setattr(Process, "_signals", lambda _self, _loaded, inventory: open_reader(inventory))
+    take_live_snapshot(
+        site.server, site.policy, namespace=OWN, open_signals=lambda _, known: open_reader(known()), clock=site.clock
+    )
+    site.process().run()
+
+    assert ages[:2] == [4.0, 4.0]

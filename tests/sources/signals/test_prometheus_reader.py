@@ -267,6 +267,18 @@ def test_nothing_of_a_prometheus_whose_clock_is_ahead_is_believed(
     assert set(history.failures.values()) == (set() if believed else {words})
 
 
+@pytest.mark.parametrize(("ahead", "believed"), [(0.0, True), (11.0, False)])
+def test_the_age_of_a_snapshot_is_not_taken_for_clock_skew(source, ahead, believed):
+    clock = ManualClock()
+    source.dated = DateHeader(AT + 20.0 + ahead, clock.monotonic())
+    reader = PrometheusReader(policy_of(cpu=CPU), source, lambda: Inventory(nodes=NODES, age=20.0), clock=clock)
+
+    history = reader.history(AT, span=30.0)
+    reader.close()
+
+    assert (not history.failures) is believed
+
+
 def test_an_old_date_is_taken_from_when_it_came(source: FakeSource) -> None:
     clock = ManualClock()
     source.dated = DateHeader(AT - 1000.0, clock.monotonic())
