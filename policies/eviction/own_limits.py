@@ -31,15 +31,22 @@ def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
     """Say which pod's CPU limit may be the cause of a node's pressure, and what to do; None if no pod's can be."""
     if not _measures_cores(analysis):
         return None
-    use = [(pod, *_cores(analysis, pod)) for pod in analysis.bound_pods.on(node) if pod.limits[CPU]]
-    for pod, newest, peak in use:
+    limited = [pod for pod in analysis.bound_pods.on(node) if pod.limits[CPU]]
+    for pod in limited:
+        newest, peak = _cores(analysis, pod)
         if _reaches(pod, peak, _NEAR_AT):
             return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
-    for pod, newest, _ in use:
-        # A pod that is not Ready may have no series for a long time, as while its image is pulled.
-        if analysis.past_cpu is None or (math.isnan(newest) and pod.ready):
-            unknown = "recent use could not be read" if analysis.past_cpu is None else "use is not measured"
-            return f"{pod} may be throttled at {_own_limit(pod)}, but its {unknown}; run bayplan doctor"
+    return next((words for pod in limited if (words := describe_unknown_use(analysis, pod))), None)
+
+
+def describe_unknown_use(analysis: SignalAnalysis, pod: Pod) -> str | None:
+    """Say that a pod's throttling cannot be ruled out because samples are missing, and what to do; otherwise None."""
+    if not pod.limits[CPU] or not _measures_cores(analysis):
+        return None
+    # A pod that is not Ready may have no series for a long time, as while its image is pulled.
+    if analysis.past_cpu is None or (pod.ready and math.isnan(_cores(analysis, pod)[0])):
+        unknown = "recent use could not be read" if analysis.past_cpu is None else "use is not measured"
+        return f"{pod} may be throttled at {_own_limit(pod)}, but its {unknown}; run bayplan doctor"
     return None
 
 

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from policies.eviction.own_limits import OWN_LIMIT, describe_throttling
+from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.model.slos import Slo
@@ -95,6 +95,9 @@ def _guarded(analysis: SignalAnalysis, empty: Proposal, candidates: Sequence[Can
     contended = [one for one in candidates if (room := rooms[one.node]) is not None and below(room, limit)]
     roomy = [one for one in candidates if (room := rooms[one.node]) is not None and not below(room, limit)]
     unknown = [one for one in candidates if rooms[one.node] is None]
+    if unmeasured := {one.pod.uid: words for one in contended if (words := describe_unknown_use(analysis, one.pod))}:
+        yield replace(empty, refusal=Refusal(OWN_LIMIT, next(iter(unmeasured.values())), Scope.POD))
+        contended = [one for one in contended if one.pod.uid not in unmeasured]
     if contended:
         yield _proposal(analysis, empty, contended)
     if roomy:

@@ -90,6 +90,21 @@ def test_a_pod_that_misses_its_objective_at_its_limit_stays(cores, refused, move
     assert (rails(proposals), victims(proposals)) == (refused, moved)
 
 
+@pytest.mark.parametrize(
+    ("use", "past", "words"),
+    [({"web-1": 0.3}, Traces(), "use is not measured"), ({"web-0": 0.3}, None, "recent use could not be read")],
+)
+def test_missing_samples_keep_only_a_limited_pod_that_misses_its_objective(use, past, words):
+    def proposals(limits):
+        given = breached(pods=(make_pod("web-0", node="n0", limits=limits), *WEB[1:]), use={"cpu": use})
+        return soft_slo.propose(replace(given.world(), past_cpu=past))
+
+    (refused,) = proposals(LIMITS)
+
+    assert f"may be throttled at its own CPU limit of 1, but its {words}" in str(refused.refusal)
+    assert victims(proposals(Resources())) == [["web-0"]]
+
+
 def test_the_use_of_a_limited_pod_is_read_whatever_its_node_lacks():
     scores = {name: {f"n{number}": steady(score) for number in range(3)} for name, score in (("cpu", 0.7), ("io", 0.8))}
     given = replace(
