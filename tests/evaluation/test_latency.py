@@ -17,15 +17,16 @@ def trace_of(levels):
     return UsageTrace(use=np.repeat(np.array(levels, float)[:, None], 50, axis=1), request=np.zeros(len(levels)))
 
 
-def test_an_episode_overloads_one_node_and_leaves_the_cluster_room():
+@pytest.mark.parametrize("seed", [0, 1])
+def test_an_episode_overloads_each_node_in_turn_and_leaves_the_cluster_room(seed):
     trace = trace_of([100] * 6 + [5] * 13 + [np.nan])
 
-    cores = neighbours.draw_episode(trace, 1)
+    cores = neighbours.draw_episode(trace, seed)
 
     assert cores.shape == (neighbours.NEIGHBOURS, neighbours.SLOTS)
     assert cores.sum(axis=0) == pytest.approx(1.2)
-    assert max(cores[::2, 0].sum(), cores[1::2, 0].sum()) >= 0.85
-    assert np.array_equal(cores, neighbours.draw_episode(trace, 1))
+    assert cores[seed::2, 0].sum() >= 0.85
+    assert np.array_equal(cores, neighbours.draw_episode(trace, seed))
 
 
 def test_a_trace_without_overload_is_refused(monkeypatch):

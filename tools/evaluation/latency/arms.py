@@ -6,15 +6,17 @@ from typing import Final
 
 import yaml
 
-from bench import peer
+from bench import peer, setup
 from controlplane import configs
 from controlplane.cluster import ControlPlane
 from controlplane.objects import Object
-from controlplane.processes import Command
+from controlplane.processes import Command, Program
+from evaluation.experiments import ResultsError
 from evaluation.latency.clients import METRIC, OBJECTIVE
 from evaluation.latency.servers import WEB
 from launching.cluster_objects import DEPLOY, OWN
 from launching.services import DIRECT, Launch, ServiceProcess, as_in_pod
+from policies.values.status import State
 
 ARMS: Final = {
     "stock": "stock",
@@ -75,8 +77,15 @@ def running(arm: str, plane: ControlPlane, prometheus: str) -> Iterator[None]:
     if arm == "stock":
         yield
         return
-    with plane.run.program(_peer(plane, prometheus)):
+    with plane.run.program(_peer(plane, prometheus)) as program:
         yield
+        _require_work(program, worked="Node has been classified" in program.log.read_text())
+
+
+def _require_work(program: Program, *, worked: bool = True) -> None:
+    """Refuse the run of a program that was dead or blind, which would pass for one that chose to move nothing."""
+    if not (program.running and worked):
+        raise ResultsError(f"expected {program.command.name} to work until the end; its log ends:\n{program.tail()}")
 
 
 @contextmanager
@@ -88,10 +97,13 @@ def _bayplan(plane: ControlPlane, policy: Object) -> Iterator[None]:
     shipped = yaml.safe_load((DEPLOY / "base" / "scheduler-configuration.yaml").read_text())
     shipped["extenders"][0]["urlPrefix"] = extender.url
     shipped["profiles"][0]["schedulerName"] = _SCHEDULER
-    with ServiceProcess(extender):
+    with ServiceProcess(extender) as placing:
         plane.start_scheduler("kube-scheduler", shipped)
-        with ServiceProcess(descheduler):
+        with ServiceProcess(descheduler) as moving:
             yield
+            _require_work(placing.program)
+            blind = setup.scrape(moving).value("bayplan_descheduler_state", state=State.BLIND)
+            _require_work(moving.program, worked=not blind)
 
 
 def _peer(plane: ControlPlane, prometheus: str) -> Command:

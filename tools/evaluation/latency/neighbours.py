@@ -20,6 +20,7 @@ def draw_episode(trace: UsageTrace, seed: int) -> Floats:
     """Return the cores of each neighbour in each slot. The even ones begin on one node, and the odd ones on the other.
 
     Series and time are drawn at random, until one node's neighbours use `_HOT` cores for at least half of the slots.
+    That node alternates with the seed, because Redis is always on the first.
     """
     chance, (series, slots) = np.random.default_rng(seed), trace.use.shape
     for _ in range(_TRIES):
@@ -28,7 +29,7 @@ def draw_episode(trace: UsageTrace, seed: int) -> Floats:
         if not (peak := use.sum(axis=0).max()) > 0:  # also if samples are missing
             continue
         cores: Floats = use * _PEAK / peak
-        hot = max((cores[first::2].sum(axis=0) >= _HOT).mean() for first in (0, 1))
+        hot = (cores[seed % 2 :: 2].sum(axis=0) >= _HOT).mean()
         if cores.max() <= _LARGEST and hot >= 1 / 2:
             return cores
     raise ResultsError(f"expected the trace to have an episode of overload, found none in {_TRIES:,} draws")

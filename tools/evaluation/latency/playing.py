@@ -23,12 +23,15 @@ from evaluation.experiments import Figures
 from evaluation.latency import arms, servers
 from evaluation.latency.clients import RequestGenerator, call, figures_of
 from launching import cluster_objects
+from policies.eviction.rules import soft_slo
 from policies.values.signals import Floats
+from sources.kube.custom_resources import records_path
 
 SLOT_SECONDS: Final = 15
 _NAMESPACE: Final = "shop"
 _PODS: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
 _QUIET_SECONDS: Final = 40  # before the neighbours begin, for the rates to fill
+_PHASES: Final = (0.0, 7.5, 15.0, 22.5)  # more seconds, so that the load begins at another point of the peer's interval
 _SHAPE: Final = NamespacedShape(pinned=True, kubelet_flags=("--housekeeping-interval=2s",))
 _NICE: Final = 10
 
@@ -48,14 +51,15 @@ def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures
             Observer(cluster.plane.admin, _PODS) as pods,
             _favoured(),
         ):
-            quiet = figures_of(generator.send(_QUIET_SECONDS, seed=seed))
+            quiet = figures_of(generator.send(_QUIET_SECONDS + _PHASES[seed % len(_PHASES)], seed=seed))
             with ThreadPoolExecutor(1) as pool:
                 following = pool.submit(_follow, episode, pods)
                 responses = generator.send(episode.shape[1] * SLOT_SECONDS, seed=seed)
                 unserved = following.result()
             moves = len(pods.bound()) - _pod_count(len(episode))
+            rules = [one["spec"]["rule"] for one in cluster.plane.admin.items(records_path(cluster_objects.OWN))]
     others = {"moves": moves, "unserved": unserved, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
-    return {**figures_of(responses), **others}
+    return {**figures_of(responses), **others, "moves_for_objective": rules.count(soft_slo.NAME)}
 
 
 def _pod_count(neighbours: int) -> int:
