@@ -1,4 +1,4 @@
-"""The peer's rows are skipped visibly where it cannot be had."""
+"""The peer's rows say whether both programs did the same work, and are skipped visibly where it cannot be had."""
 
 import pytest
 
@@ -23,3 +23,17 @@ def test_the_row_says_why_the_peer_is_skipped(download, why, tmp_path, monkeypat
 
     assert first.seen == "**skipped**"
     assert why in first.remarks
+
+
+@pytest.mark.parametrize(
+    ("theirs", "seen"),
+    [
+        ([{"web-1", "db-1"}, {"web-2", "db-1"}], "Bayplan 2; peer 2, of the same workloads"),
+        ([{"web-1", "db-1"}, {"web-1", "web-2"}], "Bayplan 2; peer 2"),
+        ([{"web-1", "db-1"}, set()], "Bayplan 2; peer 0 to 2"),
+    ],
+)
+def test_the_work_is_the_same_only_if_every_run_chose_from_the_same_workloads(theirs, seen):
+    ours = cycle.Costs(chosen=[{"web-1", "db-1"}] * 2)
+
+    assert cycle.compare_work("pods", ours, cycle.Costs(chosen=theirs, runs=[1.0, 1.0]), row="cycle").seen == seen

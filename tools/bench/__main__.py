@@ -27,6 +27,7 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("bind", "tuning"), bind.measure),
     (("cycle",), cycle.measure),
     (("rules",), rules.measure),
+    (("violations",), rules.measure_violations),
     (("growth",), rules.measure_growth),
     (("scale",), scale.measure),
     (("queries",), queries.measure),

@@ -1,4 +1,4 @@
-"""Builds kubernetes-sigs/descheduler, the peer that benchmarks compare Bayplan's descheduler with.
+"""Builds and runs kubernetes-sigs/descheduler, the peer that benchmarks compare Bayplan's descheduler with.
 
 The release comes through the Go module proxy, is checked against its pinned hash, and is built with its own go.sum.
 """
@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from controlplane import build
+from controlplane.api import Api
 from controlplane.processes import RunSandbox
 
 MODULE: Final = "sigs.k8s.io/descheduler"
@@ -16,6 +17,25 @@ VERSION: Final = "v0.36.0"
 _SUM: Final = "h1:fBemfJD1RhmbsdH94lKwGMOwQcbsrw67A5IK2c2fANA="
 _GO: Final = (1, 26, 0)
 _PROGRAM: Final = build.Source(name="descheduler", seconds=240)
+# Bayplan's rules for hard constraints, and the peer's policy that does the same.
+VIOLATION_RULES: Final = ("nodeTaints", "nodeAffinity", "podAntiAffinity", "topologySpread")
+VIOLATIONS_POLICY: Final = """\
+apiVersion: descheduler/v1alpha2
+kind: DeschedulerPolicy
+profiles:
+- name: repair
+  pluginConfig:
+  - {name: DefaultEvictor, args: {nodeFit: true}}
+  - {name: RemovePodsViolatingNodeTaints}
+  - {name: RemovePodsViolatingNodeAffinity, args: {nodeAffinityType: [requiredDuringSchedulingIgnoredDuringExecution]}}
+  - {name: RemovePodsViolatingInterPodAntiAffinity}
+  - {name: RemovePodsViolatingTopologySpreadConstraint}
+  plugins:
+    deschedule:
+      enabled: [RemovePodsViolatingNodeTaints, RemovePodsViolatingNodeAffinity, RemovePodsViolatingInterPodAntiAffinity]
+    balance:
+      enabled: [RemovePodsViolatingTopologySpreadConstraint]
+"""
 
 
 class PeerUnavailableError(RuntimeError):
@@ -54,6 +74,20 @@ def command(binary: Path, run: RunSandbox, *, policy: str, kubeconfig: Path) -> 
         "--bind-address=127.0.0.1",
         f"--secure-port={run.port('peer')}",
     ]
+
+
+def make_evictions_dry(api: Api) -> None:
+    """Let the API server treat every eviction as a dry run, so that the peer can enforce on a cluster that stays."""
+    group, name = "/apis/admissionregistration.k8s.io/v1", "dry-evictions"
+    evictions = {"apiGroups": [""], "apiVersions": ["*"], "operations": ["CREATE"], "resources": ["pods/eviction"]}
+    patch = '[JSONPatch{op: "add", path: "/deleteOptions", value: {"dryRun": ["All"]}}]'
+    spec = {
+        "matchConstraints": {"resourceRules": [evictions]},
+        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": patch}}],
+        "reinvocationPolicy": "Never",
+    }
+    api.create(f"{group}/mutatingadmissionpolicies", {"metadata": {"name": name}, "spec": spec})
+    api.create(f"{group}/mutatingadmissionpolicybindings", {"metadata": {"name": name}, "spec": {"policyName": name}})
 
 
 def _build(binary: Path, *, go: Path) -> None:

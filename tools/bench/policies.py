@@ -67,6 +67,12 @@ def policy(prometheus: str, **changes: Any) -> str:  # noqa: ANN401  # sections 
     return yaml.safe_dump(text, sort_keys=False)
 
 
+def unmeasured_policy(**sections: object) -> str:
+    """Return a policy with these sections that reads no signals."""
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"source": "none"}}
+    return yaml.safe_dump(head | sections)
+
+
 def stub_answers(policy_text: str, measured: StubSeries, draw: Draw, *, seed: int) -> dict[str, Any]:
     """Return the result of each query of a policy, in the format that `bench.loads.prometheus` reads."""
     chance = random.Random(seed)  # noqa: S311  # a repeatable load, no secret

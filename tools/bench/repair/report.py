@@ -35,7 +35,7 @@ _OUR_POLICY: Final = {
     "apiVersion": "bayplan.dev/v1alpha1",
     "kind": "Policy",
     "signals": {"source": "none"},
-    "rules": {name: {} for name in ("nodeTaints", "nodeAffinity", "podAntiAffinity", "topologySpread")},
+    "rules": {name: {} for name in peer.VIOLATION_RULES},
     "eviction": {
         "mode": "enforce",
         "surge": {"enabled": True},
@@ -47,23 +47,6 @@ _OUR_POLICY: Final = {
         "coolDown": {"initial": f"{_INTERVAL}s"},
     },
 }
-_PEER_POLICY: Final = """\
-apiVersion: descheduler/v1alpha2
-kind: DeschedulerPolicy
-profiles:
-- name: repair
-  pluginConfig:
-  - {name: DefaultEvictor, args: {nodeFit: true}}
-  - {name: RemovePodsViolatingNodeTaints}
-  - {name: RemovePodsViolatingNodeAffinity, args: {nodeAffinityType: [requiredDuringSchedulingIgnoredDuringExecution]}}
-  - {name: RemovePodsViolatingInterPodAntiAffinity}
-  - {name: RemovePodsViolatingTopologySpreadConstraint}
-  plugins:
-    deschedule:
-      enabled: [RemovePodsViolatingNodeTaints, RemovePodsViolatingNodeAffinity, RemovePodsViolatingInterPodAntiAffinity]
-    balance:
-      enabled: [RemovePodsViolatingTopologySpreadConstraint]
-"""
 
 Contender = Callable[[ControlPlane], AbstractContextManager[Program]]
 
@@ -142,7 +125,9 @@ def _bayplan(plane: ControlPlane) -> Program:
 
 
 def _peer(plane: ControlPlane) -> Program:
-    arguments = peer.command(peer.ensure_peer(), plane.run, policy=_PEER_POLICY, kubeconfig=plane.admin_kubeconfig)
+    arguments = peer.command(
+        peer.ensure_peer(), plane.run, policy=peer.VIOLATIONS_POLICY, kubeconfig=plane.admin_kubeconfig
+    )
     arguments.append(f"--descheduling-interval={_INTERVAL}s")
     return plane.run.program(Command(name="peer", arguments=arguments, environment=DIRECT))
 

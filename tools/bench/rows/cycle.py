@@ -6,6 +6,7 @@ pods of these nodes also request 78% of their CPUs, so that the peer has the sam
 """
 
 import random
+import re
 import sys
 import time
 import warnings
@@ -75,7 +76,7 @@ profiles:
 class Costs:
     """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds.
 
-    The seconds of each loop's `first` cycle are not among the others. `chosen` has the victims of each single run.
+    The seconds of each loop's `first` cycle are not among the others. `chosen` has each single run's victims by name.
     """
 
     steps: list[dict[str, float]] = field(default_factory=list)
@@ -84,7 +85,7 @@ class Costs:
     resident: list[float] = field(default_factory=list)
     peak: list[float] = field(default_factory=list)
     runs: list[float] = field(default_factory=list)
-    chosen: list[int] = field(default_factory=list)
+    chosen: list[set[str]] = field(default_factory=list)
 
     @property
     def cycles(self) -> list[float]:
@@ -100,7 +101,10 @@ class Costs:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Contest:
-    """A cluster, and what each program is asked to do on it. `rules` is that section of Bayplan's policy."""
+    """A cluster, and what each program is asked to do on it.
+
+    `rules` and `eviction` are those sections of Bayplan's policy. It reads signals only if `measured` is set.
+    """
 
     sizes: ClusterSize
     shape: Callable[[int], NodeShape]
@@ -108,6 +112,7 @@ class Contest:
     peer_policy: str
     rules: Mapping[str, object] = field(default_factory=dict)
     eviction: Mapping[str, object] = field(default_factory=dict)
+    measured: bool = True
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -143,27 +148,26 @@ def _take_turns(
     ours, theirs, policy, kubeconfig = Costs(), Costs(), _policy(stage, contest), plane.admin_kubeconfig
     once = [str(Path(sys.executable).with_name("bayplan")), "descheduler", "run", "--once", "--log-level=error"]
     once += [f"--policy={stage.run.write('once.yaml', policy)}", f"--kubeconfig={kubeconfig}"]
-    dry_run = binary and [
-        *peer.command(binary, stage.run, policy=contest.peer_policy, kubeconfig=kubeconfig),
-        "--dry-run",
-    ]
+    command = binary and peer.command(binary, stage.run, policy=contest.peer_policy, kubeconfig=kubeconfig)
+    records = records_path(cluster_objects.OWN)
     with stage.prometheus(policies.stub_answers(policy, _measured(contest.sizes), _draw, seed=stage.seed)):
         for _ in range(_RUNS):
-            plane.admin.delete(records_path(cluster_objects.OWN))  # so that every run chooses victims
+            plane.admin.delete(records)  # so that every run chooses victims
             ours.runs.append(processor_seconds(once))
-            ours.chosen.append(len(plane.admin.items(records_path(cluster_objects.OWN))))
-            if dry_run:
-                _peer_run(stage, dry_run, theirs)
+            ours.chosen.append({one["spec"]["pod"]["name"] for one in plane.admin.items(records)})
+            if command:
+                _peer_run(stage, command, theirs)
         for _ in range(_TURNS):
             measure_loop(stage, policy, kubeconfig, ours, interval=_INTERVAL)
-            if dry_run:
-                _peer_loop(stage, dry_run, theirs)
+            if command:
+                _peer_loop(stage, command, theirs)
     return ours, theirs
 
 
 def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
     sizes = contest.sizes
     cluster_objects.install(plane)
+    peer.make_evictions_dry(plane.admin)
     crowd.nodes(range(sizes.nodes), contest.shape)
     uids = crowd.workloads(range(sizes.workloads), replicas=sizes.pods // sizes.workloads)
     now = time.time()
@@ -191,6 +195,9 @@ def loaded_pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> O
 
 
 def _policy(stage: BenchEnvironment, contest: Contest) -> str:
+    eviction = {"minPodAge": "0s", **contest.eviction}
+    if not contest.measured:
+        return policies.unmeasured_policy(rules=dict(contest.rules), eviction=eviction)
     objective = {
         "name": "latency",
         "selector": {"matchExpressions": [{"key": "team", "operator": "In", "values": _TEAMS}]},
@@ -199,7 +206,6 @@ def _policy(stage: BenchEnvironment, contest: Contest) -> str:
         "atMost": "250ms",
         "window": "60s",
     }
-    eviction = {"minPodAge": "0s", **contest.eviction}
     rules = yaml.safe_dump({"rules": dict(contest.rules)}) if contest.rules else ""
     return policies.policy(stage.url("prometheus"), slos=[objective], eviction=eviction) + rules
 
@@ -245,14 +251,15 @@ def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: 
 
 
 def _peer_run(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
+    """Add a single run. With `--dry-run` it would begin before its copy of the cluster is filled, and miss pods."""
     file = stage.run.folder / f"peer-run-{len(costs.runs)}.log"
     with file.open("wb") as log:
-        costs.runs.append(processor_seconds([*command, "-v=1"], log=log))
-    costs.chosen.append(file.read_bytes().count(b"Evicted pod in dry run mode"))
+        costs.runs.append(processor_seconds([*command, "-v=1", "--client-connection-burst=1000"], log=log))
+    costs.chosen.append({*re.findall(r'"Evicted pod".* pod="[^/"]+/([^"]+)"', file.read_text())})
 
 
 def _peer_loop(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
-    arguments = [*command, f"--descheduling-interval={_INTERVAL:g}s"]
+    arguments = [*command, "--dry-run", f"--descheduling-interval={_INTERVAL:g}s"]
     with (
         stage.run.program(Command(name="peer", arguments=arguments, environment=DIRECT)) as program,
         requests.Session() as session,
@@ -327,11 +334,15 @@ def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
 
 def compare_work(what: str, ours: Costs, theirs: Costs, *, row: str) -> BenchResult:
     """Return the line that shows whether both programs had as much to do, and did it in every run."""
-    seen = "; ".join(
-        f"{name} {min(costs.chosen)}" + (f" to {max(costs.chosen)}" if len({*costs.chosen}) > 1 else "")
-        for name, costs in (("Bayplan", ours), ("peer", theirs))
+    counts = {"Bayplan": {*map(len, ours.chosen)}, "peer": {*map(len, theirs.chosen)}}
+    seen = "; ".join(f"{name} {min(one)}" + (f" to {max(one)}" if len(one) > 1 else "") for name, one in counts.items())
+    # Either of two replicas may go.
+    workloads = {tuple(sorted(name.rpartition("-")[0] for name in run)) for run in (*ours.chosen, *theirs.chosen)}
+    if len(workloads) == 1 and all(workloads):
+        seen += ", of the same workloads"
+    runs = ", ".join(
+        f"{len(pods)} in {seconds:.1f} s" for pods, seconds in zip(theirs.chosen, theirs.runs, strict=True)
     )
-    runs = ", ".join(f"{count} in {seconds:.1f} s" for count, seconds in zip(theirs.chosen, theirs.runs, strict=True))
     return BenchResult(row=row, what=what, target="", seen=seen, met=None, remarks=f"peer: {runs}", cells=(what, seen))
 
 

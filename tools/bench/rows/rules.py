@@ -1,19 +1,20 @@
-"""Rows `rules` and `growth`: a cycle with every rule on, beside the peer and with ten times the pods.
+"""Rows `rules`, `violations` and `growth`: the rules for misplaced pods, beside the peer and with ten times the pods.
 
 The cluster is that of the row `cycle`, in three zones. Six workloads in ten have constraints or preferences, and about
-one pod in a hundred is misplaced.
+one pod in a hundred is misplaced. In `violations` only hard constraints count, and no workload has two misplaced pods,
+so that both programs have the same evictions to make.
 """
 
 import gc
 import time
-from collections.abc import Iterator
+from collections.abc import Container, Iterator
 from dataclasses import replace
 from statistics import median
 from typing import Final
 
 import yaml
 
-from bench import population
+from bench import peer, policies, population
 from bench.population import ClusterSize
 from bench.results import GROWTH, BenchResult, growth_result
 from bench.rows import cycle
@@ -68,13 +69,31 @@ def measure(
     contest = cycle.Contest(
         sizes=sizes, shape=_shape, pod=_pod, peer_policy=_peer_policy(), rules=RULES, eviction=_UNLIMITED
     )
-    ours, theirs = yield from cycle.run_contest(stage, contest, row="rules")
+    yield from _beside_peer(stage, contest, row="rules", label="all rules")
+
+
+def measure_violations(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+    """Yield the lines of the row `violations`."""
+    contest = cycle.Contest(
+        sizes=cycle.SIZES,
+        shape=_shape_for_violations,
+        pod=_pod_for_violations,
+        peer_policy=peer.VIOLATIONS_POLICY,
+        rules={name: {} for name in peer.VIOLATION_RULES},
+        eviction=_UNLIMITED,
+        measured=False,
+    )
+    yield from _beside_peer(stage, contest, row="violations", label="hard constraints")
+
+
+def _beside_peer(stage: BenchEnvironment, contest: cycle.Contest, *, row: str, label: str) -> Iterator[BenchResult]:
+    ours, theirs = yield from cycle.run_contest(stage, contest, row=row)
     if theirs.runs:
-        loop = cycle.compare("all rules, cycle, s", ours.cycles, theirs.cycles, target=1, row="rules")
+        loop = cycle.compare(f"{label}, cycle, s", ours.cycles, theirs.cycles, target=1, row=row)
         yield replace(loop, remarks=f"{loop.remarks}; {ours.by_step}")
-        yield cycle.compare("all rules, resident memory, MiB", ours.resident, theirs.resident, target=0.5, row="rules")
-        yield cycle.compare("all rules, single run, processor time, s", ours.runs, theirs.runs, target=1, row="rules")
-        yield cycle.compare_work("all rules, pods chosen by a single run", ours, theirs, row="rules")
+        yield cycle.compare(f"{label}, resident memory, MiB", ours.resident, theirs.resident, target=0.5, row=row)
+        yield cycle.compare(f"{label}, single run, processor time, s", ours.runs, theirs.runs, target=1, row=row)
+        yield cycle.compare_work(f"{label}, pods chosen by a single run", ours, theirs, row=row)
 
 
 def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -88,8 +107,7 @@ def measure_growth(_stage: BenchEnvironment | None, _wanted: frozenset[str]) -> 
 
 def seconds_to_decide(cluster: Cluster) -> float:
     """Return the processor time for all rules to propose, and for the victims to be chosen."""
-    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "signals": {"source": "none"}}
-    policy = load(yaml.safe_dump(head | {"rules": RULES, "eviction": _UNLIMITED}), file="bench").policy
+    policy = load(policies.unmeasured_policy(rules=RULES, eviction=_UNLIMITED), file="bench").policy
     gc.collect()
     gc.disable()  # as during a cycle
     began = time.process_time()
@@ -122,17 +140,34 @@ def snapshot(sizes: ClusterSize) -> Cluster:
 
 
 def _shape(number: int) -> NodeShape:
-    shape = cycle.node_shape(number)
-    taints = ({"key": "example.com/repair", "effect": "NoSchedule"},) if number % 200 == 13 else ()  # noqa: PLR2004
-    disk = "hdd" if number % 50 == 7 else "ssd"  # noqa: PLR2004
+    return _node(number, tainted=number % 200 == 13, ssd=number % 50 != 7)  # noqa: PLR2004
+
+
+def _shape_for_violations(number: int) -> NodeShape:
+    # The first fifty nodes have one pod of each workload: node 10 those of workloads 100 to 109, and so on.
+    return _node(number, tainted=number in range(10, 15), ssd=number not in range(20, 40))
+
+
+def _node(number: int, *, tainted: bool, ssd: bool) -> NodeShape:
+    shape, disk = cycle.node_shape(number), "ssd" if ssd else "hdd"
+    taints = ({"key": "example.com/repair", "effect": "NoSchedule"},) if tainted else ()
     return replace(shape, zone=f"zone-{number % 3}", labels={**shape.labels, "disk": disk}, taints=taints)
 
 
 def _pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
+    return _placed(number, sizes, owner_uid, now, doubling=range(0, sizes.workloads, 7))
+
+
+def _pod_for_violations(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
+    # Of the last hundred workloads, those with anti-affinity and those that are spread over zones.
+    return _placed(number, sizes, owner_uid, now, doubling={*range(400, 500, 10), *range(401, 500, 10)})
+
+
+def _placed(number: int, sizes: ClusterSize, owner_uid: str, now: float, *, doubling: Container[int]) -> Object:
+    """Return a bound pod. The last replica of each workload in `doubling` is on the node of the one before it."""
     per_node, workload = sizes.pods // sizes.nodes, number % sizes.workloads
     pod = cycle.loaded_pod(number, sizes, owner_uid, now)
-    # The last replica of every seventh workload is on the node of the one before it.
-    doubled = number >= sizes.pods - sizes.workloads and workload % 7 == 0
+    doubled = number >= sizes.pods - sizes.workloads and workload in doubling
     pod["spec"]["nodeName"] = population.node_name((number - doubled * sizes.workloads) // per_node)
     pod["spec"] |= _constraints(workload)
     return pod
