@@ -17,6 +17,11 @@ def measured_commit() -> str | None:
     return _git("rev-parse", "--short=8", "HEAD") if _git("status", "--porcelain", "--", *_MEASURED) == "" else None
 
 
+def describe_commit() -> str:
+    """Return the measured commit as a suite's page names it."""
+    return measured_commit() or "uncommitted code"
+
+
 def is_current(commit: str) -> bool:
     """Return whether a commit has the same code as the one that is checked out."""
     return _git("diff", "--name-only", commit, "HEAD", "--", *_MEASURED) == ""

@@ -8,7 +8,7 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Final
 
-from bench import results
+from bench import commits, results
 from bench.placements import sheets, tables
 from bench.placements.lab import Lab, Scale
 from bench.placements.rows import consolidation, large, limits, machinery, prices, real, room, safety, small
@@ -97,6 +97,7 @@ def _facts(lab: Lab, rows: Sequence[str], *, minutes: float) -> dict[str, str]:
     arguments = " ".join(["placements", *rows, *_FLAGS[lab.scale]])
     return {
         "command": f'`make bench ROW="{arguments}"`',
+        "commit": commits.describe_commit(),
         "date": f"{datetime.now(UTC):%Y-%m-%d %H:%M:%S} UTC",
         "took": f"{minutes:.0f} minutes",
         "factor": f"{lab.factor:.2f}",

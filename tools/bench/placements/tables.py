@@ -48,7 +48,8 @@ def by_name(sheet: Sheet) -> dict[str, str]:
     sizes = ["cluster", "limits", "seeds", "pending pods placed", "disruptions per pod", "first plan within"]
     return {
         "runs": "".join(
-            f"* {run['date']}: {run['command']}; {run['machine']}; OR-Tools {run['OR-Tools']}; factor {run['factor']}\n"
+            f"* {run.get('commit', run['date'])}: {run['command']}; {run['machine']}; "
+            f"OR-Tools {run['OR-Tools']}; factor {run['factor']}\n"
             for run in sheet.runs
         ),
         "sizes": markdown(sizes, _sizes(sheet)),

@@ -12,7 +12,7 @@ from typing import Final
 
 import yaml
 
-from bench import peer, results, setup
+from bench import commits, peer, results, setup
 from bench.repair import cluster
 from bench.repair.layout import PODS_PER_NODE, Workload, draw_layout
 from controlplane import build
@@ -23,7 +23,8 @@ from launching.services import DIRECT, Launch
 
 PAGE: Final = Path(__file__).parents[3] / "docs" / "comparison.md"
 TABLE: Final = re.compile(r"(?<=<!-- make bench ROW=repair -->\n).*?(?=\n<!-- end -->)", re.DOTALL)
-_NODES: Final = 200
+_NODES: Final = 60  # 200 overload two cores, and the times are then those of the control plane
+_FEWEST_NODES: Final = 20
 _CHURN_MINUTES: Final = 10.0
 _INTERVAL: Final = 10  # seconds between cycles, for both
 _QUIET: Final = 3 * _INTERVAL  # seconds with nothing misplaced that end the repair
@@ -88,8 +89,8 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--seed", type=int, default=1, help="random seed")
     parser.add_argument("--keep", action="store_true", help="keep the log folders")
     given = parser.parse_args(arguments)
-    if given.nodes < _NODES // 10:
-        parser.error(f"expected at least {_NODES // 10} nodes, got {given.nodes}")
+    if given.nodes < _FEWEST_NODES:
+        parser.error(f"expected at least {_FEWEST_NODES} nodes, got {given.nodes}")
     try:
         peer.ensure_peer()
     except peer.PeerUnavailableError as error:
@@ -103,6 +104,7 @@ def main(arguments: Sequence[str]) -> int:
             columns[name] = _measure(plane, contender, nodes=given.nodes, minutes=given.churn, seed=given.seed).cells()
     rows = ([label, *(cells[label] for cells in columns.values())] for label in columns["Bayplan"])
     size = f"{given.nodes} nodes, {given.nodes * PODS_PER_NODE:,} pods, {given.churn:g} min of churn"
+    size += f" ({commits.describe_commit()})"
     table = results.markdown([size, *columns], rows)
     print(table + results.format_facts(results.machine_facts() | {"load average": results.load_average()}))
     if (given.nodes, given.churn) == (_NODES, _CHURN_MINUTES):

@@ -172,15 +172,15 @@ def _preempt_row(stage: BenchEnvironment, extender: ServiceProcess, offer: Preem
     targets = {"bayplan": stage.url("bayplan")}
     seen = caller.call(stage, CallSeries(bodies=bodies, verbs=("preempt",), targets=targets, rate=rate, rounds=rounds))
     served = setup.scrape(extender).since(before)
-    histogram = served.histogram(_SECONDS, verb="preempt")
+    histogram, client = served.histogram(_SECONDS, verb="preempt"), seen["bayplan", "preempt"].client
     return BenchResult(
         row=row,
-        what=f"preempt, {offer.candidates:,} candidate nodes, victims each: {offer.victims}, server side{_WITH[row]}",
+        what=f"preempt, {offer.candidates:,} candidate nodes, victims each: {offer.victims}, at the client{_WITH[row]}",
         target="p99 ≤ 20 ms",
-        seen=f"{histogram.share_within(0.02):.2%} within 20 ms",
-        met=histogram.share_within(0.02) >= 0.99,  # noqa: PLR2004  # the target
-        remarks=f"at the client: {seen['bayplan', 'preempt'].client}; {rounds} calls",
-        cells=(f"preempt, victims per node: {offer.victims}{_DURING[row]}", seen["bayplan", "preempt"].client.brief),
+        seen=str(client),
+        met=client.at(99) <= 0.02,  # noqa: PLR2004  # the target
+        remarks=f"server side {histogram.share_within(0.02):.2%} within 20 ms; {rounds} calls",
+        cells=(f"preempt, victims per node: {offer.victims}{_DURING[row]}", client.brief),
     )
 
 

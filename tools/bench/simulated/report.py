@@ -4,11 +4,10 @@ import argparse
 import csv
 import statistics
 from collections.abc import Iterable, Sequence
-from datetime import UTC, datetime
 from pathlib import Path
 from typing import Final
 
-from bench import results
+from bench import commits, results
 from bench.results import machine_facts
 from bench.simulated import speed
 from bench.simulated.playing import SchedulingLog, TraceComparison, play
@@ -38,7 +37,7 @@ def main(arguments: Sequence[str]) -> int:
     ) as plane:
         pairs = [play(plane, trace, given.seed) for trace in all_traces()]
     _write_details(pairs)
-    text = page(pairs, f"{datetime.now(UTC):%Y-%m-%d}", speeds)
+    text = page(pairs, commits.describe_commit(), speeds)
     print(text)
     _PAGE.write_text(text)
     print(f"written to {_PAGE}")
@@ -51,7 +50,7 @@ def _speeds() -> str:
         print(f"measuring {scenario.name} …", flush=True)
         costs.append((scenario, speed.measure(scenario)))
     facts = {
-        "date": f"{datetime.now(UTC):%Y-%m-%d}",
+        "commit": commits.describe_commit(),
         "load average": f"{before} before, {results.load_average()} after",
     }
     print(speed.table(costs))
