@@ -146,7 +146,7 @@ def _follow(episode: Floats, pods: Observer) -> float:
                 pod["metadata"]["uid"],
                 episode.item(int(_app(pod).partition("-")[2]), slot) / replicas[_app(pod)],
             )
-            if given.get(uid) != cores and call(pod["status"]["podIP"], f"/load?cores={cores}") is not None:
+            if given.get(uid) != cores and call(pod["status"]["podIP"], f"/load?jobs={cores}") is not None:
                 given[uid] = cores
         time.sleep(1)
     return max(0.0, 100 * (1 - served / demanded))

@@ -5,6 +5,7 @@
 //	/ready           200 once -ready-after has passed
 //	/work?ms=N       200 after N ms of CPU time
 //	/load?cores=X    from now on use X cores, at most 1
+//	/load?jobs=X     from now on use X cores, at most 1, for jobs of 10 ms that arrive at random
 //	/load?io=X       from now on wait for the disk for the share X of the time, rewriting one block of a file
 //	/load?memory=N   from now on keep reading a file of N MiB through the page cache
 //	/load?hold=N     from now on hold at least N MiB of anonymous memory
@@ -17,6 +18,7 @@ import (
 	"flag"
 	"io"
 	"log"
+	"math/rand"
 	"net/http"
 	"os"
 	"os/signal"
@@ -30,12 +32,14 @@ import (
 
 // All pods begin their work at multiples of the period, so those on one CPU wait for each other even at a low load.
 const period = 250 * time.Millisecond
+const longestDelay = 2 * time.Second
 
 var loads = map[string]func(float64){
-	"cores": useCPU, "io": useDisk, "memory": useMemory,
+	"cores": useCPU, "jobs": startJobs, "io": useDisk, "memory": useMemory,
 	"hold": hold, "grow": grow, "write": writeOnce, "read": readTwice,
 }
 var amounts sync.Map
+var jobsStarted sync.Once
 var held, wanted float64 // MiB of anonymous memory
 
 func check(err error) {
@@ -60,6 +64,23 @@ func compute(amount time.Duration) {
 
 func useCPU(cores float64) {
 	compute(time.Duration(cores * float64(period)))
+}
+
+func startJobs(float64) {
+	jobsStarted.Do(func() { go runJobs() })
+}
+
+// runJobs draws the arrivals that would fill one core, and takes the wanted share of them.
+func runJobs() {
+	const job = 10 * time.Millisecond
+	for due := time.Now(); ; due = due.Add(time.Duration(rand.ExpFloat64() * float64(job))) {
+		if cores, _ := amounts.Load("jobs"); rand.Float64() < cores.(float64) && time.Since(due) < longestDelay {
+			time.Sleep(time.Until(due))
+			compute(job)
+		} else if time.Until(due) > period {
+			time.Sleep(time.Until(due))
+		}
+	}
 }
 
 func useDisk(share float64) {
@@ -140,7 +161,7 @@ func waitInRing() {
 // keepLoading makes up for up to two seconds of delay, so that a busy machine does not lower the average load.
 func keepLoading() {
 	for due := time.Now().Truncate(period); ; due = due.Add(period) {
-		if time.Since(due) > 2*time.Second {
+		if time.Since(due) > longestDelay {
 			due = time.Now().Truncate(period)
 		}
 		time.Sleep(time.Until(due))
@@ -169,7 +190,7 @@ func serve(ready time.Time) {
 		for name := range r.URL.Query() {
 			amount, err := strconv.ParseFloat(r.FormValue(name), 64)
 			if err != nil || loads[name] == nil {
-				http.Error(w, "expected a number for cores, io, memory, hold, grow, write or read", http.StatusBadRequest)
+				http.Error(w, "expected a number for cores, jobs, io, memory, hold, grow, write or read", http.StatusBadRequest)
 				return
 			}
 			amounts.Store(name, amount)
