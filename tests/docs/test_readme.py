@@ -87,7 +87,7 @@ HEADLINES = {
     "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
     "Extender memory": r"extender memory \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
     "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB(?s:.*)server with (\S+) nodes and (\S+) ",
-    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3,
+    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 2,
     "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
     "Beside the real Karpenter": r"(?s)starts with (\d+) nodes.*nodes at the end \| (\d+), (\d+) .*\| evictions \| "
     r"(\d+), (\d+) .*workloads \| (\d+), (\d+) \| 0 \| 0 .*cost is (\d+) to (\d+)% lower.* at (\d+)% and (\d+)%",
