@@ -12,7 +12,7 @@ from typing import Final, TypeVar
 import click
 
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
-from bayplan.explain.inputs import Json, LiveInputs
+from bayplan.explain.live_inputs import Json, LiveInputs
 from bayplan.explain.load import LoadUnreadableError, full_shares, measured_scores, reported_users
 from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.installations import has_leader

@@ -12,7 +12,7 @@ from typing import Final
 import click
 
 from bayplan.exits import Exit, require_listed
-from bayplan.explain.inputs import LiveInputs
+from bayplan.explain.live_inputs import LiveInputs
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.live import check_destination, cluster_connection
 from bayplan.options import (

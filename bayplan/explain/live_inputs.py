@@ -1,0 +1,393 @@
+"""The inputs of an explanation, read from a live cluster. Those that are unavailable are recorded as missing."""
+
+import time
+from collections.abc import Callable, Container, Mapping, Sequence
+from concurrent.futures import Executor
+from dataclasses import replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any, TypeAlias
+
+from bayplan.exits import MANDATORY_KINDS, ClusterUnreachable
+from bayplan.explain.live_drains import LiveDrainPreviewer
+from bayplan.explain.load import LoadReader, LoadUnreadableError
+from bayplan.holds import HELD_EVICTIONS, read_holds
+from bayplan.live_signals import NoExtenderError, ask_extender, ask_for_scores, connect_prometheus
+from bayplan.policy_choice import ChosenPolicy, NoInstalledPolicy, given_policy, installed_policy
+from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
+from descheduler.moves.obstacles import ObstacleFinder
+from descheduler.plans.store import PlanStore
+from descheduler.reporting import reporter
+from descheduler.reporting.events import COMPONENT
+from policies.drains.eligibility import find_drain_halt
+from policies.drains.preview import PodPreview
+from policies.eviction.context import EvictionContext
+from policies.eviction.obstacles import EvictionCase
+from policies.eviction.rails.failed_starts import may_stop_cluster
+from policies.eviction.rules import violations
+from policies.eviction.rules.registry import rules_for
+from policies.model.loading import LoadedPolicy
+from policies.model.policy import Policy, memory_rules, with_rate_windows
+from policies.scope import next_scheduler, nodes_with_series
+from policies.values.cluster import RECORDS, Cluster, Node
+from policies.values.controls import Controls
+from policies.values.drains import EvictionHold
+from policies.values.evictions import EvictionRecord
+from policies.values.plans import Plan
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
+from policies.values.sightings import Sightings
+from policies.values.signals import Traces
+from policies.values.status import State
+from policies.values.workload_kinds import REPLICA_SET, traits_of
+from sources.kube import listing
+from sources.kube.api import ApiError, Forbidden, NotFound
+from sources.kube.client import KubeClient
+from sources.kube.custom_resources import reports_path
+from sources.kube.decode_fields import MalformedObject, decode_checked
+from sources.kube.enrolment import EnrolmentReader
+from sources.kube.leases import heartbeat_prefix, read_controls
+from sources.kube.related import ObjectQuery, RelatedObjects, named
+from sources.kube.sightings import decode_since
+from sources.kube.workloads import ScaleReader, controller_refs
+from sources.runtime import SystemClock
+from sources.signals.narrowing import NarrowedQueryRunner
+from sources.signals.prometheus_reader import PrometheusReader, QuerySource
+from sources.signals.reader import Inventory
+
+Json: TypeAlias = dict[str, Any]
+
+
+def eviction_context(
+    cluster: Cluster, policy: Policy, records: tuple[EvictionRecord, ...], namespace: str, *, measured: Container[str]
+) -> EvictionContext:
+    """Return the context in which the descheduler would judge this cluster."""
+    observing = policy.eviction.mode == "observe"
+    return EvictionContext(
+        cluster=cluster, policy=policy, observing=observing, records=records, own_namespace=namespace, measured=measured
+    )
+
+
+class LiveInputs:
+    """Reads a cluster, its extender and its Prometheus. `missing` maps each unavailable input to the reason."""
+
+    def __init__(self, api: KubeClient, pool: Executor, *, namespace: str, policy: Path | None) -> None:
+        self.namespace = namespace
+        self.missing: dict[str, str] = {}
+        self.traces: Mapping[str, Traces | None] = {}
+        self._api, self._pool, self._policy_file = api, pool, policy
+        self._objects = RelatedObjects(api, pool)
+
+    @cached_property
+    def chosen(self) -> ChosenPolicy:
+        """The policy passed on the command line, or else the one in the cluster's ConfigMap."""
+        if self._policy_file is not None:
+            return given_policy(self._policy_file)
+        try:
+            return installed_policy(self._api, self.namespace)
+        except NoInstalledPolicy as error:
+            self.missing["policy"] = error.cause
+            raise
+
+    @property
+    def loaded(self) -> LoadedPolicy:
+        """The chosen policy with its hash."""
+        return self.chosen.loaded
+
+    @cached_property
+    def records(self) -> tuple[EvictionRecord, ...]:
+        """The eviction records, or an empty collection if they cannot be read."""
+        try:
+            return LedgerKeeper(self._api, namespace=self.namespace, writer="", clock=SystemClock()).read().records
+        except LedgerUnreadable as error:
+            self.missing[RECORDS] = str(error)
+            return ()
+
+    @cached_property
+    def report(self) -> Json:
+        """The status of the DeschedulerReport."""
+        return self._whole_report.get("status") or {}
+
+    @cached_property
+    def _whole_report(self) -> Json:
+        return self._get("descheduler's report", reports_path(self.namespace, reporter.NAME))
+
+    def _sightings(self, now: float) -> Sightings | None:
+        """Return since when the descheduler has seen pods misplaced. For any other pod, the wait would begin now."""
+        return Sightings(at=now, since=decode_since(self._whole_report)) if self.report else None
+
+    @cached_property
+    def controls(self) -> Controls:
+        """Whether evictions are paused, whether steering is alive, and whether the descheduler rejected its policy."""
+        schedulers, prefix = self.loaded.policy.scope.scheduler_names, heartbeat_prefix(self.loaded.policy)
+        controls = read_controls(
+            self._api, self.namespace, schedulers=schedulers, now=SystemClock().now(), prefix=prefix
+        )
+        if controls.unreadable is not None:  # for this user; the descheduler has its own rights
+            steerers = "webhooks" if self.loaded.policy.steers_by_webhook else "extenders"
+            self.missing[f"pause and live {steerers}"] = controls.unreadable
+        rejected = self.report.get("state") == State.POLICY_REJECTED
+        return replace(controls, unreadable=None, rejection=self.report.get("cause") if rejected else None)
+
+    @cached_property
+    def load(self) -> LoadReader:
+        """A reader for the present load of nodes and pods."""
+        return LoadReader(self._api, self._pool, self.loaded.policy, self.prometheus)
+
+    def pod_use(self, case: EvictionCase, pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
+        """Return the usage of a resource by UID, for those of a case's pods that are measured."""
+        if (grid := case.pod_use.get(resource)) is not None:
+            return {pod.uid: use for pod in pods if (use := grid.newest(str(pod))) is not None}
+        if self.loaded.policy.signals.source == "prometheus":  # the case has all that it can answer
+            return {}
+        nodes = {name: case.context.cluster.nodes[name] for name in case.measured}
+        try:
+            return self.load.pod_use(pods, nodes, resource, at=case.context.now)
+        except (ApiError, MalformedObject, LoadUnreadableError) as error:
+            self.missing["usage of pods"] = str(error)
+            return {}
+
+    def find(self, kind: str, namespace: str, name: str) -> Cluster:
+        """Read the named pod, node or workload, and return a `Cluster` with that object and its pods.
+
+        If the object does not exist, the result does not contain it.
+        """
+        if kind == "pod":
+            self._objects.read([named(listing.PODS, name, namespace)])
+        elif kind == "node":
+            self._objects.read_nodes([name])
+        else:
+            self._objects.read_workload(namespace, name)
+        cluster = self._objects.cluster()
+        for what, cause in cluster.unreadable.items():
+            if what in MANDATORY_KINDS or not cluster.workloads:
+                raise ClusterUnreachable(f"the {what} cannot be listed: {cause}")
+        return cluster
+
+    def _enrolled(self, pods: Sequence[Pod]) -> Cluster:
+        """Return the cluster as read so far, with the enrolment state of these pods' namespaces."""
+        policy = self.loaded.policy
+        if policy.enrols or policy.steers_by_webhook:
+            self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
+        return EnrolmentReader(self._api, self.namespace, SystemClock()).add_to(self._objects.cluster(), policy)
+
+    def placement(self, pod: Pod | None) -> Json | None:
+        """Return the extender's verdict on every node for a pod, or the node scores if `pod` is None.
+
+        Where the webhook steers there are no verdicts, so this returns only the scores.
+        """
+        if self.loaded.policy.steers_by_webhook:
+            return self._node_scores()
+        path, query = ("/nodes", None) if pod is None else ("/explain", {"pod": str(pod)})
+        if pod is not None and (scheduler := next_scheduler(pod, self._enrolled([pod]))) != pod.scheduler_name:
+            query = {"pod": str(pod), "scheduler": scheduler}
+        try:
+            page = ask_extender(self._api, self.namespace, path, query)
+        except NoExtenderError as error:
+            if self.loaded.policy.needs_extender:
+                self.missing["node verdicts"] = str(error)
+            return None
+        if page["policyHash"] != self.loaded.hash:
+            self.missing["policy"] = f"the extender uses policy {page['policyHash']}, not {self.loaded.hash}"
+        return page
+
+    def _node_scores(self) -> Json | None:
+        if not self.loaded.policy.needs_steering:
+            return None
+        try:
+            page = ask_for_scores(self._api, self.namespace, self.loaded.policy)
+        except NoExtenderError as error:
+            self.missing["node scores"] = str(error)
+            return None
+        if page["policyHash"] != self.loaded.hash:
+            self.missing["policy"] = f"the nodes were scored by policy {page['policyHash']}, not {self.loaded.hash}"
+        return page
+
+    def case(self, pods: Sequence[Pod], nodes: Sequence[str], placement: Json | None) -> EvictionCase:
+        """Read the data that the eviction rules and rails need to evaluate the given pods and nodes."""
+        policy, rows = self.loaded.policy, [] if placement is None else placement["nodes"]
+        self._objects.read_nodes(nodes)
+        unknown = self._objects.read_around(pods, scalable=[one.kind for one in policy.eviction.scalable_owners])
+        self._read_for_cluster_stop()
+        selectors = policy.drains.namespace_selector, *(rule.scope.namespace_selector for rule in policy.rules.values())
+        if any(one.compiled().requirements for one in selectors):
+            self._objects.read(named(listing.NAMESPACES, name) for name in {pod.namespace for pod in pods})
+        wide = (rule for rule in rules_for(policy) if not rule.needs_signals and not rule.is_local)
+        if any(type(rule.settings) not in violations.CHECKS for rule in wide):  # these compare all nodes
+            self._objects.read([ObjectQuery(listing.NODES), ObjectQuery(listing.PODS)])
+            self._objects.read(map(ObjectQuery, listing.CONTROLLERS.values()))
+        if any(type(rule) in violations.CHECKS and rule.enabled for rule in policy.rules.values()):
+            self._objects.read_constraints(pods)
+            self.missing["anti-affinity"] = "only the descheduler sees the terms of unrelated pods on other nodes"
+        if not rows or "unusable" not in rows[0] or policy.scope.exclude_nodes:  # selectors need every node's labels
+            self._objects.read([ObjectQuery(listing.NODES)])
+        owners = {ref for pod in pods for ref in controller_refs(pod)}
+        cluster, taken = self._enrolled(pods), time.monotonic()
+        cluster = ScaleReader(self._api, SystemClock()).add_to(cluster, policy, only=owners)
+        measured = tuple(name for name in nodes if name in cluster.nodes)
+        counted = [row for row in rows if not row.get("leftOut")]
+        # Rails only count the other nodes, and a list of thousands would take seconds.
+        others = {row["node"]: Node(name=row["node"], cordoned=bool(row.get("unusable"))) for row in counted}
+        records = self.records
+        self.missing |= cluster.unreadable
+        unreadable = {
+            **cluster.unreadable,
+            **{key: why for key, why in self.missing.items() if key == RECORDS},
+        }
+        cluster = replace(cluster, nodes={**others, **cluster.nodes}, unreadable=unreadable)
+        self.missing["whole-cluster checks"] = (
+            "only the descheduler checks the destination, signal coverage, mixed clusters and recently removed load"
+            if policy.needs_steering
+            else "only the descheduler checks the destination"
+        )
+        with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
+        context = eviction_context(cluster, policy, records, self.namespace, measured=with_series)
+        case = EvictionCase(context=context, measured=measured, siblings_unknown=unknown)
+        case = self._with_signals(case, age=time.monotonic() - taken)
+        # The extender's verdict comes first: one node's history does not show which series the others have.
+        if case.history is not None and not rows:
+            with_series -= set(measured) - nodes_with_series(case.history)
+            context = eviction_context(cluster, case.context.policy, records, self.namespace, measured=with_series)
+            case = replace(case, context=context)
+        context = replace(case.context, controls=self.controls, sightings=self._sightings(cluster.now))
+        return replace(
+            case, context=self._with_surroundings(context, pods) if policy.eviction.surge.enabled else context
+        )
+
+    def _with_surroundings(self, context: EvictionContext, pods: Sequence[Pod]) -> EvictionContext:
+        """Return the context with what the objects around these pods mean for a surge.
+
+        Only pods of a single ReplicaSet are checked, because each ReplicaSet takes several requests.
+        """
+        unchecked = "the descheduler's permission to patch pods"
+        owners, found = {pod.owner for pod in pods}, None
+        attached = [pod for pod in pods if traits_of(pod.owner) is REPLICA_SET and pod.detached is None]
+        if len(owners) > 1:
+            unchecked += ", Services, NetworkPolicies and quotas"
+        elif attached:
+            finder = ObstacleFinder(self._api, clock=SystemClock(), namespace=self.namespace)
+            context = replace(context, autoscaler_of=finder.find_autoscaler)
+            try:
+                found = finder.look(attached[0], patching=False)
+            except (ApiError, MalformedObject) as error:
+                unchecked += f", Services, NetworkPolicies and quotas ({error})"
+        self.missing["surges"] = f"not checked: {unchecked}"
+        return replace(context, surge_obstacle=lambda _: found)
+
+    def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
+        """Predict what a drain does to these pods."""
+        previewer = LiveDrainPreviewer(
+            api=self._api, pool=self._pool, objects=self._objects, namespace=self.namespace, missing=self.missing
+        )
+        return previewer.preview(case, pods)
+
+    def why_nothing_holds(self) -> str | None:
+        """Name a service that drains need and that is not Ready, unless the policy is only tried."""
+        if not self.chosen.installed:
+            return None
+        listed = self._get("Bayplan's pods", f"/api/v1/namespaces/{self.namespace}/pods")
+        pods = (decode_checked(listing.PODS.decode, raw) for raw in listed.get("items") or ())
+        ready = {pod.labels.get("app.kubernetes.io/component") for pod in pods if pod.ready}
+        absent = [name for name in ("webhook", "descheduler") if listed and name not in ready]
+        return f"no {' or '.join(absent)} is Ready; run `bayplan doctor`" if absent else None
+
+    def holds(self, only: Callable[[EvictionHold], bool]) -> Json | None:
+        """Describe some of the held evictions. Return None if they are unknown, or drains are not in use."""
+        policy = self.loaded.policy
+        halted = not policy.drains.enabled or find_drain_halt(policy, self.controls) is not None
+        # A policy that is only tried says nothing about what the webhook does.
+        settings, halted = (policy.drains, halted) if self.chosen.installed else (None, False)
+        found, trouble = read_holds(self._api, self.namespace, settings, halted=halted, only=only)
+        if trouble is not None:
+            self.missing[HELD_EVICTIONS] = trouble
+        return found
+
+    def _read_for_cluster_stop(self) -> None:
+        """List all pods and controllers if the rail `pods-not-starting` may need them."""
+        cluster, policy = self._objects.cluster(), self.loaded.policy
+        if may_stop_cluster(eviction_context(cluster, policy, self.records, self.namespace, measured=())):
+            self._objects.read([ObjectQuery(listing.PODS), *map(ObjectQuery, listing.CONTROLLERS.values())])
+
+    def _with_signals(self, case: EvictionCase, *, age: float) -> EvictionCase:
+        policy, cluster = case.context.policy, case.context.cluster
+        if policy.signals.source == "none":
+            return case
+        if policy.signals.source != "prometheus":
+            why = f"{policy.signals.source} keeps no history"
+            if policy.signals.source == "kubelet":
+                why = "only the running descheduler has the kubelets' history; see its records and events"
+            self.missing["rules and history"] = why
+            return case
+        live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}
+        inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live, age=age)
+        residents = [pod for pod, node in live.items() if node in case.measured]
+        measured = [*live] if memory_rules(policy) else residents  # a pod's memory is compared with its siblings'
+        runner = NarrowedQueryRunner(policy, inventory, residents=measured, replicas=live)
+        reader = PrometheusReader(policy, self.prometheus(), lambda: inventory, asker=runner)
+        try:
+            history = reader.history(cluster.now, span=policy.history_span)
+            if history.lost:
+                self.missing["rules and history"] = (
+                    f"{history.lost}; use --policy to set another address or credentials"
+                )
+                return case
+            names = [name for name in policy.signals.resources if residents and policy.signals.measure_pods(name)]
+            traces = self._pool.map(lambda name: reader.traces(name, cluster.now, span=policy.history_span), names)
+            use = dict(zip(names, self._pool.map(lambda name: reader.pods(name, cluster.now), names), strict=True))
+            self.traces = dict(zip(names, traces, strict=True))
+            self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
+        finally:
+            reader.close()
+        context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
+        memory, cpu = self.traces.get(MEMORY), self.traces.get(CPU, Traces())
+        return replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
+
+    def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
+        """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""
+        settings = self.loaded.policy.signals.prometheus
+        settings = settings.model_copy(update={"timeout": max(settings.timeout, min_timeout)})
+        return connect_prometheus(self._api, settings, namespace=self.namespace, installed=self.chosen.installed)
+
+    def events(self, pod: Pod) -> list[Json]:
+        """Return the descheduler's newest event about a pod for each event reason."""
+        path, select = f"/api/v1/namespaces/{pod.namespace}/events", f"involvedObject.uid={pod.uid}"
+        found = self._get("events", path, fieldSelector=select).get("items") or []
+        ours = [one for one in found if one.get("source", {}).get("component") == COMPONENT]
+        newest = {one["reason"]: one for one in sorted(ours, key=lambda one: one["lastTimestamp"])}
+        return [{"at": one["lastTimestamp"], "reason": why, "message": one["message"]} for why, one in newest.items()]
+
+    def scheduling(self, pod: Pod) -> str | None:
+        """Return kube-scheduler's own explanation of why a pod is pending."""
+        status = self._get("pod", f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}").get("status", {})
+        return next((one.get("message") for one in status.get("conditions", ()) if one["type"] == "PodScheduled"), None)
+
+    def planning(self, pod: Pod) -> list[str]:
+        """Describe the descheduler's latest solver result for a pending pod."""
+        own = [f"{one['at']}: {one['message']}" for one in self.events(pod) if one["reason"] == "NoPlan"]
+        if own:
+            return own
+        if found := self.report.get("noPlan"):
+            return [f"{found['at']}: no plan for the pods that were pending: {found['reason']}"]
+        self.missing["plan"] = "no solver result for this pod; run `bayplan plan solve --live` to get one"
+        last = self.report.get("lastPlan")
+        return [f"{last['at']}: the last plan, {last['name']}, is {last['phase']}: {last['reason']}"] if last else []
+
+    def active_plan(self) -> Plan | None:
+        """Return the plan that is being carried out, if any."""
+        try:
+            plans = PlanStore(self._api, namespace=self.namespace, clock=SystemClock()).all()
+        except (NotFound, Forbidden) as error:
+            self.missing["plan"] = str(error)
+            return None
+        return next((one for one in plans if not one.phase.ended and not one.observing), None)
+
+    def plan(self, name: str) -> Plan | None:
+        """Return a plan, if it exists."""
+        return PlanStore(self._api, namespace=self.namespace, clock=SystemClock()).read(name)
+
+    def _get(self, subject: str, path: str, **query: str) -> Json:
+        try:
+            return self._api.request("GET", path, query=query).body
+        except (NotFound, Forbidden) as error:
+            self.missing[subject] = str(error)
+            return {}

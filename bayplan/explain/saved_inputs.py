@@ -1,0 +1,148 @@
+"""The inputs of an explanation, read from a saved snapshot. Those that it lacks are recorded as missing."""
+
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+
+import click
+
+from bayplan.exits import NotInstalled
+from bayplan.explain.live_inputs import Json, eviction_context
+from bayplan.holds import HELD_EVICTIONS
+from bayplan.policy_choice import given_policy
+from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
+from policies.eviction.obstacles import EvictionCase
+from policies.feasibility.node_filters import ignored_resources
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import run_predicates
+from policies.feasibility.replacement import Replacements
+from policies.placement.saved_ranking import rank_snapshot
+from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
+from policies.scope import next_scheduler
+from policies.values.cluster import NODES, Cluster
+from policies.values.controls import Controls
+from policies.values.drains import EvictionHold
+from policies.values.index import ClusterIndex
+from policies.values.plans import Plan
+from policies.values.pods import Pod
+from policies.values.signals import Traces
+from sources.runtime import SystemClock
+from sources.snapshots.snapshot import Snapshot
+
+
+class SavedInputs:
+    """The same inputs as `LiveInputs`, read from a snapshot. A snapshot has every pod but no history."""
+
+    def __init__(self, snapshot: Snapshot, *, namespace: str, policy: Path | None) -> None:
+        self.namespace, self.records, self.chosen = namespace, snapshot.records, given_policy(policy)
+        self.loaded = self.chosen.loaded
+        self.missing = {**snapshot.cluster.unreadable, **snapshot.lacks}
+        self.traces: Mapping[str, Traces | None] = {}
+        self.report: Json = {}
+        self.controls = Controls()
+        self.snapshot = snapshot
+        self._context = eviction_context(
+            snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings
+        )
+        if policy is None:
+            self.missing["policy"] = "a snapshot has no policy, so defaults are used; pass one with --policy"
+
+    def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
+        """Return the whole cluster."""
+        return self.snapshot.cluster
+
+    def placement(self, pod: Pod | None) -> Json | None:
+        """Run the extender's filter and scoring on the saved node scores. Return None if the policy needs neither."""
+        if not self.loaded.policy.needs_steering:
+            return None
+        if self.loaded.policy.steers_by_webhook:
+            pod = None
+        else:
+            self.missing["extender state"] = "a snapshot has no active plan and no holds"
+        standings, nodes = self.snapshot.standings, self.snapshot.cluster.nodes
+        if not standings:
+            self.missing["node scores"] = (
+                "none were saved, so destinations are not evaluated; save the snapshot with --policy"
+            )
+        if pod is not None:
+            pod = replace(pod, scheduler_name=next_scheduler(pod, self.snapshot.cluster))
+        view = view_of_snapshot(pod, self._context, standings)
+        ranking = rank_snapshot(self._context, standings, use=self.snapshot.use, deviations=self.snapshot.deviations)
+        view = replace(view, ratings=replace(view.ratings, ranking=ranking))
+        if pod is None:
+            return {"nodes": describe_nodes(nodes, view.ratings, standings.get)}
+        return describe_placement(ask_filter(pod, nodes, view, standings.get), nodes, standings.get)
+
+    def case(self, _pods: Sequence[Pod], _nodes: Sequence[str], _placement: Json | None) -> EvictionCase:
+        """Return the whole snapshot as an `EvictionCase`."""
+        if not self.loaded.policy.needs_steering:
+            self.missing["history"] = "a snapshot has no events or descheduler report"
+            return EvictionCase(context=self._context, standings={})
+        self.missing["rules and history"] = "a snapshot has no signal history, events or descheduler report"
+        return EvictionCase(context=self._context, standings=self.snapshot.standings or None, use=self.snapshot.use)
+
+    def pod_use(self, _case: EvictionCase, _pods: Sequence[Pod], resource: str) -> Mapping[str, float]:
+        """Return the saved usage of a resource by pod UID."""
+        return self.snapshot.use.get(resource, {})
+
+    def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
+        """Predict what a drain does to these pods."""
+        occupancy = None if NODES in self.missing else case.context.new_occupancy()
+        found = [*map(DrainPreviewer(case.context, occupancy=occupancy).preview, pods)]
+        if any(one.held.outcome is Outcome.SURGES for one in found):
+            self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
+        return found
+
+    def why_nothing_holds(self) -> str | None:
+        """Return None: a snapshot is judged by the policy alone."""
+        return None
+
+    def holds(self, _only: Callable[[EvictionHold], bool]) -> Json | None:
+        """Return None: a snapshot has no held evictions."""
+        if self.loaded.policy.drains.enabled:
+            self.missing[HELD_EVICTIONS] = "they are not saved in a snapshot"
+        return None
+
+    def events(self, _pod: Pod) -> list[Json]:
+        """Return nothing: a snapshot has no events."""
+        return []
+
+    def scheduling(self, pod: Pod) -> str:
+        """Run kube-scheduler's filters for a pending pod."""
+        cluster = self.snapshot.cluster
+        view = ClusterIndex(cluster, ())  # kube-scheduler leaves no node out
+        occupancy = Occupancy(view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
+        pod = Replacements(cluster, self.loaded.policy.scheduler).of(pod)
+        left = run_predicates(pod, occupancy, among=occupancy.rows.named(cluster.nodes))
+        reasons = "".join(f"; {count} {why}" for why, count in left.reasons.most_common())
+        return f"{left.open.sum()}/{len(cluster.nodes)} nodes are available{reasons}"
+
+    def planning(self, pod: Pod) -> list[str]:
+        """Compute a plan for the snapshot, and say where it would place a pending pod or why it would not."""
+        from bayplan.plan_solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
+        from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
+
+        policy, stop = self.loaded.policy, threading.Event()
+        try:
+            solver = require_solver(policy)
+        except NotInstalled as error:
+            self.missing["plan"] = error.message
+            return []
+        runner = DryRunner(
+            snapshot=self.snapshot, policy=policy, own_namespace=self.namespace, solver=solver, clock=SystemClock()
+        )
+        computed = runner.attempt(stop)
+        entries = () if computed.plan is None else computed.plan.entries
+        if target := next((one.target for one in entries if one.uid == pod.uid), None):
+            return [f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would place it on {target}"]
+        why = runner.explain(computed, stop) or computed.refusal or computed.why_none
+        return [f"no plan places it: {why or 'the best plan found places other pods'}"]
+
+    def active_plan(self) -> Plan | None:
+        """Return None: a snapshot has no plans."""
+        return None
+
+    def plan(self, _name: str) -> Plan | None:
+        """Raise an error, because a snapshot has no plans."""
+        raise click.UsageError("a snapshot holds no plans; `bayplan plan solve SNAPSHOT` computes one")
