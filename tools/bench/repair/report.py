@@ -10,9 +10,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
 
-import yaml
-
-from bench import commits, peer, results, setup
+from bench import commits, peer, policies, results, setup
 from bench.repair import cluster
 from bench.repair.layout import PODS_PER_NODE, Workload, draw_layout
 from controlplane import build
@@ -32,12 +30,9 @@ _PATIENCE: Final = 600.0  # seconds without progress that end it too
 _MIB: Final = 2**20
 
 # The peer has no limits and no waiting times by default, so Bayplan's are lifted or cut to one interval.
-_OUR_POLICY: Final = {
-    "apiVersion": "bayplan.dev/v1alpha1",
-    "kind": "Policy",
-    "signals": {"source": "none"},
-    "rules": {name: {} for name in peer.VIOLATION_RULES},
-    "eviction": {
+_OUR_POLICY: Final = policies.unmeasured_policy(
+    rules={name: {} for name in peer.VIOLATION_RULES},
+    eviction={
         "mode": "enforce",
         "surge": {"enabled": True},
         "limits": [],
@@ -47,7 +42,7 @@ _OUR_POLICY: Final = {
         "readyFor": f"{_INTERVAL}s",
         "coolDown": {"initial": f"{_INTERVAL}s"},
     },
-}
+)
 
 Contender = Callable[[ControlPlane], AbstractContextManager[Program]]
 
@@ -118,7 +113,7 @@ def _bayplan(plane: ControlPlane) -> Program:
         run=plane.run,
         kind="descheduler",
         name="descheduler",
-        policy=yaml.safe_dump(_OUR_POLICY, sort_keys=False),
+        policy=_OUR_POLICY,
         kubeconfig=plane.admin_kubeconfig,
         options=(f"--interval={_INTERVAL}s",),
         environment=setup.AS_IN_IMAGES,
