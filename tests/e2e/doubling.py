@@ -135,7 +135,9 @@ def all_bound(plans: Planning, pairs: Sequence[Pair], *others: str) -> None:
 
     def are_ready() -> bool:
         plans.end_terminating()  # each time, as a rollout ends its pods one by one
-        return all([*map(is_ready, plans.scene.pods(app))] == [True] * count for app, count in wanted.items())
+        ready = all([*map(is_ready, plans.scene.pods(app))] == [True] * count for app, count in wanted.items())
+        # Between two steps of a rollout, the pods alone look complete.
+        return ready and all(plans.scene.is_at_rest(pair.moved) for pair in pairs)
 
     wait_until(are_ready, f"Ready pods: {wanted}", seen=lambda: [*map(summary, plans.scene.pods())])
 

@@ -82,16 +82,22 @@ class Scene:
         self.wait_at_rest(name)
         return self.pods(name)
 
+    def is_at_rest(self, name: str, kind: str = "Deployment") -> bool:
+        """Return whether a workload's status says that all its pods are up to date and available."""
+        workload = self._workload(name, kind)
+        counts = {workload["status"].get(key, 0) for key in ("replicas", "updatedReplicas", "availableReplicas")}
+        return counts == {workload["spec"]["replicas"]}
+
     def wait_at_rest(self, name: str, kind: str = "Deployment") -> None:
         """Wait until a workload's status has caught up with its pods; before that it seems to be rolling out."""
-        path = f"/apis/apps/v1/namespaces/{self.namespace}/{kind.lower()}s/{name}"
+        wait_until(
+            lambda: self.is_at_rest(name, kind),
+            f"the status of {name}",
+            seen=lambda: self._workload(name, kind)["status"],
+        )
 
-        def is_at_rest() -> bool:
-            workload = self.api.get(path)
-            counts = {workload["status"].get(key, 0) for key in ("replicas", "updatedReplicas", "availableReplicas")}
-            return counts == {workload["spec"]["replicas"]}
-
-        wait_until(is_at_rest, f"the status of {name}", seen=lambda: self.api.get(path)["status"])
+    def _workload(self, name: str, kind: str) -> Object:
+        return self.api.get(f"/apis/apps/v1/namespaces/{self.namespace}/{kind.lower()}s/{name}")
 
     def pod(self, name: str, shape: PodShape | None = None) -> Object:
         """Create a bare pod for this scene's nodes; it may stay pending."""
