@@ -1,11 +1,15 @@
 """The kubelet and the kernel free memory on a full node, unless Bayplan has moved a pod in time."""
 
+from dataclasses import replace
+
 import pytest
 
 from bayplan.policy import load_preset
 from bayplan.trials.commands import _enforcing
+from simulator.prometheus import SimulatedPrometheus
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
+from sources.prometheus.responses import SourceTimedOut
 from tests.simulator.scenarios.test_scenarios import run
 
 POLICY = _enforcing(load_preset("recommended").policy)
@@ -53,6 +57,24 @@ def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
 
     assert (outcome.measures["kubeletEvictions"], outcome.measures["oomKills"]) == (0, 0)
     assert "no surge: memory runs out in" in outcome.evictions[0].reason
+
+
+@pytest.mark.parametrize(("readable", "words"), [(True, "is page cache"), (False, "could not be read: timed out")])
+def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readable, words):
+    cached = trial({"workload": "cache", "memory": "1Mi"}, duration="3m", installed=True, cache_size="4Gi")
+    memory = cached.cluster.memory
+    memory.profiles = {**memory.profiles, "cache": replace(memory.profiles["cache"], cache=24 * 2**30)}
+    evaluate = SimulatedPrometheus._evaluate
+
+    def answer(prometheus, query, times):
+        if prometheus._names.get(query) == "memory.cache" and not readable:
+            raise SourceTimedOut("timed out")
+        return evaluate(prometheus, query, times)
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+
+    assert run(cached).evictions == []
+    assert any(words in raw["message"] for raw in cached.cluster.server.peek("events"))
 
 
 def test_a_leak_is_named_in_an_event_and_not_moved():

@@ -58,7 +58,8 @@ class SignalAnalysis:
 
     `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
-    `past_cpu` covers the pods that may be throttled, and is None if it could not be read.
+    `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` says
+    why the query for page cache failed; a cluster that lacks the series has no failure.
     """
 
     cluster: Cluster
@@ -71,6 +72,7 @@ class SignalAnalysis:
     pod_scores: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     memory: MemoryOutlook = field(default_factory=MemoryOutlook)
     page_cache: Grid | None = None
+    page_cache_failure: str | None = None
     past_cpu: Traces | None = field(default_factory=Traces)
 
 
@@ -101,6 +103,7 @@ def analyse_signals(
         evictions=evictions,
         objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions),
         page_cache=history.resources[MEMORY].cache if MEMORY in history.resources else None,
+        page_cache_failure=history.failures.get(f"{MEMORY}.cache"),
     )
 
 
