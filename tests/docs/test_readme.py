@@ -86,8 +86,11 @@ HEADLINES = {
     "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
     "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
     "Extender memory": r"extender memory \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
-    "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB(?s:.*)server with (\S+) nodes and (\S+) ",
-    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 2,
+    "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB"
+    r"(?=(?s:.*)server with (\S+) nodes and (\S+) )"
+    r"(?s:.*)descheduler cycle, \S+ nodes \| (\S+) s(?s:.*)peak, (?=\S+ nodes \| (\d+) MiB)(\S+) ",
+    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 2
+    + r"(?s:.*)hard constraints, single run.*? = (\S+) ",
     "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
     "Beside the real Karpenter": r"(?s)starts with (\d+) nodes.*nodes at the end \| (\d+), (\d+) .*\| evictions \| "
     r"(\d+), (\d+) .*workloads \| (\d+), (\d+) \| 0 \| 0 .*cost is (\d+) to (\d+)% lower.* at (\d+)% and (\d+)%",
