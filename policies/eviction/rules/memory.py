@@ -65,9 +65,9 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
 
 def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
     """Refuse if the node would take new pods but for its page cache, which a moved pod would only build up again."""
-    if (failure := analysis.page_cache_failure) is not None:
-        return Refusal(PAGE_CACHE, f"the page cache of {node} could not be read: {failure}", Scope.NODE)
     if analysis.page_cache is None or (cached := analysis.page_cache.newest(node)) is None:
+        if (failure := analysis.page_cache_failure) is not None:
+            return Refusal(PAGE_CACHE, f"the page cache of {node} could not be read: {failure}", Scope.NODE)
         return None
     share = cached / bytes_at_limit(node, analysis.cluster, analysis.policy)
     headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY] + share

@@ -59,8 +59,9 @@ def measure(nodes, pods, *, cache=None):
     return cluster, history, replace(past, values=past.values * GI)
 
 
-def decide(nodes, pods, *, records=(), cache=None):
+def decide(nodes, pods, *, records=(), cache=None, failures=None):
     cluster, history, past = measure(nodes, pods, cache=cache)
+    history = replace(history, failures=failures or {})
     state = evaluate(cluster, Ledger(records=records, now=NOW), history, POLICY)
     if (wanted := analysis.pods_to_size(state.analysis)) is not None:
         state = replace(
@@ -103,6 +104,15 @@ def test_page_cache_moves_nothing(cache, refusal):
 
     assert (outcome.proposal.refusal and outcome.proposal.refusal.message.partition(",")[0]) == refusal
     assert bool(outcome.victim) == (refusal is None)
+
+
+@pytest.mark.parametrize(("measured", "moved"), [("n1", [("web-0", "n2")]), ("n2", [])])
+def test_a_faulty_series_of_page_cache_holds_back_only_nodes_without_a_value(measured, moved):
+    failures = {"memory.cache": "1 of 2 series do not identify their node"}
+
+    outcomes = decide({"n1": 0.97, "n2": 0.3}, [(pod("web-0", "n1"), 20)], cache={measured: GI}, failures=failures)
+
+    assert moves(outcomes) == moved
 
 
 def test_a_policy_that_measures_memory_as_a_share_does_not_ask_for_cache():
