@@ -36,19 +36,22 @@ spec:
         container_memory_working_set_bytes{container="",pod!=""}[1m]))
         or sum by (node, instance, namespace, pod) (max by (node, instance, namespace, pod, container) (last_over_time(
         container_memory_working_set_bytes{container!="",container!="POD",pod!=""}[1m]))))
-    - record: bayplan:node_memory:timestamp
-      expr: >-
-        max by (node, instance) (max_over_time(timestamp(machine_memory_bytes)[5m:15s]))
-        and on () (timestamp(bayplan:node_memory:bytes) == time())
-  - name: bayplan-workloads-and-cache
-    interval: 1m
-    rules:
-    - record: bayplan:node_cache:bytes
+    - record: bayplan:node_cache:bytes  # subtracted from the above, so it must be of the same moment
       expr: >-
         max by (node, instance) (last_over_time(
         container_memory_total_active_file_bytes{id=~".*/kubepods(.slice)?"}[1m]))
         or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
-        container_memory_total_active_file_bytes{container="",pod!=""}[1m])))
+        container_memory_total_active_file_bytes{container="",pod!=""}[1m]))
+        or sum by (node, instance, namespace, pod) (max by (node, instance, namespace, pod, container) (last_over_time(
+        container_memory_total_active_file_bytes{container!="",container!="POD",pod!=""}[1m]))))
+    - record: bayplan:node_memory:timestamp
+      expr: >-
+        max by (node, instance) (max_over_time(timestamp(machine_memory_bytes)[5m:15s]))
+        and on () (timestamp(bayplan:node_memory:bytes) == time())
+        unless on () (max(timestamp(bayplan:node_cache:bytes)) < time())
+  - name: bayplan-workloads
+    interval: 1m
+    rules:
     - record: bayplan:workload_cpu:sum
       expr: >-
         sum by (namespace, workload) (label_replace(label_replace(

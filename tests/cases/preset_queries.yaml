@@ -56,7 +56,7 @@
     node_pressure_io_waiting_seconds_total{instance="no-disks",job="node"}: 0+15x20
   expect: {'{instance="io-uring"}': 0.03, '{instance="saturated"}': 0.8, '{instance="no-disks"}': 1}
 
-- name: page cache is that of the pods' cgroup, or else the sum of the pods
+- name: page cache is that of the pods' cgroup, or else the sum of the pods or their containers
   query: [recommended, memory, cache]
   at: 3m
   series:
@@ -65,7 +65,10 @@
     container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="a"}: 100+0x20
     container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="a",container="main"}: 100+0x20
     container_memory_total_active_file_bytes{node="n2",namespace="shop",pod="b"}: 200+0x20
-  expect: {'{node="n1"}': 500, '{node="n2"}': 300}
+    container_memory_total_active_file_bytes{node="n3",namespace="shop",pod="c",container="main"}: 40+0x20
+    container_memory_total_active_file_bytes{node="n3",namespace="shop",pod="c",container="main",job="again"}: 40+0x20
+    container_memory_total_active_file_bytes{node="n3",namespace="shop",pod="c",container="proxy"}: 2+0x20
+  expect: {'{node="n1"}': 500, '{node="n2"}': 300, '{node="n3"}': 42}
 
 - name: time without samples is not free of memory pressure
   query: [kubelet-psi, memory, node]

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+import pytest
 import yaml
 
 from policies.model.loading import load
@@ -51,5 +52,33 @@ def test_a_real_kernel_reads_the_same_either_way(tmp_path):
     series = [as_input(one, start=recorded["at"] - SPAN) for one in recorded["series"]]
     test = {"interval": "1s", "input_series": series, "promql_expr_test": checks}
     (tmp_path / "test.yaml").write_text(yaml.safe_dump({"rule_files": ["rules.yaml"], "tests": [test]}))
+
+    assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""
+
+
+def memory_rules():
+    return next(group["rules"] for group in RULES["groups"] if group["name"] == "bayplan-memory")
+
+
+def test_page_cache_is_recorded_with_the_memory_that_it_is_subtracted_from():
+    names = ["bayplan:node_memory:bytes", "bayplan:node_cache:bytes", "bayplan:node_memory:timestamp"]
+
+    assert [one["record"] for one in memory_rules()] == names
+
+
+@NEEDS_PROMTOOL
+@pytest.mark.parametrize(
+    ("cache", "fresh"), [("1 1 1", True), ("1 1 _", False), ("_ _ _", True)], ids=["recorded", "behind", "not scraped"]
+)
+def test_memory_is_no_fresher_than_its_page_cache(tmp_path, cache, fresh):
+    values = {"machine_memory_bytes": "8 8 8", "bayplan:node_memory:bytes": "7 7 7", "bayplan:node_cache:bytes": cache}
+    check = {
+        "expr": memory_rules()[-1]["expr"],
+        "eval_time": "2m",
+        "exp_samples": [{"labels": "{}", "value": 120}] if fresh else [],
+    }
+    series = [{"series": name, "values": text} for name, text in values.items()]
+    test = {"interval": "1m", "input_series": series, "promql_expr_test": [check]}
+    (tmp_path / "test.yaml").write_text(yaml.safe_dump({"tests": [test]}))
 
     assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""

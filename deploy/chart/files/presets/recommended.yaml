@@ -100,7 +100,9 @@ signals:  # where values come from
         max by (node, instance) (last_over_time(
         container_memory_total_active_file_bytes{id=~".*/kubepods(.slice)?",$selector}[$rateWindow]))
         or sum by (node, instance) (max by (node, instance, namespace, pod) (last_over_time(
-        container_memory_total_active_file_bytes{container="",pod!="",$selector}[$rateWindow])))
+        container_memory_total_active_file_bytes{container="",pod!="",$selector}[$rateWindow]))
+        or sum by (node, instance, namespace, pod) (max by (node, instance, namespace, pod, container) (last_over_time(
+        container_memory_total_active_file_bytes{container!="",container!="POD",pod!="",$selector}[$rateWindow]))))
       # The pod's own row or the sum of its containers. The range ends the series of deleted pods early.
       pod: >-
         max by (namespace, pod) (last_over_time(
