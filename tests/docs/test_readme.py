@@ -89,7 +89,7 @@ HEADLINES = {
     "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB"
     r"(?=(?s:.*)server with (\S+) nodes and (\S+) )"
     r"(?s:.*)descheduler cycle, \S+ nodes \| (\S+) s(?s:.*)peak, (?=\S+ nodes \| (\d+) MiB)(\S+) ",
-    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 2
+    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3
     + r"(?s:.*)hard constraints, single run.*? = (\S+) ",
     "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
     "Beside the real Karpenter": r"(?s)starts with (\d+) nodes.*nodes at the end \| (\d+), (\d+) .*\| evictions \| "
