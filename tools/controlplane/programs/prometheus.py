@@ -92,7 +92,7 @@ class PrometheusProcess:
         rules = self._run.write(f"{self._name}-rules.yaml", yaml.safe_dump({"groups": [*groups]}))
         content = configuration(self._jobs, interval=self._interval, query_log=self._query_log, rules=rules)
         self._run.write(f"{self._name}.yaml", content)
-        self._session.post(f"{self.url}/-/reload", timeout=10).raise_for_status()
+        self._session.post(f"{self.url}/-/reload", timeout=180).raise_for_status()  # it waits for running rules
 
     def query(self, expression: str, *, at: float | None = None) -> list[tuple[dict[str, str], float]]:
         """Return the labels and value of every series that an instant query gives."""
