@@ -35,7 +35,8 @@ from sources.signals.reader import Inventory
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
-MOST_OBJECTS: Final = 1_000  # that a cycle selects by name; of pods, also twice the number of nodes
+MOST_OBJECTS: Final = 1_000  # that a cycle selects by name
+_NAMED_PODS_PER_NODE: Final = 5  # if that is more; a move needs the memory of each candidate and four of its siblings
 _MANY_NODES: Final = 500  # with more, a query over all pods takes Prometheus seconds
 _SAMPLED_NODES: Final = 50
 _MOST_BATCHES: Final = 8
@@ -275,7 +276,7 @@ class _Selection:
 
 
 def _most_pods(inventory: Inventory) -> int:
-    return max(MOST_OBJECTS, 2 * len(inventory.nodes))
+    return max(MOST_OBJECTS, _NAMED_PODS_PER_NODE * len(inventory.nodes))
 
 
 def _distinct(answers: Iterable[Sequence[Series]]) -> Sequence[Series]:

@@ -6,6 +6,7 @@ from contextlib import closing
 import numpy as np
 import pytest
 
+from policies.eviction.memory import PodsToSize
 from policies.values.signals import Undecided
 from simulator.clock import ManualClock
 from sources.prometheus.responses import DateHeader, QueryRefused, Series, SourceTimedOut
@@ -13,7 +14,7 @@ from sources.signals.narrowing import NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.queries import selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory
-from tests.builders import NOW, make_node, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy
 
 NODES = {f"n{number}": make_node(f"n{number}") for number in range(1_000)}
@@ -70,6 +71,22 @@ def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
 
     assert {pod for pod in pods if grid.newest(pod) == 0.5} == pods
     assert not [query for query in source.asked if "by (namespace, pod" in query and 'pod!=""' in query]
+
+
+def test_the_memory_of_their_siblings_is_read_by_name_too():
+    """3% of the nodes are hot, and each of their 30 pods has four older siblings elsewhere."""
+    source = Source()
+    pods = [
+        make_pod(f"app{app}-{at}", workload=f"app{app}", node=f"n{app % 30 + 30 * at}", created_at=NOW - 9_000 - at)
+        for at in range(5)
+        for app in range(900)
+    ]
+    wanted = PodsToSize.of(pods[:900], pods, make_cluster(NODES.values(), pods), ())
+
+    with reader(source, pods=wanted.names) as signals:
+        assert len(signals.pods("memory", NOW).objects) == 4_500
+
+    assert not source.over_all_pods("max by (namespace, pod)")
 
 
 def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
