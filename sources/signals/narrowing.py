@@ -195,6 +195,8 @@ class NarrowingReader(PrometheusReader):
             return super()._read_pods(texts, at)
         whole = self._at(at)
         narrowed = self._only(next(iter(texts)), pods, whole)
+        if len(self._inventory().nodes) >= _MANY_NODES:
+            return self._round(texts, np.array([at]), narrowed)
         # Without any match, the whole answer shows whether the policy names the wrong labels.
         return self._round(texts, np.array([at]), lambda text: narrowed(text) or whole(text))
 

@@ -89,6 +89,21 @@ def test_the_memory_of_their_siblings_is_read_by_name_too():
     assert not source.over_all_pods("max by (namespace, pod)")
 
 
+def test_a_pod_without_series_causes_no_query_for_all_pods():
+    class Empty(Source):
+        def instant(self, query, _at):
+            self.asked.append(query)
+            return []
+
+    source = Empty()
+
+    with reader(source, pods={"default/never-started"}) as signals:
+        assert signals.pods("memory", NOW).newest("default/never-started") is None
+        assert signals.failures()["memory.pod"] == "gave no series"
+
+    assert not source.over_all_pods("max by (namespace, pod)")
+
+
 def test_a_server_that_refuses_the_long_query_gets_shorter_ones():
     def refuse_long(query):
         if len(query) > 7_000:
