@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from functools import lru_cache, partial
+from functools import lru_cache, partial, reduce
 from itertools import islice
 from typing import Final
 from urllib.parse import quote_plus
@@ -15,7 +15,7 @@ import numpy as np
 
 from policies.model.policy import Policy
 from policies.values.cluster import Node
-from policies.values.signals import Traces, Undecided
+from policies.values.signals import Floats, Traces, Undecided
 from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
@@ -28,10 +28,11 @@ from sources.signals.queries import (
     is_age,
     is_optional,
     slo_name,
+    suppress_refusal,
     with_matcher,
     without_any_value,
 )
-from sources.signals.reader import Inventory
+from sources.signals.reader import HistoryScope, Inventory
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
@@ -123,15 +124,23 @@ class NarrowingReader(PrometheusReader):
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
-        """Read every object's latest value, then the full history wherever that value is not enough for a decision."""
         scope, times = self._inventory().history, self._times(at, span)
         if (
-            scope is None
-            or not self._large
-            or len(times) <= scope.slo_evaluations
-            or any(map(_FROM_START.search, query_texts.values()))
+            scope is not None
+            and self._large
+            and len(times) > scope.slo_evaluations
+            and not any(map(_FROM_START.search, query_texts.values()))
         ):
-            return super()._read_history(query_texts, at, span)
+            for _ in range(2 if self._many else 1):  # the samples of a slow recording rule often arrive between reads
+                if found := self._read_undecided(query_texts, times, scope):
+                    return found
+        return super()._read_history(query_texts, at, span)
+
+    def _read_undecided(self, query_texts: dict[str, str], times: Floats, scope: HistoryScope) -> QueryRound | None:
+        """Read every object's latest value, then the full history wherever that value is not enough for a decision.
+
+        Returns None if the two disagree: samples arrived in between, or the answer depends on range or narrowing.
+        """
         texts = {name: age_as_timestamp(name, query) for name, query in query_texts.items()}
         of_slos, last = (
             {text for name, text in texts.items() if name.startswith("slo/")},
@@ -150,9 +159,8 @@ class NarrowingReader(PrometheusReader):
             run[texts[name]] = self._over(times) if shared else self._only(name, objects, self._over(times))
         older = self._round({name: query_texts[name] for name in wanted}, times, lambda text: run[text](text))
 
-        # A difference means that samples arrived in between, or that the answer depends on range or narrowing.
         if not all(_agree(recent.tables[name], table, wanted[name]) for name, table in older.tables.items()):
-            return super()._read_history(query_texts, at, span)
+            return None
         failed = {name: older.errors[name] for name in wanted if name not in older.tables}
         tables = {
             name: _extended(table, older.tables.get(name), wanted.get(name, ()), columns=len(times))
@@ -185,17 +193,17 @@ class NarrowingReader(PrometheusReader):
     def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:
         inventory = self._inventory()
         of_pods = NameResolvers(self._policy, inventory).of(name).what == "pod"
-        if not (of_pods and len(inventory.nodes) >= _MANY_NODES and isinstance(inventory.pods, Collection)):
+        if not (of_pods and self._many and isinstance(inventory.pods, Collection)):
             return ask
         return self._only(name, inventory.pods, ask)
 
     def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
         pods, most = self._inventory().pods, _most_pods(self._inventory())
-        if not (self._large and texts and isinstance(pods, Collection) and 0 < len(pods) <= most):
+        if not (self._large and texts and isinstance(pods, Collection) and len(pods) <= most):
             return super()._read_pods(texts, at)
         whole = self._at(at)
         narrowed = self._only(next(iter(texts)), pods, whole)
-        if len(self._inventory().nodes) >= _MANY_NODES:
+        if self._many:
             return self._round(texts, np.array([at]), narrowed)
         # Without any match, the whole answer shows whether the policy names the wrong labels.
         return self._round(texts, np.array([at]), lambda text: narrowed(text) or whole(text))
@@ -205,9 +213,11 @@ class NarrowingReader(PrometheusReader):
         scope, times = self._inventory().traces, self._times(at, span)
         if scope is None or not self._large or len(times) == 1:
             return super()._read_traces(name, query, at, span)
-        nodes = self._pod_nodes(query, span, self._only("traces.node", scope.nodes, self._at(at)))
+        # `_pod_nodes` ignores the series that name no pod.
+        of_nodes = reduce(without_any_value, self._policy.signals.pod_label, query) if self._many else query
+        nodes = self._pod_nodes(of_nodes, span, self._only("traces.node", scope.nodes, self._at(at)))
         if nodes is None:
-            return super()._read_traces(name, query, at, span)
+            return None
         pods = {*nodes, *scope.pods}
         if not pods:
             self._troubles.tell(name, None)
@@ -218,6 +228,10 @@ class NarrowingReader(PrometheusReader):
     @property
     def _large(self) -> bool:
         return len(self._inventory().nodes) >= _FEWEST_NODES
+
+    @property
+    def _many(self) -> bool:
+        return len(self._inventory().nodes) >= _MANY_NODES
 
     def _only(self, name: str, objects: Collection[str], ask: RunQuery) -> RunQuery:
         return only_for(objects, ask, name=name, policy=self._policy, inventory=self._inventory())
@@ -263,11 +277,13 @@ class _Selection:
 
         With many nodes each request is costly and the whole query may time out, so one long query is tried first.
         """
+        if self.possible and not self._objects:
+            return []
         if self.possible and len(self._nodes) >= _MANY_NODES and _preserved(query, frozenset(self._labels)):
-            with suppress(QueryRefused, SourceUnreachable):  # a proxy may also drop the connection
+            with suppress_refusal(), suppress(SourceUnreachable):  # a proxy may also drop the connection
                 return ask(self._by_name(query))
         if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
-            with suppress(QueryRefused):  # by a proxy or a dialect; the policy's own query may still pass
+            with suppress_refusal():
                 return _distinct(map(ask, texts))
         return ask(query)
 

@@ -8,9 +8,9 @@ import logging
 import math
 import re
 import threading
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
-from contextlib import suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final, Protocol
 
@@ -60,6 +60,7 @@ _QUERY_WORKERS: Final = 16
 _MAX_QUERY_BACKOFF: Final = 60.0
 _GRACE: Final = 1.0  # allowance for decoding; the client enforces each query's own deadline
 _HTTP_BAD_REQUEST: Final = 400
+_HTTP_OVERLOADED: Final = frozenset({429, 503, 504})  # Prometheus reports its own timeout as 503
 RunQuery = Callable[[str], Sequence[Series]]
 
 _LOOK_BACK: Final = 600.0
@@ -156,7 +157,7 @@ def with_matcher(query: str, matcher: str) -> str:
 
 
 def without_any_value(query: str, label: str) -> str:
-    """Return a query without the matchers `label!=""`, for a caller that names the label's values.
+    """Return a query without the matchers `label!=""`, for a caller that has another way to exclude such series.
 
     For such a matcher Prometheus merges the index of every value, which takes a fifth of a second with 150,000 pods.
     """
@@ -166,6 +167,14 @@ def without_any_value(query: str, label: str) -> str:
         return matcher.sub(lambda one: "" if one["any"] else one[0], token[0]) if token["selector"] else token[0]
 
     return _TOKENS.sub(shortened, query)
+
+
+def _filtered_afterwards(selector: str, labels: Iterable[str]) -> str:
+    """Return a query for a selector's series that applies the matchers `label!=""` to the result, not the index."""
+    for label in labels:
+        if (wider := without_any_value(selector, label)) != selector and not selector.startswith("{"):
+            selector = f"{wider} unless on ({label}) vector(0)"
+    return selector
 
 
 def recent_labels_query(query: str, labels: Iterable[str], *, window: float) -> str:
@@ -216,6 +225,16 @@ class QueryFailure:
 
     words: str
     misread: bool = False
+
+
+@contextmanager
+def suppress_refusal() -> Iterator[None]:
+    """Let the caller go on to a wider query if a proxy or a dialect refuses this one, but not if the server is busy."""
+    try:
+        yield
+    except QueryRefused as refusal:
+        if refusal.status in _HTTP_OVERLOADED:
+            raise
 
 
 class QueryRunner(Protocol):
@@ -321,6 +340,7 @@ class ScrapeIntervals:
         sample: Callable[[str], Sequence[str]] = lambda _: (),
     ) -> None:
         self._sample = sample
+        self._pod_labels = policy.signals.pod_label
         self._source = source
         self._clock = clock
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
@@ -402,11 +422,16 @@ class ScrapeIntervals:
         def ask(one: str) -> list[Mapping[str, str]]:
             return [series.labels for series in self._source.instant(f"topk by (job) (1, {one})", at)]
 
-        for narrower in self._sample(selector):
-            with suppress(QueryRefused):
-                if found := ask(narrower):  # a job may scrape none of the sampled nodes
-                    others = ",".join(f"job!={_quoted(one.get('job', ''))}" for one in found)
-                    return found + ask(with_matcher(selector, others))
+        if not (narrower := self._sample(selector)):
+            return ask(selector)
+        for one in (*narrower, selector):
+            with suppress_refusal():
+                found = ask(_filtered_afterwards(one, self._pod_labels))
+                if one == selector:
+                    return found
+                if found:  # a job may scrape none of the sampled nodes
+                    others = ",".join(f"job!={_quoted(labels.get('job', ''))}" for labels in found)
+                    return found + ask(_filtered_afterwards(with_matcher(selector, others), self._pod_labels))
         return ask(selector)
 
     def _shortest_by_job(self, series: Sequence[Mapping[str, str]], at: float) -> dict[str, float | None]:

@@ -90,10 +90,11 @@ def test_presets_measure_every_pod_within_15_percent_and_every_node(url, install
 
 @pytest.mark.parametrize("server", SERVERS)
 @pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf", "paper"])
-def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server):
+@pytest.mark.parametrize("spare", [50, 500])
+def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server, spare):
     policy = pointed(preset_text(preset), url, Installation(15, 15, scraped_twice=True))
     inventory = Inventory(
-        nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(50)}},
+        nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(spare)}},
         pods={"default/web-0", "default/web-1", "default/web-2"},
         history=HistoryScope(slo_evaluations=1, undecided=lambda _: Undecided(resources={"cpu": {"n1"}}, slos={})),
         traces=TraceScope(nodes={"n1"}, pods={"default/web-1"}),
@@ -112,6 +113,16 @@ def test_narrowed_reads_give_the_values_of_whole_ones(url, preset, server):
     assert np.isnan(nodes["n2"][:-1]).all() or server is VictoriaMetrics  # whose newest point depends on the range
     assert pods == {name: pytest.approx(all_pods[name]) for name in inventory.pods}
     assert traces == {name: pytest.approx(all_traces[name]) for name in ("default/web-0", "default/web-1")}
+
+
+def test_scrape_intervals_are_measured_in_a_large_cluster(url):
+    policy = pointed(preset_text("recommended"), url, Installation(60, 60))
+    inventory = Inventory(nodes={**INVENTORY.nodes, **{f"spare-{at}": make_node(f"spare-{at}") for at in range(500)}})
+
+    with closing(NarrowingReader(policy, Direct(policy.signals.prometheus), lambda: inventory)) as reader:
+        windows = reader.latest(NOW).rate_windows
+
+    assert (windows["cpu.node"], windows["cpu.pod"]) == (240, 240)
 
 
 @pytest.mark.parametrize("resource", ["memory", "io"])

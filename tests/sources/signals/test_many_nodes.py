@@ -13,7 +13,7 @@ from sources.prometheus.responses import DateHeader, QueryRefused, Series, Sourc
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.queries import selectors, without_any_value
-from sources.signals.reader import HistoryScope, Inventory
+from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy
 
@@ -218,3 +218,62 @@ def test_slow_measuring_of_scrape_intervals_is_no_clock_skew():
 
     assert not [text for text in history.failures.values() if "clock" in text]
     assert history.resources["memory"].node.objects == ("n7",)
+
+
+OVERLOADED = [SourceTimedOut("late"), *(QueryRefused(status, "busy") for status in (429, 503, 504))]
+ON_ONE_NODE = TraceScope(nodes={"n7"}, pods={"default/web-1"})
+
+
+@pytest.mark.parametrize("error", OVERLOADED, ids=str)
+def test_an_overloaded_server_gets_no_wider_query(error):
+    def fail(_query):
+        raise error
+
+    source = Source(fail)
+
+    with reader(source, pods={"default/web-1"}, traces=ON_ONE_NODE) as signals:
+        assert signals.traces("cpu", NOW, span=240) is None
+        assert not signals.pods("cpu", NOW).objects
+        assert "cannot check" in signals.clusters(["cpu"], NOW)
+        assert signals.failures()["traces.node"] == str(error)
+
+    assert not [query for query in source.asked if "container_" in query and not re.search("(pod|node)=~", query)]
+
+
+def test_nothing_is_read_for_no_pods_and_no_nodes():
+    source = Source()
+
+    with reader(source, pods=set(), traces=TraceScope(nodes=set(), pods=set())) as signals:
+        assert not signals.pods("cpu", NOW).objects
+        assert not signals.traces("cpu", NOW, span=240).nodes
+        assert not signals.failures()
+
+    assert all(query.startswith("topk") for query in source.asked)
+
+
+def test_selecting_by_node_does_not_walk_the_index_of_all_pods():
+    source = Source()
+
+    with reader(source, pods={"default/web-1"}, traces=ON_ONE_NODE) as signals:
+        assert signals.traces("cpu", NOW, span=240).use.objects == ("default/web-1",)
+
+    assert not [query for query in source.asked if 'pod!=""' in query]
+
+
+@pytest.mark.parametrize(("values", "whole"), [([1, 2, 2, 2], False), ([1, 2, 1, 2, 2], True)], ids=["once", "always"])
+def test_the_history_of_all_nodes_is_read_only_if_two_reads_keep_disagreeing(values, whole):
+    answers, narrowed = iter(values), []
+
+    class Changing(Source):
+        def range(self, query, span):
+            if "iowait" not in query:
+                return []
+            narrowed.append(span.start == span.end or "n7" in query)
+            return [Series({"node": "n7"}, [span.end], [next(answers)])]
+
+    undecided = Undecided(resources={"cpu": frozenset({"n7"})}, slos={})
+
+    with reader(Changing(), history=HistoryScope(slo_evaluations=1, undecided=lambda _: undecided)) as signals:
+        assert signals.history(NOW, span=180).resources["cpu"].node.objects == ("n7",)
+
+    assert narrowed == [True] * 4 + [False] * whole
