@@ -14,3 +14,6 @@ signals:
       node: bayplan:node_memory:bytes{$selector}
       age: time() - bayplan:node_memory:timestamp{$selector}
       cache: bayplan:node_cache:bytes{$selector}
+    io:
+      node: bayplan:node_io:ratio{$selector}
+      age: time() - bayplan:node_io:timestamp{$selector}

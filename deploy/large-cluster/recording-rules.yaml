@@ -49,6 +49,21 @@ spec:
         max by (node, instance) (max_over_time(timestamp(machine_memory_bytes)[5m:15s]))
         and on () (timestamp(bayplan:node_memory:bytes) == time())
         unless on () (max(timestamp(bayplan:node_cache:bytes)) < time())
+  - name: bayplan-io
+    interval: 30s
+    rules:
+    - record: bayplan:node_io:ratio
+      expr: >-
+        min by (node, instance) (max without (of) (rate(node_pressure_io_waiting_seconds_total[1m])
+        or label_replace(
+        deriv(node_pressure_io_waiting_seconds_total[1m]), "of", "slope", "", ""))
+        or label_replace(sum without (device) (
+        rate(node_disk_io_time_seconds_total[1m])), "of", "disks", "", ""))
+    - record: bayplan:node_io:timestamp
+      expr: >-
+        max by (node, instance) (max_over_time(timestamp(
+        node_pressure_io_waiting_seconds_total)[5m:15s]))
+        and on () (timestamp(bayplan:node_io:ratio) == time())
   - name: bayplan-workloads
     interval: 1m
     rules:
