@@ -24,7 +24,7 @@ _Series = tuple[str, float, float]
 
 
 def _of_node(node: int) -> Iterator[_Series]:
-    own = f'instance="{population.address(node)}:9100"'
+    own = f'job="node-exporter",instance="{population.address(node)}:9100"'
     for cpu in range(fleet.CORES):
         yield f'node_cpu_seconds_total{{{own},cpu="{cpu}",mode="idle"}}', 0, 1 - fleet.use_of(node)
         yield f'node_cpu_seconds_total{{{own},cpu="{cpu}",mode="iowait"}}', 0, 0
@@ -36,7 +36,7 @@ def _of_node(node: int) -> Iterator[_Series]:
 
 
 def _of_kubelet(node: int, sizes: ClusterSize) -> Iterator[_Series]:
-    own = f'instance="{population.address(node)}:10250",node="{population.node_name(node)}"'
+    own = f'job="kubelet",instance="{population.address(node)}:10250",node="{population.node_name(node)}"'
     yield f"machine_memory_bytes{{{own}}}", 132 * _GIB, 0
     yield f'container_memory_working_set_bytes{{{own},id="/kubepods"}}', fleet.PODS_PER_NODE * _POD_MEMORY, 0
     for pod in fleet.pods_on(node):

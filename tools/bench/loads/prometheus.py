@@ -91,12 +91,14 @@ class Answers:
             query = narrowed["query"].replace(narrowed["matcher"], "")
         age = _AS_TIMESTAMP.fullmatch(query)
         series = self._placed if _PLACES.match(query) else self._queries.get(age[1] if age else query, [])
-        if narrowed and _NAMES.fullmatch(narrowed["pattern"]):  # thousands of alternatives are slow to match
-            names = set(orjson.loads(narrowed["pattern"]).split("|"))
+        if narrowed:
+            pattern = orjson.loads(narrowed["pattern"])
+            if _NAMES.fullmatch(narrowed["pattern"]):  # thousands of alternatives are slow to match
+                names = set(pattern.split("|"))
+            else:
+                texts = {text for one in series for text in one[0].split('"')}
+                names = set(filter(re.compile(pattern).fullmatch, texts))
             series = [one for one in series if not names.isdisjoint(one[0].split('"'))]
-        elif narrowed:
-            wanted = re.compile(f'"(?:{orjson.loads(narrowed["pattern"])})"')
-            series = [one for one in series if wanted.search(one[0])]
         return series, age is not None
 
     def _samples(self, query: str, times: Sequence[float]) -> Iterator[tuple[str, str]]:

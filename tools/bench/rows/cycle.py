@@ -76,11 +76,11 @@ profiles:
 class Costs:
     """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds.
 
-    The seconds of each loop's `first` cycle are not among the others. `chosen` has each single run's victims by name.
+    `chosen` has each single run's victims by name, and `moving` the result of `moving_cycles`.
     """
 
     steps: list[dict[str, float]] = field(default_factory=list)
-    first: list[float] = field(default_factory=list)
+    moving: list[tuple[int, float]] = field(default_factory=list)
     processor: list[float] = field(default_factory=list)
     resident: list[float] = field(default_factory=list)
     peak: list[float] = field(default_factory=list)
@@ -248,6 +248,14 @@ def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: 
             return seen.value(_DONE, result="done"), steps | {"signals": steps.get("signals", 0.0) - waited}
 
         _sample(read, service.program.pid, costs, interval=interval)
+        costs.moving.extend(moving_cycles(service.program.log.read_text()))
+
+
+def moving_cycles(log: str) -> list[tuple[int, float]]:
+    """Return the moves and the seconds of each cycle that found any, since the descheduler's last start."""
+    last_run = log.rpartition("leadership acquired")[2]
+    lines = re.findall(r"(?m)cycle: \w+, (\d+) of \d+ evictable.*, ([\d.]+) s$", last_run)
+    return [(int(moves), float(seconds)) for moves, seconds in lines if int(moves)]
 
 
 def _peer_run(stage: BenchEnvironment, command: list[str], costs: Costs) -> None:
@@ -287,8 +295,6 @@ def _sample(read: Callable[[], tuple[float, dict[str, float]]], pid: int, costs:
     def has_passed(count: float) -> bool:
         return read()[0] > count
 
-    wait_until(lambda: read()[0], "the first cycle", timeout=900, interval=0.25)
-    costs.first.append(sum(read()[1].values()))
     wait_until(lambda: read()[0] >= _WARM, "the first cycles", timeout=900, interval=0.25)
     readings: list[tuple[float, dict[str, float], float]] = []
     while len(readings) <= _CYCLES:

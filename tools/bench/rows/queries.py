@@ -18,6 +18,7 @@ from bench import setup
 from bench.loads import fleet
 from bench.loads.exporters import NODES_PER_TARGET
 from bench.results import BenchResult
+from bench.rows.cycle import moving_cycles
 from bench.rows.scale import NODES
 from bench.setup import BenchEnvironment
 from controlplane.programs.prometheus import PrometheusProcess, scrape
@@ -49,6 +50,7 @@ class QueryLoad:
     cores: float
     series: int
     skipped: int = 0  # evaluations of rules, because the last one had not ended
+    moves: int = 0  # that the descheduler found meanwhile
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
@@ -58,6 +60,8 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         if rules is not None:
             yield from _results(rules, f"recording rules, {nodes:,} nodes", limit=None)
         yield from _results(services, f"queries, {nodes:,} nodes" + " with the rules" * recorded, limit=_TIMEOUT)
+        what, seen = f"moves found meanwhile, {nodes:,} nodes", str(services.moves)
+        yield BenchResult(row="queries", what=what, target="> 0", seen=seen, met=services.moves > 0, cells=(what, seen))
 
 
 def _results(load: QueryLoad, subject: str, *, limit: float | None) -> Iterator[BenchResult]:
@@ -109,8 +113,10 @@ def loads_at(stage: BenchEnvironment, nodes: int, *, recorded: bool) -> tuple[Qu
             content = yaml.safe_load((_LARGE_CLUSTER / "policy.yaml").read_text())
             policy = yaml.safe_dump(content | {"signals": content["signals"] | {"prometheus": {"url": prometheus.url}}})
         kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
-        with stage.descheduler(policy, kubeconfig, interval="15s"), stage.extender(policy, kubeconfig):
-            return rules, observe(of_rules=False)
+        with stage.descheduler(policy, kubeconfig, interval="15s") as service, stage.extender(policy, kubeconfig):
+            services = observe(of_rules=False)
+            cycles = moving_cycles(service.program.log.read_text())
+            return rules, replace(services, moves=sum(moves for moves, _ in cycles))
 
 
 def _skipped_evaluations(prometheus: PrometheusProcess) -> int:

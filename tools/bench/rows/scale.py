@@ -39,7 +39,10 @@ def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchR
         remarks=f"{large.by_step}; processor time per cycle, with the watches: {median(large.processor):.1f} s",
         cells=(what, spread),
     )
-    what, seen = "its first cycle, which finds a move for each of 100 nodes", f"{large.first[0]:.1f} s"
+    if not large.moving:
+        raise RuntimeError("expected a cycle that finds moves, got none")
+    moves, took = large.moving[0]
+    what, seen = "its first cycle that finds moves, with the wait for Prometheus", f"{moves} moves in {took:.0f} s"
     yield BenchResult(row="scale", what=what, target="", seen=seen, met=None, cells=(what, seen))
     what, seen = "descheduler memory at its peak, 5,000 nodes", f"{peak:,.0f} MiB"
     target = f"≤ {_MEBIBYTES:,} MiB"
