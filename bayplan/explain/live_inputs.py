@@ -53,7 +53,7 @@ from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowedQueryRunner
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
-from sources.signals.reader import Inventory
+from sources.signals.reader import Inventory, pod_use_failure
 
 Json: TypeAlias = dict[str, Any]
 
@@ -336,6 +336,7 @@ class LiveInputs:
             use = dict(zip(names, self._pool.map(lambda name: reader.pods(name, cluster.now), names), strict=True))
             self.traces = dict(zip(names, traces, strict=True))
             self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
+            case = replace(case, pod_memory_failure=pod_use_failure(reader.failures(), MEMORY))
         finally:
             reader.close()
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))

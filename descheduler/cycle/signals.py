@@ -45,7 +45,7 @@ from policies.values.evictions import Action, Candidate, Landing, Proposal
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
-from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope
+from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope, pod_use_failure
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
@@ -185,10 +185,13 @@ class CycleSignals:
             pods = {str(pod) for node in short for pod in seen.bound_pods.on(node)}
             few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
             past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
-        sizes = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names)).pods(MEMORY, now)
         if short and past is None:  # a leak could not be told from a large pod
-            return replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
-        return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
+            seen = replace(seen, pod_memory_failure="the query for its recent values failed")
+            return replace(state, analysis=seen, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
+        reader = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names))
+        sizes = reader.pods(MEMORY, now)
+        seen = with_memory(seen, wanted, sizes, past, failure=pod_use_failure(reader.failures(), MEMORY))
+        return replace(state, analysis=seen), {**use, MEMORY: sizes}
 
     def _with_past_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the recent CPU use of the pods whose own limit may explain the trouble."""

@@ -52,6 +52,7 @@ class EvictionCase:
     past_memory: Traces | None = None
     settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
     past_cpu: Traces | None = field(default_factory=Traces)
+    pod_memory_failure: str | None = None
 
     @cached_property
     def analysis(self) -> SignalAnalysis | None:
@@ -65,7 +66,7 @@ class EvictionCase:
         policy = self.context.policy.model_copy(update={"signals": signals})
         seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
-            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
+            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory, failure=self.pod_memory_failure)
         return with_pod_use(replace(seen, past_cpu=self.past_cpu), self.pod_use)
 
     @cached_property

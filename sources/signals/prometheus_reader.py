@@ -42,7 +42,7 @@ from sources.signals.queries import (
     recent_labels_query,
     selectors,
 )
-from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, QueryErrorLog
 
 NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
@@ -300,7 +300,7 @@ class PrometheusReader:
             with COLLECTOR.paused():
                 table = tabulate(answer, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
             if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
-                found.errors[name] = "gave no series"
+                found.errors[name] = NO_SERIES
             found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
         return found
 

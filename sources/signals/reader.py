@@ -4,12 +4,13 @@ import logging
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Protocol, TypeAlias
+from typing import Final, Protocol, TypeAlias
 
 from policies.values.cluster import Node
 from policies.values.signals import Grid, SignalHistory, Traces, Undecided, UseHistory
 
 LOG = logging.getLogger("sources.signals.troubles")
+NO_SERIES: Final = "gave no series"
 
 
 class SignalReader(Protocol):
@@ -140,6 +141,12 @@ class QueryErrorLog:
         """Return the current errors by query name."""
         with self._lock:
             return dict(self._words)
+
+
+def pod_use_failure(failures: Mapping[str, str], resource: str) -> str | None:
+    """Return why pods' use of a resource could not be read; None also if the cluster merely lacks the series."""
+    found = (failures.get(f"{resource}.{query}") for query in ("pod", "pod_age"))
+    return next((words for words in found if words not in (None, NO_SERIES)), None)
 
 
 def first_and_count(names: Sequence[str]) -> str:

@@ -84,3 +84,24 @@ def test_a_leak_is_named_in_an_event_and_not_moved():
     assert outcome.evictions == []
     events = [raw for raw in leaking.cluster.server.peek("events") if "seems to leak" in raw["message"]]
     assert [raw["involvedObject"]["name"] for raw in events] == ["web"]
+
+
+@pytest.mark.parametrize("query", ["memory.pod", "memory.pod_age"])
+@pytest.mark.parametrize("fails", [True, False], ids=["timed out", "not scraped"])
+def test_a_move_for_cpu_waits_only_while_the_memory_of_pods_cannot_be_read(monkeypatch, query, fails):
+    web = {"replicas": 4, "usage": {"cpu": "3", "memory": "2Gi"}}
+    hot = trial({"workload": "cache", "cpu": "11"}, duration="6m", installed=True, cache_size="1Gi", **web)
+    evaluate = SimulatedPrometheus._evaluate
+
+    def answer(prometheus, text, times):
+        if prometheus._names.get(text) != query:
+            return evaluate(prometheus, text, times)
+        if fails:
+            raise SourceTimedOut("timed out")
+        return []
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+
+    assert [one.rule for one in run(hot).evictions] == ([] if fails else ["expectedOverload"])
+    messages = [raw["message"] for raw in hot.cluster.server.peek("events")]
+    assert any("the memory of pods could not be read: timed out" in one for one in messages) == fails

@@ -41,7 +41,7 @@ from policies.scoring.resource_scores import (
     trim_history,
 )
 from policies.values.cluster import Cluster
-from policies.values.evictions import Candidate, EvictionRecord, as_evidence
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, as_evidence
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
@@ -58,8 +58,8 @@ class SignalAnalysis:
 
     `contention` excludes the load of pods that the ledger shows as evicted. `pod_scores` is keyed by resource and
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
-    `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` says
-    why the query for page cache failed; a cluster that lacks the series has no failure.
+    `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
+    `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
     """
 
     cluster: Cluster
@@ -73,6 +73,7 @@ class SignalAnalysis:
     memory: MemoryOutlook = field(default_factory=MemoryOutlook)
     page_cache: Grid | None = None
     page_cache_failure: str | None = None
+    pod_memory_failure: str | None = None
     past_cpu: Traces | None = field(default_factory=Traces)
 
 
@@ -283,13 +284,27 @@ def pods_to_size(analysis: SignalAnalysis) -> PodsToSize | None:
     return PodsToSize.of(candidates, analysis.bound_pods.by_name.values(), analysis.cluster, analysis.evictions.origins)
 
 
-def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None) -> SignalAnalysis:
-    """Return the analysis with the pods' expected sizes and leaks, given their working sets now and in the `past`."""
+def with_memory(
+    analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None, *, failure: str | None = None
+) -> SignalAnalysis:
+    """Return the analysis with the pods' expected sizes and leaks, given their working sets now and in the `past`.
+
+    `failure` is the error of the queries for `use`. It counts only if no value is left: a stray series is one too.
+    """
+    if failure is not None and not np.isfinite(fresh_values(use)).any():
+        return replace(analysis, pod_memory_failure=failure)
     if not use.verified:
         return analysis
     origins = analysis.evictions.origins
     outlook = memory_outlook(wanted, use, past, cluster=analysis.cluster, policy=analysis.policy, origins=origins)
     return replace(analysis, memory=outlook)
+
+
+def check_memory_known(analysis: SignalAnalysis) -> Refusal | None:
+    """Refuse a move for load while pods' sizes cannot be read, as its destination could run out of memory."""
+    if (failure := analysis.pod_memory_failure) is None:
+        return None
+    return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
 
 
 def present_saturation(analysis: SignalAnalysis) -> Saturation:

@@ -13,7 +13,13 @@ from typing import Final, NamedTuple
 
 from policies.eviction.own_limits import OWN_LIMIT, explain_pressure
 from policies.eviction.placeholders import looks_like_placeholder
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, use_without_pressure
+from policies.eviction.rules.analysis import (
+    SignalAnalysis,
+    apply_fall_back,
+    build_candidate,
+    check_memory_known,
+    use_without_pressure,
+)
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy, memory_rules, move_cost
 from policies.model.rules.expected_overload import ExpectedOverloadRule
@@ -110,7 +116,7 @@ def _proposal(
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
     refusal = _too_early(analysis, node, resource) or _no_candidate(node, resource, measured)
-    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None)
+    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None) or check_memory_known(analysis)
     if refusal is not None:
         return _refused(analysis, node, refusal, resource)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))

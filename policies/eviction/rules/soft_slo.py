@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate
+from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, check_memory_known
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.model.slos import Slo
 from policies.scoring.resource_scores import above, below, round_to_tolerance
@@ -111,6 +111,8 @@ def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Ca
 
     Replicas under a per-workload SLO share one average slack, so the node decides between them.
     """
+    if (refusal := check_memory_known(analysis)) is not None:
+        return replace(empty, refusal=refusal)
     by_pod = {candidate.pod.uid: candidate for candidate in candidates}
     pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_order)]
     chosen = apply_fall_back(pods, fall_back=analysis.policy.eviction.fall_back)

@@ -1,5 +1,7 @@
 """Soft SLO limits by pod: which pods are proposed, and why others are not."""
 
+from dataclasses import replace
+
 import pytest
 
 from policies.eviction.rules import soft_slo
@@ -230,3 +232,9 @@ def test_a_daemon_does_not_use_up_the_papers_one_try() -> None:
     )
 
     assert sorted(victims(given.proposals())) == [["a-daemon"], ["web-0"]]
+
+
+def test_a_breach_waits_while_the_memory_of_pods_cannot_be_read() -> None:
+    proposals = soft_slo.propose(replace(breached().world(), pod_memory_failure="timed out"))
+
+    assert (rails(proposals), victims(proposals)) == (["unknown-memory"], [])
