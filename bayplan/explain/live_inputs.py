@@ -336,7 +336,8 @@ class LiveInputs:
             use = dict(zip(names, self._pool.map(lambda name: reader.pods(name, cluster.now), names), strict=True))
             self.traces = dict(zip(names, traces, strict=True))
             self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
-            case = replace(case, pod_memory_failure=pod_use_failure(reader.failures(), MEMORY))
+            if memory_rules(policy) and MEMORY in use:
+                case = replace(case, pod_memory_failure=pod_use_failure(use[MEMORY], reader.failures(), MEMORY))
         finally:
             reader.close()
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))

@@ -126,6 +126,11 @@ class CycleSignals:
         wanted = [name for name, one in resources.items() if one.additive and one.pod is not None]
         return {name: reader.pods(name, state.cluster.now) for name in wanted}
 
+    def was_read(self, use: Mapping[str, Grid], state: CycleState, loaded: LoadedPolicy) -> bool:
+        """Return whether the queries of `additive_use` were answered."""
+        failures = self._reader(state.cluster, loaded).failures()
+        return not any(pod_use_failure(grid, failures, name) for name, grid in use.items())
+
     def _with_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Read the workloads' past usage if a move or a plan may follow.
 
@@ -190,8 +195,8 @@ class CycleSignals:
             return replace(state, analysis=seen, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
         reader = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names))
         sizes = reader.pods(MEMORY, now)
-        seen = with_memory(seen, wanted, sizes, past, failure=pod_use_failure(reader.failures(), MEMORY))
-        return replace(state, analysis=seen), {**use, MEMORY: sizes}
+        seen = replace(seen, pod_memory_failure=pod_use_failure(sizes, reader.failures(), MEMORY))
+        return replace(state, analysis=with_memory(seen, wanted, sizes, past)), {**use, MEMORY: sizes}
 
     def _with_past_cpu(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add the recent CPU use of the pods whose own limit may explain the trouble."""

@@ -398,8 +398,10 @@ class Cycle:
                 stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
         if stuck and plan.relief:
             rule = [*stuck][int(at // state.policy.signals.step) % len(stuck)]  # they take turns
-            measured = collect_measurements(known, pods=self._signals.additive_use(known, loaded), workloads=workloads)
-            self._deps.ask(relief_request(stuck[rule], measured, at=at, rule=rule))
+            use = self._signals.additive_use(known, loaded)
+            if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
+                measured = collect_measurements(known, pods=use, workloads=workloads)
+                self._deps.ask(relief_request(stuck[rule], measured, at=at, rule=rule))
 
     # ------------------------------------------------------------------ report
 

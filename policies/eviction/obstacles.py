@@ -66,8 +66,9 @@ class EvictionCase:
         policy = self.context.policy.model_copy(update={"signals": signals})
         seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
-            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory, failure=self.pod_memory_failure)
-        return with_pod_use(replace(seen, past_cpu=self.past_cpu), self.pod_use)
+            seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
+        seen = replace(seen, past_cpu=self.past_cpu, pod_memory_failure=self.pod_memory_failure)
+        return with_pod_use(seen, self.pod_use)
 
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:

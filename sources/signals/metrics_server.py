@@ -19,13 +19,12 @@ from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistor
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
-from sources.signals.reader import InventoryProvider, QueryErrorLog
+from sources.signals.reader import METRICS_SERVER_PODS, InventoryProvider, QueryErrorLog
 from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
 
 NODES_PATH: Final = "/apis/metrics.k8s.io/v1beta1/nodes"
 PODS_PATH: Final = "/apis/metrics.k8s.io/v1beta1/pods"
 _NODES: Final = "metrics-server nodes"
-_PODS: Final = "metrics-server pods"
 _MILLI: Final = 1000.0
 
 
@@ -68,7 +67,11 @@ class MetricsServerReader:
     def pods(self, resource: str, at: float) -> Grid:
         """Return live pods' usage of one resource, in cores or bytes."""
         live = self._inventory().pods
-        used = {use.name: use for use in self._read(PODS_PATH, _PODS, _pod_use) if live is None or use.name in live}
+        used = {
+            use.name: use
+            for use in self._read(PODS_PATH, METRICS_SERVER_PODS, _pod_use)
+            if live is None or use.name in live
+        }
         rows = [(use.amounts.get(resource, math.nan), at - use.at) for use in used.values()]
         return self._grid(tuple(used), np.array(rows, np.float64).reshape(len(used), 1, 2))
 

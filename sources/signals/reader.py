@@ -7,10 +7,11 @@ from dataclasses import dataclass, field
 from typing import Final, Protocol, TypeAlias
 
 from policies.values.cluster import Node
-from policies.values.signals import Grid, SignalHistory, Traces, Undecided, UseHistory
+from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
 
 LOG = logging.getLogger("sources.signals.troubles")
 NO_SERIES: Final = "gave no series"
+METRICS_SERVER_PODS: Final = "metrics-server pods"
 
 
 class SignalReader(Protocol):
@@ -143,9 +144,11 @@ class QueryErrorLog:
             return dict(self._words)
 
 
-def pod_use_failure(failures: Mapping[str, str], resource: str) -> str | None:
-    """Return why pods' use of a resource could not be read; None also if the cluster merely lacks the series."""
-    found = (failures.get(f"{resource}.{query}") for query in ("pod", "pod_age"))
+def pod_use_failure(use: Grid, failures: Mapping[str, str], resource: str) -> str | None:
+    """Return why pods' use of a resource has no fresh value; None if it has one, or the series merely do not exist."""
+    if (use.states == Freshness.FRESH).any():  # a stray series is among the failures too
+        return None
+    found = map(failures.get, (f"{resource}.pod", f"{resource}.pod_age", METRICS_SERVER_PODS))
     return next((words for words in found if words not in (None, NO_SERIES)), None)
 
 

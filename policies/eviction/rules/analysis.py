@@ -284,15 +284,8 @@ def pods_to_size(analysis: SignalAnalysis) -> PodsToSize | None:
     return PodsToSize.of(candidates, analysis.bound_pods.by_name.values(), analysis.cluster, analysis.evictions.origins)
 
 
-def with_memory(
-    analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None, *, failure: str | None = None
-) -> SignalAnalysis:
-    """Return the analysis with the pods' expected sizes and leaks, given their working sets now and in the `past`.
-
-    `failure` is the error of the queries for `use`. It counts only if no value is left: a stray series is one too.
-    """
-    if failure is not None and not np.isfinite(fresh_values(use)).any():
-        return replace(analysis, pod_memory_failure=failure)
+def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: Traces | None) -> SignalAnalysis:
+    """Return the analysis with the pods' expected sizes and leaks, given their working sets now and in the `past`."""
     if not use.verified:
         return analysis
     origins = analysis.evictions.origins

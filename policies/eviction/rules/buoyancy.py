@@ -115,8 +115,10 @@ def _proposal(
     node, resource = trouble.node, trouble.resource
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
-    refusal = _too_early(analysis, node, resource) or _no_candidate(node, resource, measured)
-    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None) or check_memory_known(analysis)
+    refusal = (
+        _too_early(analysis, node, resource) or check_memory_known(analysis) or _no_candidate(node, resource, measured)
+    )
+    refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None)
     if refusal is not None:
         return _refused(analysis, node, refusal, resource)
     measured.sort(key=lambda pod: _order(pod, score=scores[str(pod)], slack=slack.get(pod.uid)))

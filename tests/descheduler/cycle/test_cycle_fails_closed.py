@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from descheduler.plans.requests import PlanRequestQueue
 from simulator.kube.faults import Before, Fail, Unconnected
 from simulator.kube.objects import Failure
 from tests.descheduler.cycles import hot
@@ -164,3 +165,24 @@ def test_a_victim_is_checked_again_on_fresh_state(change: dict[str, object], rai
 
     assert (line.kind, site.evictions(), site.records()) == ("refused", [], {})
     assert line.rail == rail
+
+
+@pytest.mark.parametrize("fails", [False, True])
+def test_no_plan_of_relief_is_requested_if_the_query_for_all_pods_fails(fails, monkeypatch):
+    asked, read = [], ScriptedSignals.pods
+
+    def pods(signals, resource, at):
+        if fails and f"pods {resource}" in signals.asked:  # the first query is for the hot node's pods
+            signals.pods_use, signals.failed = {}, {"cpu.pod": "timed out"}
+        return read(signals, resource, at)
+
+    monkeypatch.setattr(ScriptedSignals, "pods", pods)
+    monkeypatch.setattr(PlanRequestQueue, "ask", lambda _queue, request: asked.append(request))
+    site = hot()
+    site.signals, site.demands = site.measured(), {}
+    site.policy = site.policy.model_copy(update={"plan": site.policy.plan.model_copy(update={"relief": True})})
+    for node in ("n2", "n3"):
+        site.edit("nodes", node, {"spec": {"taints": [{"key": "reserved", "effect": "NoSchedule"}]}})
+
+    assert {line.rail for line in site.process().run().decisions} == {"no-destination"}
+    assert len(asked) == (0 if fails else 1)

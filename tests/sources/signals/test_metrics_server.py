@@ -11,7 +11,7 @@ from policies.values.signals import Freshness
 from sources.kube.api import ApiResponse, NotFound
 from sources.kube.decode_fields import rfc3339
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
-from sources.signals.reader import Inventory
+from sources.signals.reader import Inventory, pod_use_failure
 from tests.builders import GIB, make_node
 from tests.sources.kube.api_fake import ScriptedApi
 
@@ -143,6 +143,7 @@ def test_missing_metrics_server_is_a_failure_in_words(reader: MetricsServerReade
     }
     assert history.resources["cpu"].node.objects == ()
     assert reader.pods("cpu", AT).objects == ()
+    assert "404" in pod_use_failure(reader.pods("memory", AT), reader.failures(), "memory")
     api.down = False
     assert reader.latest(AT).failures.keys() == {"metrics-server pods"}
 
