@@ -40,8 +40,9 @@ from sources.runtime import Clock
 from sources.signals.grids import align_to_step, tabulate
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.prometheus_reader import NameResolvers, QuerySource
-from sources.signals.queries import ScrapeIntervals, age_as_timestamp, all_queries, is_age, is_history
+from sources.signals.queries import age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
+from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private
 

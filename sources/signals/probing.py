@@ -32,8 +32,9 @@ from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerR
 from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, on_sampled_nodes, only_for, sample_nodes
 from sources.signals.opening import open_signals
 from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
-from sources.signals.queries import RESOLUTION, ScrapeIntervals, ThreadedQueryRunner
+from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
+from sources.signals.scrape_intervals import RESOLUTION, ScrapeIntervals
 
 _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet

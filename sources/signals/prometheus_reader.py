@@ -35,7 +35,6 @@ from sources.signals.queries import (
     QueryFailure,
     QueryRunner,
     RunQuery,
-    ScrapeIntervals,
     ThreadedQueryRunner,
     describe_mixed_clusters,
     duplicate_objects_query,
@@ -43,6 +42,7 @@ from sources.signals.queries import (
     selectors,
 )
 from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.scrape_intervals import ScrapeIntervals
 
 NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.

@@ -39,7 +39,7 @@ from sources.signals.grids import (
     tabulate,
 )
 from sources.signals.prometheus_reader import QuerySource
-from sources.signals.queries import ScrapeIntervals
+from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.workers import parent_connection
 
 # Limits of the result by workload, so that the parent decodes it in about a millisecond.
