@@ -16,7 +16,7 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.signals import Floats, Traces, Undecided
-from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
+from sources.prometheus.responses import Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
@@ -373,10 +373,9 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
 
         def run(text: str) -> Sequence[Series]:
             name = names[text]
-            try:
+            with suppress_refusal():
                 return ask(text)
-            except QueryRefused:
-                return selections[name].ask_in_batches(queries[name], ask)
+            return selections[name].ask_in_batches(queries[name], ask)
 
         return super().ask(narrowed, run)
 

@@ -10,9 +10,9 @@ from policies.eviction.memory import PodsToSize
 from policies.values.signals import Undecided
 from simulator.clock import ManualClock
 from sources.prometheus.responses import DateHeader, QueryRefused, Series, SourceTimedOut
-from sources.signals.narrowing import NarrowingReader
+from sources.signals.narrowing import NarrowedQueryRunner, NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
-from sources.signals.queries import selectors, without_any_value
+from sources.signals.queries import resource_queries, selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy
@@ -238,6 +238,20 @@ def test_an_overloaded_server_gets_no_wider_query(error):
         assert signals.failures()["traces.node"] == str(error)
 
     assert not [query for query in source.asked if "container_" in query and not re.search("(pod|node)=~", query)]
+
+
+@pytest.mark.parametrize("error", OVERLOADED, ids=str)
+def test_explain_does_not_ask_an_overloaded_server_again(error):
+    def fail(_query):
+        raise error
+
+    source, pods = Source(fail), {"default/web-1"}
+    runner = NarrowedQueryRunner(POLICY, Inventory(nodes=NODES, pods=pods), residents=pods, replicas=pods)
+
+    with closing(runner):
+        answers = runner.ask(resource_queries(POLICY, ["pod"], resource="cpu"), lambda text: source.instant(text, NOW))
+
+    assert (answers["cpu.pod"].words, len(source.asked)) == (str(error), 1)
 
 
 def test_nothing_is_read_for_no_pods_and_no_nodes():
