@@ -341,7 +341,7 @@ class LiveInputs:
         finally:
             reader.close()
         context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
-        memory, cpu = self.traces.get(MEMORY), self.traces.get(CPU, Traces())
+        memory, cpu = self.traces.get(MEMORY, Traces()), self.traces.get(CPU, Traces())
         return replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:

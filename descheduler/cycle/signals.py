@@ -26,6 +26,7 @@ from policies.eviction.memory import GROWTH_SPAN
 from policies.eviction.rules.analysis import (
     arithmetic,
     build_candidate,
+    past_memory_failure,
     pod_scores,
     pods_to_check_for_throttling,
     pods_to_size,
@@ -190,8 +191,8 @@ class CycleSignals:
             pods = {str(pod) for node in short for pod in seen.bound_pods.on(node)}
             few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
             past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
-        if short and past is None:  # a leak could not be told from a large pod
-            seen = replace(seen, pod_memory_failure="the query for its recent values failed")
+        if failure := past_memory_failure(seen, past):
+            seen = replace(seen, pod_memory_failure=failure)
             return replace(state, analysis=seen, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
         reader = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names))
         sizes = reader.pods(MEMORY, now)

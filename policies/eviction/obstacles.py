@@ -16,6 +16,7 @@ from policies.eviction.rules.analysis import (
     SignalAnalysis,
     analyse_signals,
     is_evictable_kind,
+    past_memory_failure,
     pods_to_size,
     with_memory,
     with_pod_use,
@@ -39,7 +40,7 @@ class EvictionCase:
     `history` and `pod_use` cover only the nodes in `measured`. `standings` (node scores) and `use` (usage by resource
     and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
     `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
-    are reused instead of running the rule again.
+    are reused instead of running the rule again. `past_memory` and `past_cpu` are None if they could not be read.
     """
 
     context: EvictionContext
@@ -49,7 +50,7 @@ class EvictionCase:
     standings: Mapping[str, NodeStanding] | None = None
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     siblings_unknown: frozenset[str] = frozenset()
-    past_memory: Traces | None = None
+    past_memory: Traces | None = field(default_factory=Traces)
     settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_memory_failure: str | None = None
@@ -67,8 +68,8 @@ class EvictionCase:
         seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
             seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
-        seen = replace(seen, past_cpu=self.past_cpu, pod_memory_failure=self.pod_memory_failure)
-        return with_pod_use(seen, self.pod_use)
+        failure = past_memory_failure(seen, self.past_memory) or self.pod_memory_failure
+        return with_pod_use(replace(seen, past_cpu=self.past_cpu, pod_memory_failure=failure), self.pod_use)
 
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:

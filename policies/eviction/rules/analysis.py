@@ -293,6 +293,13 @@ def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: T
     return replace(analysis, memory=outlook)
 
 
+def past_memory_failure(analysis: SignalAnalysis, past: Traces | None) -> str | None:
+    """Return why a leak cannot be told from a large pod on the nodes that are short of memory, or None."""
+    if past is None and short_of_memory(analysis.contention, analysis.policy):
+        return "the query for its recent values failed"
+    return None
+
+
 def check_memory_known(analysis: SignalAnalysis) -> Refusal | None:
     """Refuse a move for load while pods' sizes cannot be read, as its destination could run out of memory."""
     if (failure := analysis.pod_memory_failure) is None:
