@@ -51,6 +51,7 @@ class Answers:
     _solved_at: float = -math.inf
     _due_at: float = -math.inf
     _dip: float = 0.0
+    _measured: bool = False  # whether the load of any node was known at the last solve
     _single: Consolidation | None = None
     _searched: _Search | None = None
     _peaks: RequestPeaks = field(default_factory=RequestPeaks)
@@ -67,9 +68,11 @@ class Answers:
         """
         at, latest = inquiry.deps.clock.monotonic(), self.latest
         dip = self._peaks.record(question.context, at=at)
-        if latest is not None and question.policy_hash == self._policy_hash and at < self._due_at:
+        measured = any(one.scores for one in question.measured.standings.values())
+        due = at >= self._due_at or (measured and not self._measured)  # after a start, or an outage of the signals
+        if latest is not None and question.policy_hash == self._policy_hash and not due:
             return latest
-        state = f"{_state_of(question)} {dip}"
+        state = f"{_state_of(question)} {dip} {measured}"
         if latest is None or state != self._state or _may_pass(latest) or at - self._solved_at >= _SOLVE_ANYWAY:
             widened = replace(question, context=with_wider_margin(question.context, dip))
             answer = explain_dip(self._find(inquiry, _input_of(widened, closed)), dip)
@@ -78,7 +81,7 @@ class Answers:
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
-            self._dip, self._single = dip, None
+            self._dip, self._measured, self._single = dip, measured, None
             self._state, self._policy_hash, self._solved_at = state, question.policy_hash, at
         self._due_at = at + _SOLVE_EVERY
         return latest

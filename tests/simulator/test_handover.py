@@ -1,6 +1,7 @@
 """Consolidation closes a node, empties it and opens it again, with the shipped services in the simulated cluster."""
 
 import math
+from importlib.resources import files
 
 import pytest
 import yaml
@@ -276,3 +277,15 @@ def test_next_leader_undoes_what_a_killed_one_left(writes, mode):
         site.start(mode=mode).until(lambda: not site.is_closed() and not site.detached(), 90)
 
         assert (site.cause(), site.gaps) == ("abandoned", set())
+
+
+def test_a_search_without_measurements_is_repeated_once_there_are_some(site):
+    preset = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
+    signals = preset["signals"] | {"source": "prometheus", "resources": {"cpu": preset["signals"]["resources"]["cpu"]}}
+    for name in ("n1", "n2", "n3"):
+        site.cluster.lose_scrapes(name, 420)
+    site.run(400)
+    site.start(policy={"signals": signals}).hurry().until(site.report)
+    assert site.report().node_count == 0
+
+    assert site.until(site.is_closed, within=400) <= 180
