@@ -16,7 +16,7 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.cluster import Node
 from policies.values.signals import Floats, Traces, Undecided
-from sources.prometheus.responses import Series, SourceUnreachable, label_name
+from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
@@ -27,6 +27,7 @@ from sources.signals.queries import (
     age_as_timestamp,
     is_age,
     is_optional,
+    is_overloaded,
     slo_name,
     suppress_refusal,
     with_matcher,
@@ -373,9 +374,12 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
 
         def run(text: str) -> Sequence[Series]:
             name = names[text]
-            with suppress_refusal():
+            try:
                 return ask(text)
-            return selections[name].ask_in_batches(queries[name], ask)
+            except QueryRefused as refusal:
+                if is_overloaded(refusal):
+                    raise
+                return selections[name].ask_in_batches(queries[name], ask)
 
         return super().ask(narrowed, run)
 

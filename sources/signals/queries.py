@@ -211,13 +211,18 @@ def is_misread(error: QueryError) -> bool:
     return isinstance(error, QueryRefused) and error.status == _HTTP_BAD_REQUEST
 
 
+def is_overloaded(refusal: QueryRefused) -> bool:
+    """Return whether the server was too busy for a query, rather than unable to take its form."""
+    return refusal.status in _HTTP_OVERLOADED
+
+
 @contextmanager
 def suppress_refusal() -> Iterator[None]:
     """Let the caller go on to a wider query if a proxy or a dialect refuses this one, but not if the server is busy."""
     try:
         yield
     except QueryRefused as refusal:
-        if refusal.status in _HTTP_OVERLOADED:
+        if is_overloaded(refusal):
             raise
 
 
