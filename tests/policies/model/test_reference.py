@@ -12,13 +12,14 @@ from policies.model.reference import default_text, json_schema, render, render_r
 
 
 def sections(kind: type[Section]) -> Iterator[type[Section]]:
-    """Return every kind of section below one, by its subclasses: all of them belong to the policy."""
+    """Return every kind of section below one, by its subclasses."""
     yield kind
     for below in kind.__subclasses__():
         yield from sections(below)
 
 
-ALL = [kind for kind in sections(Section) if kind is not Section]
+# Scenarios are made of sections too, and another test may have imported them.
+ALL = [kind for kind in sections(Section) if kind is not Section and kind.__module__.startswith("policies.")]
 
 
 @pytest.mark.parametrize("kind", ALL, ids=lambda kind: kind.__name__)
