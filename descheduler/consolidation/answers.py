@@ -9,6 +9,7 @@ from functools import partial
 from typing import Final
 
 from descheduler.consolidation.finding import ConsolidationInput, find_consolidation
+from descheduler.consolidation.load import fully_measured
 from descheduler.consolidation.surge_checks import find_checking_surges_last
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.posing import SolveInput
@@ -32,6 +33,7 @@ from policies.values.signals import NodeStanding
 _LOG: Final = logging.getLogger("descheduler.plans.consolidation.answers")
 _SOLVE_EVERY: Final = 300.0  # seconds; in a cluster that changes all the time, solving takes 3% of a core
 _SOLVE_ANYWAY: Final = 3600.0  # seconds; load and rests change while pods and nodes do not
+_MORE_MEASURED: Final = 1.25  # as after a start or an outage of the signals; a new node among many is no reason
 _REPAIR_SECONDS: Final = 2.0  # for the pods of a few nodes
 
 _Search = tuple[ConsolidationProblem, Solved]
@@ -51,7 +53,7 @@ class Answers:
     _solved_at: float = -math.inf
     _due_at: float = -math.inf
     _dip: float = 0.0
-    _measured: bool = False  # whether the load of any node was known at the last solve
+    _measured: int = field(default=0, init=False)  # nodes whose load was known when a solve was last due
     _single: Consolidation | None = None
     _searched: _Search | None = None
     _peaks: RequestPeaks = field(default_factory=RequestPeaks)
@@ -68,11 +70,11 @@ class Answers:
         """
         at, latest = inquiry.deps.clock.monotonic(), self.latest
         dip = self._peaks.record(question.context, at=at)
-        measured = any(one.scores for one in question.measured.standings.values())
-        due = at >= self._due_at or (measured and not self._measured)  # after a start, or an outage of the signals
+        measured = len(fully_measured(question.measured))
+        due = at >= self._due_at or measured > _MORE_MEASURED * self._measured
         if latest is not None and question.policy_hash == self._policy_hash and not due:
             return latest
-        state = f"{_state_of(question)} {dip} {measured}"
+        state = f"{_state_of(question)} {dip}"
         if latest is None or state != self._state or _may_pass(latest) or at - self._solved_at >= _SOLVE_ANYWAY:
             widened = replace(question, context=with_wider_margin(question.context, dip))
             answer = explain_dip(self._find(inquiry, _input_of(widened, closed)), dip)
@@ -81,9 +83,9 @@ class Answers:
             if latest is None or answer.names != latest.names:
                 _LOG.info("consolidation: %s", summarize(answer))
             self.latest = latest = answer
-            self._dip, self._measured, self._single = dip, measured, None
+            self._dip, self._single = dip, None
             self._state, self._policy_hash, self._solved_at = state, question.policy_hash, at
-        self._due_at = at + _SOLVE_EVERY
+        self._due_at, self._measured = at + _SOLVE_EVERY, measured
         return latest
 
     def find_single(self, inquiry: RequestSolver, question: SolveInput, closed: Collection[str]) -> Consolidation:
@@ -167,19 +169,18 @@ def _input_of(question: SolveInput, closed: Collection[str]) -> ConsolidationInp
 
 def _state_of(question: SolveInput) -> str:
     context, standings = question.context, question.measured.standings
-    cluster = context.cluster
+    cluster, known = context.cluster, fully_measured(question.measured)
     conditions = SolveConditions(
         policy_hash=question.policy_hash,
-        hot=[name for name in cluster.nodes if not _has_headroom(standings.get(name), context.policy)],
+        hot=[name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))],
         young=newly_ready(cluster, context.policy.plan.eviction.min_pod_age),
         fixed=[f"{one.name} {sorted(one.annotations)}" for one in _annotated(question)],
     )
     return state_hash(cluster, conditions)
 
 
-def _has_headroom(standing: NodeStanding | None, policy: Policy) -> bool:
-    buoyancy = None if standing is None else standing.filter_buoyancy
-    return buoyancy is not None and buoyancy >= policy.buoyancy.filter_below
+def _has_headroom(standing: NodeStanding, policy: Policy) -> bool:
+    return standing.filter_buoyancy is not None and standing.filter_buoyancy >= policy.buoyancy.filter_below
 
 
 def _annotated(question: SolveInput) -> list[Node | Pod]:

@@ -71,6 +71,11 @@ def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, lo
     return [next(shares) if use is None else use for use in uses]
 
 
+def fully_measured(measured: LoadMeasurements) -> set[str]:
+    """Return the nodes whose load is known well enough to move pods to them."""
+    return {name for name, one in measured.standings.items() if one.confidence is Confidence.FULL and one.refusable}
+
+
 class PeakLoad:
     """The load of a cluster if every workload reached its highest use of the last day at once.
 
@@ -82,7 +87,7 @@ class PeakLoad:
     def __init__(self, context: EvictionContext, measured: LoadMeasurements, *, enforcing: bool) -> None:
         policy, standings = context.policy, measured.standings
         self._context, self._measured = context, measured
-        known = {name for name, one in standings.items() if one.confidence is Confidence.FULL and one.refusable}
+        known = fully_measured(measured)
         signals = policy.signals.resources
         self.in_force = bool(signals) and (enforcing or any(one.scores for one in standings.values()))
         self.unmeasured = frozenset(context.cluster.nodes.keys() - known if self.in_force else ())

@@ -19,6 +19,7 @@ from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest
 from simulator.kube.objects import Failure, merged
 from simulator.kube.writes import evict
+from simulator.prometheus import SimulatedPrometheus
 from simulator.services import OWN
 from sources.kube.api import Unreachable
 from sources.kube.leases import PAUSE
@@ -279,13 +280,21 @@ def test_next_leader_undoes_what_a_killed_one_left(writes, mode):
         assert (site.cause(), site.gaps) == ("abandoned", set())
 
 
-def test_a_search_without_measurements_is_repeated_once_there_are_some(site):
+@pytest.mark.parametrize("missing", ["n1 n2 n3", "n1 n3", "cpu.node"])
+def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, missing):
     preset = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
-    signals = preset["signals"] | {"source": "prometheus", "resources": {"cpu": preset["signals"]["resources"]["cpu"]}}
-    for name in ("n1", "n2", "n3"):
+    clock, evaluate = site.cluster.clock, SimulatedPrometheus._evaluate
+    back_at = clock.now() + 420
+
+    def answer(prometheus, query, times):
+        lost = prometheus._names.get(query) == missing and clock.now() < back_at
+        return [] if lost else evaluate(prometheus, query, times)
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+    for name in {"n1", "n2", "n3"}.intersection(missing.split()):
         site.cluster.lose_scrapes(name, 420)
     site.run(400)
-    site.start(policy={"signals": signals}).hurry().until(site.report)
+    site.start(policy={"signals": preset["signals"] | {"source": "prometheus"}}).hurry().until(site.report)
     assert site.report().node_count == 0
 
     assert site.until(site.is_closed, within=400) <= 180
