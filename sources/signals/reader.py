@@ -6,6 +6,8 @@ from collections.abc import Callable, Collection, Container, Iterable, Mapping, 
 from dataclasses import dataclass, field
 from typing import Final, Protocol, TypeAlias
 
+import numpy as np
+
 from policies.values.cluster import Node
 from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
 
@@ -149,7 +151,12 @@ def pod_use_failure(use: Grid, failures: Mapping[str, str], resource: str) -> st
     if (use.states == Freshness.FRESH).any():  # a stray series is among the failures too
         return None
     found = map(failures.get, (f"{resource}.pod", f"{resource}.pod_age", METRICS_SERVER_PODS))
-    return next((words for words in found if words not in (None, NO_SERIES)), None)
+    if failure := next((words for words in found if words not in (None, NO_SERIES)), None):
+        return failure
+    # A sample without an age is stale too, but that only means that the series for ages do not exist.
+    if ((use.states == Freshness.STALE) & np.isfinite(use.ages)).any():
+        return "the samples are stale"
+    return "the samples are not numbers" if (use.states == Freshness.NAN).any() else None
 
 
 def first_and_count(names: Sequence[str]) -> str:

@@ -1,4 +1,4 @@
-"""`bayplan explain` shows that moves wait for the memory of pods, as the descheduler does."""
+"""`bayplan explain` shows that moves wait for the memory of pods."""
 
 from contextlib import closing, nullcontext
 from types import SimpleNamespace

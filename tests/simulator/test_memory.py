@@ -1,11 +1,13 @@
 """The kubelet and the kernel free memory on a full node, unless Bayplan has moved a pod in time."""
 
+import math
 from dataclasses import replace
 
 import pytest
 
 from bayplan.policy import load_preset
 from bayplan.trials.commands import _enforcing
+from policies.eviction.memory import GROWTH_SPAN
 from simulator.prometheus import SimulatedPrometheus
 from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
@@ -105,3 +107,36 @@ def test_a_move_for_cpu_waits_only_while_the_memory_of_pods_cannot_be_read(monke
     assert [one.rule for one in run(hot).evictions] == ([] if fails else ["expectedOverload"])
     messages = [raw["message"] for raw in hot.cluster.server.peek("events")]
     assert any("the memory of pods could not be read: timed out" in one for one in messages) == fails
+
+
+@pytest.mark.parametrize(
+    ("query", "shift", "words"), [("memory.pod_age", -110, "stale"), ("memory.pod", math.nan, "not numbers")]
+)
+def test_a_move_for_cpu_waits_while_no_sample_of_pods_memory_is_usable(monkeypatch, query, shift, words):
+    web = {"replicas": 4, "usage": {"cpu": "3", "memory": "2Gi"}}
+    hot = trial({"workload": "cache", "cpu": "11"}, duration="6m", installed=True, cache_size="1Gi", **web)
+    evaluate = SimulatedPrometheus._evaluate
+
+    def answer(prometheus, text, times):
+        added = shift if prometheus._names.get(text) == query else 0
+        return [one._replace(values=[at + added for at in one.values]) for one in evaluate(prometheus, text, times)]
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+
+    assert run(hot).evictions == []
+    assert any(f"the samples are {words}" in raw["message"] for raw in hot.cluster.server.peek("events"))
+
+
+def test_nothing_moves_for_memory_while_a_leak_cannot_be_ruled_out(monkeypatch):
+    full = trial({"workload": "cache", "memory": "4Gi"}, duration="3m", installed=True)
+    evaluate = SimulatedPrometheus._evaluate
+
+    def answer(prometheus, text, times):
+        if prometheus._names.get(text) == "memory.pod" and times[-1] - times[0] >= GROWTH_SPAN:
+            raise SourceTimedOut("timed out")
+        return evaluate(prometheus, text, times)
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+
+    assert run(full).evictions == []
+    assert any("the query for its recent values failed" in raw["message"] for raw in full.cluster.server.peek("events"))
