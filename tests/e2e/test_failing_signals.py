@@ -181,11 +181,16 @@ def test_nodes_whose_figures_fail_are_unknown_and_only_the_well_measured_one_is_
         rig.figures.figures.gauge("node_cpu_seconds_total", float("nan"), labels)
     for node in (silent, nan):
         rig.wait_confidence(node, "unknown")
+    wait_until(  # the descheduler's newest values are up to a step older than the extender's
+        lambda: rig.refusals().keys() & pods.values() == {pods[good]},
+        "the descheduler to drop the other candidates",
+        seen=rig.refusals,
+    )
     assert raw_headroom(rig, silent) < 0, "without its age this node would be in trouble still"
     rig.use(paused=False)
 
     relieved = [pods[good]]
-    wait_until(lambda: rig.scene.evicted() == relieved, "the well measured node to be relieved")
+    assert wait_until(rig.scene.evicted, "the well measured node to be relieved", seen=rig.services.report) == relieved
     assert rig.bind("pinned", silent) == silent
     assert rig.bind("free") != ""
     expected = {"nan": [1, 1], "gone": [1, 1], "unknown": 2, "fresh": 9}
