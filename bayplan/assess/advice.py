@@ -1,4 +1,4 @@
-"""The policy for an assessed cluster, and the commands that install it."""
+"""How to install Bayplan on an assessed cluster: the policy's first lines, and the commands."""
 
 import json
 import shlex
@@ -11,11 +11,9 @@ from urllib.parse import urlsplit
 
 from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
-from bayplan.assess.releases import Release
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
-from policies.values.formatting import format_count
 from sources.loopback import is_loopback_host
 
 _MOST_NAMESPACES: Final = 5
@@ -35,35 +33,15 @@ class Invocation:
         return "".join(f" {flag} {shlex.quote(str(value))}" for flag, value in options if value is not None)
 
 
-def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> str:
-    """Return a short, observing policy. `prometheus` has the settings that the user gave, if any."""
-    return "".join(f"{line}\n" for line in _policy_lines(assessment, prometheus))
-
-
-def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
-    url, layout = assessment.prometheus_url, assessment.layout
+def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
+    """Yield the policy's lines about preset, layout and signals. They set the keys `preset`, `scope` and `signals`."""
+    layout = assessment.layout
     if layout.name is Layout.ALONE:
         yield f"preset: standalone  # {layout.why}"
-    else:
-        yield f"preset: {PRESET}"
-        yield from _layout_lines(layout)
-        yield from _signal_lines(url, prometheus)
-        if any(one.kind == "affinity" for one in assessment.misplaced):
-            yield "rules: {podAffinity: {enabled: true}}  # some pods run apart from those that they need"
-        if assessment.waiting and layout.name.has_extender:
-            yield "plan: {trigger: scheduling-failure, mode: observe}  # some pods wait although there is room"
-    if _gains_from_drains(assessment):
-        yield "drains: {enabled: true}  # replacements start first; install with drains.enabled=true"
-    yield from _eviction_lines(assessment.mobility.releases)
-
-
-def _eviction_lines(releases: Sequence[Release]) -> Iterator[str]:
-    """Releases are only comments, since only the owner knows what the volumes hold."""
-    mode = "eviction:\n  mode: observe" if releases else "eviction: {mode: observe}"
-    yield f"{mode}  # review the records, then set enforce"
-    if releases:
-        yield "  # Uncomment one line if the volumes that `bayplan assess` names may be lost."
-        yield from (f"  # {one}  # frees {format_count(one.pods, 'pod')}" for one in releases)
+        return
+    yield f"preset: {PRESET}"
+    yield from _layout_lines(layout)
+    yield from _signal_lines(assessment.prometheus_url, prometheus)
 
 
 def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
@@ -74,7 +52,8 @@ def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
         yield f"scope: {{schedulerNames: {{add: {json.dumps(extra)}}}}}  # only for the layout webhook"
 
 
-def _gains_from_drains(assessment: Assessment) -> bool:
+def gains_from_drains(assessment: Assessment) -> bool:
+    """Return whether help with drains is advised, which takes a line in the policy and a value of the chart."""
     return assessment.drains is not None and assessment.drains.saved > 0
 
 
@@ -101,7 +80,7 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     file = shlex.quote(str(written or _unused_file()))
     cluster, helm_cluster = given.cluster_options(), given.cluster_options(context_flag="--kube-context")
     layout = assessment.layout
-    drains = " --set drains.enabled=true" if _gains_from_drains(assessment) else ""
+    drains = " --set drains.enabled=true" if gains_from_drains(assessment) else ""
     again = shlex.join(["bayplan", "assess", *given.arguments])
     commands = [] if written else [f"{again}{cluster} --write-policy {file}"]
     commands += [

@@ -12,12 +12,14 @@ from typing import Final, Literal
 import click
 from click.core import ParameterSource
 
-from bayplan.assess.advice import Invocation, next_commands, write_policy_text
+from bayplan.assess.advice import Invocation, next_commands
 from bayplan.assess.assessment import PRESET, Assessment, as_json, assess_cluster
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
-from bayplan.assess.inputs import AssessInputs, with_server_version
+from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.installation import with_installation
 from bayplan.assess.layout import Layout
+from bayplan.assess.live_inputs import with_server_version
+from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.reading import read_cluster, read_files
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines

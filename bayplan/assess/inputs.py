@@ -1,4 +1,4 @@
-"""Gathers what an assessment needs, from a cluster or from kubectl's output, with the best source of use there is."""
+"""What an assessment needs, and how it is read from saved files."""
 
 from collections.abc import Sequence
 from contextlib import ExitStack, closing
@@ -7,32 +7,24 @@ from pathlib import Path
 from typing import Final, Literal
 
 from bayplan.assess.overload import Overload
-from bayplan.exits import BadSnapshot, require_listed
-from bayplan.live_signals import connect_prometheus, open_prometheus
-from bayplan.options import DEFAULT_NAMESPACE, in_pod
+from bayplan.assess.surroundings import Surroundings
+from bayplan.exits import BadSnapshot
 from bayplan.policy_choice import ChosenPolicy, Origin
 from policies.model.policy import Policy, with_prometheus
-from policies.model.signals import Prometheus, Signals
+from policies.model.signals import Prometheus
 from policies.values.cluster import Cluster
 from policies.values.formatting import printable
 from policies.values.resources import CPU
 from sources.input_files import InputError, read_input
-from sources.kube.api import ApiError, KubeApi
-from sources.kube.listing import list_cluster, list_raw
 from sources.prometheus.client import PrometheusSource
-from sources.prometheus.discovery import find_prometheus_urls
-from sources.prometheus.proxied import ProxiedPrometheus
-from sources.prometheus.responses import QueryError
-from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.past_use import PresentUse, PrometheusUse, UseSource
 from sources.snapshots.kubectl import ObjectsByKind, is_kubectl_output
 from sources.snapshots.reading import SnapshotErrors, parse_snapshot, read_kubectl_files
 from sources.snapshots.snapshot import Snapshot
 
 Basis = Literal["prometheus", "metrics-server", "snapshot", "extender", "requests"]
-_QUERY_TIMEOUT: Final = 60.0
-_MOST_TRIED: Final = 6  # Services that look like a Prometheus
-_MALFORMED: Final = (KeyError, TypeError, ValueError)
+QUERY_TIMEOUT: Final = 60.0
+MALFORMED: Final = (KeyError, TypeError, ValueError)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -51,6 +43,7 @@ class AssessInputs:
     hot_now: list[Overload] | None = None
     server_version: str = ""
     snapshot: Snapshot | None = None
+    surroundings: Surroundings = field(default_factory=Surroundings)
 
     @property
     def has_nodes(self) -> bool:
@@ -65,105 +58,15 @@ def policy_of(chosen: ChosenPolicy, inputs: AssessInputs) -> Policy:
     return chosen.policy
 
 
-def with_server_version(inputs: AssessInputs, api: KubeApi) -> AssessInputs:
-    """Add the API server's version, if it can be read."""
-    try:
-        return replace(inputs, server_version=str(api.request("GET", "/version").body.get("gitVersion") or ""))
-    except ApiError:  # the layout is then one that suits every version
-        return inputs
-
-
-def read_live(
-    api: KubeApi,
-    stack: ExitStack,
-    *,
-    prometheus: Prometheus | None,
-    installed: Signals | None = None,
-    namespace: str = DEFAULT_NAMESPACE,
-    taken: Snapshot | None = None,
-) -> AssessInputs:
-    """List the cluster, unless a snapshot was just `taken`, and choose the source of use.
-
-    It is the given Prometheus, or else that of the `installed` policy, one that is found, metrics-server or requests.
-
-    Raises:
-        QueryError: the given Prometheus cannot be used.
-    """
-    snapshot = taken or Snapshot(cluster=list_cluster(api))
-    require_listed(snapshot.cluster.unreadable)
-    inputs = _find_live_use(
-        api, snapshot.cluster, stack, prometheus=prometheus, installed=installed, namespace=namespace
-    )
-    return _with_snapshot(inputs, snapshot, keep_load=prometheus is None)
-
-
-def _with_snapshot(inputs: AssessInputs, snapshot: Snapshot, *, keep_load: bool) -> AssessInputs:
+def with_snapshot(inputs: AssessInputs, snapshot: Snapshot, *, keep_load: bool) -> AssessInputs:
+    """Add a snapshot's records and what it lacks, and with `keep_load` also its load."""
     unknown = [*(f"{kind}: {why}" for kind, why in snapshot.lacks.items()), *inputs.unknown]
     kept = snapshot if keep_load else Snapshot(cluster=snapshot.cluster, records=snapshot.records)
     return replace(inputs, snapshot=kept, unknown=unknown)
 
 
-def _find_live_use(
-    api: KubeApi,
-    cluster: Cluster,
-    stack: ExitStack,
-    *,
-    prometheus: Prometheus | None,
-    installed: Signals | None,
-    namespace: str,
-) -> AssessInputs:
-    unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
-    if prometheus is not None:
-        settings = prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})
-        source, _ = open_prometheus(settings, api, at=cluster.now, namespace=DEFAULT_NAMESPACE, direct=False)
-        stack.callback(source.close)
-        return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
-    passed_over = []
-    if installed is not None and installed.source == "prometheus":
-        settings = installed.prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})
-        try:
-            source = stack.enter_context(
-                closing(connect_prometheus(api, settings, namespace=namespace, installed=True))
-            )
-            return _with_prometheus(cluster, PrometheusUse(source, cluster), settings.url, unknown)
-        except (QueryError, ApiError) as error:
-            passed_over.append(f"the installed policy's Prometheus was passed over: {error}")
-    try:
-        urls = find_prometheus_urls(api)[:_MOST_TRIED]
-    except ApiError as error:
-        urls, passed_over = (
-            [],
-            [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"],
-        )
-    for url in urls:
-        try:
-            return _with_prometheus(cluster, PrometheusUse(_open_service(api, url, stack), cluster), url, unknown)
-        except (QueryError, ApiError) as error:
-            passed_over.append(f"{url} was passed over: {error}")
-    unknown += passed_over
-    try:
-        use = PresentUse.from_metrics(
-            cluster, nodes=list_raw(api, NODES_PATH).items, pods=list_raw(api, PODS_PATH).items
-        )
-    except (ApiError, *_MALFORMED):
-        return AssessInputs(
-            cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown
-        )
-    return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
-
-
-def _open_service(api: KubeApi, url: str, stack: ExitStack) -> PrometheusSource | ProxiedPrometheus:
-    """Reach a Service. From outside a pod its name is never resolved, because it would mean another host there."""
-    settings = Prometheus(url=url, timeout=_QUERY_TIMEOUT)
-    if in_pod():
-        return stack.enter_context(closing(PrometheusSource(settings)))
-    proxied = ProxiedPrometheus.find(api, settings, own_namespace=DEFAULT_NAMESPACE)
-    if proxied is None:
-        raise QueryError("the Service is gone")
-    return proxied
-
-
-def _with_prometheus(cluster: Cluster, use: UseSource, url: str, unknown: list[str]) -> AssessInputs:
+def prometheus_inputs(cluster: Cluster, use: UseSource, url: str, unknown: list[str]) -> AssessInputs:
+    """Return inputs whose use comes from the Prometheus at `url`."""
     return AssessInputs(cluster=cluster, source=use, basis="prometheus", prometheus_url=url, unknown=unknown)
 
 
@@ -178,7 +81,8 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     inputs = _find_saved_use(snapshot, objects, stack, prometheus=prometheus)
-    return _with_snapshot(inputs, snapshot, keep_load=prometheus is None)
+    inputs = replace(inputs, surroundings=Surroundings(saved=objects))
+    return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
 
 
 def _find_saved_use(
@@ -188,9 +92,9 @@ def _find_saved_use(
     unknown: list[str] = []
     if prometheus is not None:
         source = stack.enter_context(
-            closing(PrometheusSource(prometheus.model_copy(update={"timeout": _QUERY_TIMEOUT})))
+            closing(PrometheusSource(prometheus.model_copy(update={"timeout": QUERY_TIMEOUT})))
         )
-        return _with_prometheus(cluster, PrometheusUse(source, cluster), prometheus.url, unknown)
+        return prometheus_inputs(cluster, PrometheusUse(source, cluster), prometheus.url, unknown)
     # Where the signals failed, a snapshot has nodes without scores, and requests in place of use.
     if snapshot.use.get(CPU) and (snapshot.is_measured or not snapshot.standings):
         use = PresentUse.by_uid(cluster, snapshot.use)
@@ -198,7 +102,7 @@ def _find_saved_use(
     try:
         if (saved := saved_metrics(cluster, objects)) is not None:
             return AssessInputs(cluster=cluster, source=saved, basis="metrics-server", unknown=unknown)
-    except _MALFORMED as error:
+    except MALFORMED as error:
         unknown.append(f"the saved metrics are malformed: {type(error).__name__}: {error}")
     return AssessInputs(cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown)
 

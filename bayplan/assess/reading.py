@@ -6,7 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 
 from bayplan.assess.assessment import default_choice
-from bayplan.assess.inputs import AssessInputs, read_live, read_saved
+from bayplan.assess.inputs import AssessInputs, read_saved
+from bayplan.assess.live_inputs import read_live
 from bayplan.live import measure_cluster
 from bayplan.policy_choice import ChosenPolicy, Origin, installed_or, with_installations
 from bayplan.terminal import progress

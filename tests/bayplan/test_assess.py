@@ -11,10 +11,10 @@ import numpy as np
 import pytest
 from click.testing import CliRunner
 
-from bayplan.assess.advice import write_policy_text
 from bayplan.assess.assessment import assess_cluster
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.overload import Workloads
+from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.wording import sections
 from bayplan.cli import main
 from policies.model.loading import load

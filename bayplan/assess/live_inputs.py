@@ -1,0 +1,115 @@
+"""Gathers what an assessment needs from a live cluster, with the best source of use there is."""
+
+from contextlib import ExitStack, closing
+from dataclasses import replace
+from typing import Final
+
+from bayplan.assess.inputs import MALFORMED, QUERY_TIMEOUT, AssessInputs, prometheus_inputs, with_snapshot
+from bayplan.exits import require_listed
+from bayplan.live_signals import connect_prometheus, open_prometheus
+from bayplan.options import DEFAULT_NAMESPACE, in_pod
+from policies.model.signals import Prometheus, Signals
+from policies.values.cluster import Cluster
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.listing import list_cluster, list_raw
+from sources.prometheus.client import PrometheusSource
+from sources.prometheus.discovery import find_prometheus_urls
+from sources.prometheus.proxied import ProxiedPrometheus
+from sources.prometheus.responses import QueryError
+from sources.signals.metrics_server import NODES_PATH, PODS_PATH
+from sources.signals.past_use import PresentUse, PrometheusUse
+from sources.snapshots.snapshot import Snapshot
+
+_MOST_TRIED: Final = 6  # Services that look like a Prometheus
+
+
+def with_server_version(inputs: AssessInputs, api: KubeApi) -> AssessInputs:
+    """Add the API server's version, if it can be read."""
+    try:
+        return replace(inputs, server_version=str(api.request("GET", "/version").body.get("gitVersion") or ""))
+    except ApiError:  # the layout is then one that suits every version
+        return inputs
+
+
+def read_live(
+    api: KubeApi,
+    stack: ExitStack,
+    *,
+    prometheus: Prometheus | None,
+    installed: Signals | None = None,
+    namespace: str = DEFAULT_NAMESPACE,
+    taken: Snapshot | None = None,
+) -> AssessInputs:
+    """List the cluster, unless a snapshot was just `taken`, and choose the source of use.
+
+    It is the given Prometheus, or else that of the `installed` policy, one that is found, metrics-server or requests.
+
+    Raises:
+        QueryError: the given Prometheus cannot be used.
+    """
+    snapshot = taken or Snapshot(cluster=list_cluster(api))
+    require_listed(snapshot.cluster.unreadable)
+    inputs = _find_live_use(
+        api, snapshot.cluster, stack, prometheus=prometheus, installed=installed, namespace=namespace
+    )
+    return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
+
+
+def _find_live_use(
+    api: KubeApi,
+    cluster: Cluster,
+    stack: ExitStack,
+    *,
+    prometheus: Prometheus | None,
+    installed: Signals | None,
+    namespace: str,
+) -> AssessInputs:
+    unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
+    if prometheus is not None:
+        settings = prometheus.model_copy(update={"timeout": QUERY_TIMEOUT})
+        source, _ = open_prometheus(settings, api, at=cluster.now, namespace=DEFAULT_NAMESPACE, direct=False)
+        stack.callback(source.close)
+        return prometheus_inputs(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+    passed_over = []
+    if installed is not None and installed.source == "prometheus":
+        settings = installed.prometheus.model_copy(update={"timeout": QUERY_TIMEOUT})
+        try:
+            source = stack.enter_context(
+                closing(connect_prometheus(api, settings, namespace=namespace, installed=True))
+            )
+            return prometheus_inputs(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+        except (QueryError, ApiError) as error:
+            passed_over.append(f"the installed policy's Prometheus was passed over: {error}")
+    try:
+        urls = find_prometheus_urls(api)[:_MOST_TRIED]
+    except ApiError as error:
+        urls, passed_over = (
+            [],
+            [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"],
+        )
+    for url in urls:
+        try:
+            return prometheus_inputs(cluster, PrometheusUse(_open_service(api, url, stack), cluster), url, unknown)
+        except (QueryError, ApiError) as error:
+            passed_over.append(f"{url} was passed over: {error}")
+    unknown += passed_over
+    try:
+        use = PresentUse.from_metrics(
+            cluster, nodes=list_raw(api, NODES_PATH).items, pods=list_raw(api, PODS_PATH).items
+        )
+    except (ApiError, *MALFORMED):
+        return AssessInputs(
+            cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown
+        )
+    return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
+
+
+def _open_service(api: KubeApi, url: str, stack: ExitStack) -> PrometheusSource | ProxiedPrometheus:
+    """Reach a Service. From outside a pod its name is never resolved, because it would mean another host there."""
+    settings = Prometheus(url=url, timeout=QUERY_TIMEOUT)
+    if in_pod():
+        return stack.enter_context(closing(PrometheusSource(settings)))
+    proxied = ProxiedPrometheus.find(api, settings, own_namespace=DEFAULT_NAMESPACE)
+    if proxied is None:
+        raise QueryError("the Service is gone")
+    return proxied
