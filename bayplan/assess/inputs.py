@@ -46,6 +46,11 @@ class AssessInputs:
     surroundings: Surroundings = field(default_factory=Surroundings)
 
     @property
+    def partial(self) -> str | None:
+        """What to tell the user if the files lack some of the cluster's pods, or else None."""
+        return None if self.snapshot is None else self.snapshot.partial
+
+    @property
     def has_nodes(self) -> bool:
         """Whether the nodes were read, and not only inferred from the pods."""
         return any(node.allocatable[CPU] for node in self.cluster.nodes.values())
@@ -61,7 +66,7 @@ def policy_of(chosen: ChosenPolicy, inputs: AssessInputs) -> Policy:
 def with_snapshot(inputs: AssessInputs, snapshot: Snapshot, *, keep_load: bool) -> AssessInputs:
     """Add a snapshot's records and what it lacks, and with `keep_load` also its load."""
     unknown = [*(f"{kind}: {why}" for kind, why in snapshot.lacks.items()), *inputs.unknown]
-    kept = snapshot if keep_load else Snapshot(cluster=snapshot.cluster, records=snapshot.records)
+    kept = snapshot if keep_load else replace(snapshot, standings={}, use={}, deviations={})
     return replace(inputs, snapshot=kept, unknown=unknown)
 
 

@@ -14,10 +14,10 @@ from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, WATCHED, tra
 from sources.kube import listing
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.workloads import assemble_cluster
+from sources.snapshots.coverage import why_partial
 from sources.snapshots.kubectl import ObjectsByKind, Raw
 from sources.snapshots.snapshot import Snapshot
 
-KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
 _CONTROLLERS: Final = {kind.name: f"{kind.name}.{kind.api_version.partition('/')[0]}" for kind in WATCHED}
 _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "Node": listing.NODES,
@@ -63,8 +63,10 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
     stores |= _decode(guessed)
     has_claims = any(pod.claims for pod in stores.get(cluster.PODS, {}).values())
     unreadable = {kind: _ABSENT for kind in (cluster.CLAIMS, cluster.VOLUMES) if has_claims and kind not in stores}
+    assembled = assemble_cluster(stores, now=_taken_at(objects, saved_at), unreadable=unreadable, skipped={})
     return Snapshot(
-        cluster=assemble_cluster(stores, now=_taken_at(objects, saved_at), unreadable=unreadable, skipped={}),
+        cluster=assembled,
+        partial=why_partial(objects, assembled),
         records=tuple(stores.get(cluster.RECORDS, {}).values()),
         lacks=dict(_lacks(objects, guessed)) | dict.fromkeys(unreadable, f"{_ABSENT}, so pods with claims stay"),
     )
@@ -88,8 +90,6 @@ def _decode(objects: ObjectsByKind) -> dict[str, dict[str, Any]]:
 
 def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str, str]]:
     """Yield each kind that is missing and matters, with what follows from that."""
-    if "Pod" not in objects:
-        yield cluster.PODS, f"{_ABSENT}, so every node looks empty"
     if "Node" in guessed:
         yield cluster.NODES, f"{_ABSENT}, so no pod has a known destination"
     elif absent := {pod["spec"].get("nodeName") for pod in objects.get("Pod", ())} - _node_names(objects) - {None, ""}:

@@ -14,6 +14,8 @@ from sources.input_files import InputError, parse_foreign_yaml
 Raw: TypeAlias = dict[str, Any]
 ObjectsByKind: TypeAlias = dict[str, list[Raw]]
 """Objects by `Kind.group`, such as `Pod` or `Deployment.apps`. A kind whose list was empty has an entry too."""
+POD_LISTS: Final = "PodList"
+"""The entry of `ObjectsByKind` that has, for each list of pods that was read, the `namespaces` of its pods."""
 
 _HEAD: Final = 4096
 _API_VERSION: Final = re.compile(rb'(?m)"apiVersion"\s*:|^(- )?apiVersion:|^\s*\{\s*"items"\s*:')
@@ -28,6 +30,18 @@ _SPACE: Final = re.compile(r"[\s\ufeff]*")
 def is_kubectl_output(content: bytes) -> bool:
     """Return whether a file looks like Kubernetes objects rather than one of Bayplan's own formats."""
     return _API_VERSION.search(content, 0, _HEAD) is not None and _OUR_KIND.match(content) is None
+
+
+def field_at(raw: object, *path: str) -> object:
+    """Return a field of an object that may have any shape, or None if it is not there."""
+    for name in path:
+        raw = raw.get(name) if isinstance(raw, dict) else None
+    return raw
+
+
+def text_at(raw: object, *path: str) -> str:
+    """Return a field that should be a string, or "" if it is none."""
+    return value if isinstance(value := field_at(raw, *path), str) else ""
 
 
 def files_in(path: Path) -> list[Path]:
@@ -88,8 +102,11 @@ def _add(raw: object, found: ObjectsByKind, *, default_kind: str) -> None:
         inner = _qualified(name.removesuffix("List"), group)
         if inner:
             found.setdefault(inner, [])
+        before = len(found.get("Pod", ()))
         for item in raw["items"] or ():
             _add(item, found, default_kind=inner or "Unknown")
+        if (pods := found.get("Pod", [])[before:]) or inner == "Pod":
+            found[POD_LISTS].append({"namespaces": sorted({text_at(one, "metadata", "namespace") for one in pods})})
     elif name == "Status":
         raise InputError(f"expected objects, got an error of the API server: {raw.get('message')}")
     elif name or default_kind:

@@ -22,8 +22,9 @@ from policies.model.fields import Location
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
 from sources.runtime import COLLECTOR
-from sources.snapshots.from_objects import KUBECTL_GET, MalformedObjectsError, snapshot_from_objects
-from sources.snapshots.kubectl import ObjectsByKind, files_in, is_kubectl_output, parse_objects
+from sources.snapshots.coverage import KUBECTL_GET
+from sources.snapshots.from_objects import MalformedObjectsError, snapshot_from_objects
+from sources.snapshots.kubectl import POD_LISTS, ObjectsByKind, files_in, is_kubectl_output, parse_objects
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
 
 _SHOWN: Final = 60  # characters of a value that a message repeats
@@ -270,7 +271,7 @@ def read_kubectl_files(
     if problems:
         raise SnapshotErrors(problems)
     if not objects.get("Pod") and not objects.get("Node"):
-        found = ", ".join(kind for kind in sorted(objects) if objects[kind]) or "no objects"
+        found = ", ".join(kind for kind in sorted(objects.keys() - {POD_LISTS}) if objects[kind]) or "no objects"
         raise _refused(names, f"expected pods or nodes, got {found}; save them with `{KUBECTL_GET}`")
     try:
         return snapshot_from_objects(objects, saved_at=saved_at), objects

@@ -28,7 +28,8 @@ class Snapshot:
 
     `use` is keyed by resource, then by pod UID. Its values are in cores or base units. `deviations` is keyed alike,
     with one pod for each workload, and holds how the workload's past use per replica differed from the present.
-    `lacks` says which kinds were missing from kubectl's output, and what was assumed instead; it is not saved.
+    `lacks` says which kinds were missing from kubectl's output, and what was assumed instead. `partial` is None unless
+    that output lacks pods; it then tells the user what was seen and how to save the rest. Neither is saved.
     """
 
     cluster: Cluster
@@ -37,6 +38,7 @@ class Snapshot:
     use: Use = field(default_factory=dict)
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
     lacks: Mapping[str, str] = field(default_factory=dict)
+    partial: str | None = None
 
     @property
     def is_measured(self) -> bool:

@@ -1,0 +1,196 @@
+"""Tell whether saved objects hold all of a cluster's pods.
+
+kubectl's output does not say what was asked for, and a node whose pods were left out looks free. So each function here
+looks for one sign of missing pods. Kinds are listed one after another, so a few pods may have come or gone in between.
+"""
+
+import re
+from collections import Counter
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from policies.values.cluster import Cluster
+from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
+from sources.snapshots.kubectl import POD_LISTS, ObjectsByKind, field_at, text_at
+
+KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
+# Every namespace has a ServiceAccount, so this output is known to be whole even if only one namespace has pods.
+_WITH_PROOF: Final = KUBECTL_GET.replace(" -A", ",sa -A")
+_SYSTEM: Final = "kube-system"
+_PUBLIC: Final = "kube-public"
+_LEASES: Final = "kube-node-lease"
+_BEFORE_LEASES: Final = re.compile(r"v1\.(\d|1[0-3])\.")
+_POD_METRICS: Final = "PodMetrics.metrics.k8s.io"
+_CHURN: Final = 0.02  # the share of pods that may come or go while the lists are saved
+_METRICS_CHURN: Final = 0.2  # metrics outlive their pods, and are saved by another command
+_MOST_NAMED: Final = 5
+
+
+@dataclass(frozen=True, slots=True)
+class _Saved:
+    objects: ObjectsByKind
+    cluster: Cluster
+    with_pods: frozenset[str]  # namespaces
+    listed: frozenset[str]  # the names of the Namespace objects
+
+    def texts(self, kind: str, *path: str) -> set[str]:
+        return {text_at(raw, *path) for raw in self.objects.get(kind, ())} - {""}
+
+    def with_objects(self) -> set[str]:
+        """Return the namespaces that have any object but metrics."""
+        kinds = self.objects.keys() - {_POD_METRICS}
+        return {name for kind in kinds for name in self.texts(kind, "metadata", "namespace")}
+
+    def has_kubelets(self) -> bool:
+        """Return whether the nodes run containers. Simulated ones, such as KWOK's, need no system pods."""
+        return any("://" in one for one in self.texts("Node", "status", "nodeInfo", "containerRuntimeVersion"))
+
+
+def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
+    """Say which namespaces' pods were saved, why others seem to be missing, and how to save them; or return None."""
+    if not cluster.pods:
+        return f"The files hold no pods. Save the whole cluster with `{KUBECTL_GET}`."
+    listed = frozenset(text_at(raw, "metadata", "name") for raw in objects.get("Namespace", ()))
+    saved = _Saved(objects, cluster, frozenset(pod.namespace for pod in cluster.pods.values()), listed)
+    for sign in _SIGNS:
+        if why := sign(saved):
+            seen = f"the namespace{'s' if len(saved.with_pods) > 1 else ''} {name_some(saved.with_pods)}"
+            command = _WITH_PROOF if len(saved.with_pods) == 1 else KUBECTL_GET
+            return f"The files hold pods of {seen} only, and {why}. Save the whole cluster with `{command}`."
+    return None
+
+
+def name_some(names: Collection[str]) -> str:
+    """Join names for a sentence, counting those that are too many."""
+    *first, last = sorted(names)
+    if len(names) > _MOST_NAMED:
+        first, last = first[: _MOST_NAMED - 1], f"{len(names) - _MOST_NAMED + 1:,} more"
+    return f"{', '.join(first)} and {last}" if first else last
+
+
+def _too_few_lists(saved: _Saved) -> str | None:
+    """Count the lists of pods. Dumps and bundles have one for each namespace that they cover, even for an empty one."""
+    lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
+    empty = sum(not one for one in lists)
+    covered = len(saved.with_pods) + empty
+    if covered == 1 or empty == len(lists) or any(len(one) > 1 for one in lists):
+        return None
+    if saved.listed:
+        total = len(saved.listed)
+        return f"cover {covered:,} of the cluster's {total:,} namespaces" if covered < total else None
+    is_old = any(map(_BEFORE_LEASES.match, saved.texts("Node", "status", "nodeInfo", "kubeletVersion")))
+    if empty < len(({_PUBLIC} if is_old else {_PUBLIC, _LEASES}) - saved.with_pods) or covered <= 2:  # noqa: PLR2004
+        return "were saved without --all-namespaces"
+    return None
+
+
+def _chosen_namespaces(saved: _Saved) -> str | None:
+    """Notice a must-gather or a support bundle of some namespaces, which has the Namespace objects of only those."""
+    if saved.listed and _PUBLIC not in saved.listed and saved.has_kubelets():
+        return f"leave out other namespaces, such as {_PUBLIC}"
+    return None
+
+
+def _controllers_count_more(saved: _Saved) -> str | None:
+    short = [(counted - found, name, ready and not found) for name, counted, ready, found in _counts(saved)]
+    missing = sum(count for count, _, _ in short)
+    if missing > max(1, _CHURN * len(saved.cluster.pods)) or any(wholly for _, _, wholly in short):
+        return f"lack {missing:,} that controllers count, as in {max(short)[1]}"
+    return None
+
+
+def _counts(saved: _Saved) -> Iterator[tuple[str, int, bool, int]]:
+    """Yield each workload that is short of pods: its name, its own count, whether any is Ready, and the pods found."""
+    found: Counter[tuple[str, str, str]] = Counter()
+    for pod in saved.cluster.pods.values():
+        if pod.owner is not None:
+            found[pod.owner.kind, pod.namespace, pod.owner.name] += 1
+            if traits_of(pod.owner) is REPLICA_SET:
+                ref = saved.cluster.workload_of.get(pod.uid)
+                is_known = ref is not None and traits_of(ref) is DEPLOYMENT
+                above = ref.name if ref and is_known else pod.owner.name.rpartition("-")[0]
+                found[DEPLOYMENT.name, pod.namespace, above] += 1
+    # During a rollout, a Deployment's count is steadier than those of its ReplicaSets.
+    replicated = DEPLOYMENT if saved.objects.get(f"{DEPLOYMENT.name}.apps") else REPLICA_SET
+    for kind in (replicated, STATEFUL_SET, DAEMON_SET):
+        fields = ("currentNumberScheduled", "numberReady") if kind.per_node else ("replicas", "readyReplicas")
+        for raw in saved.objects.get(f"{kind.name}.apps", ()):
+            namespace, name = raw["metadata"]["namespace"], raw["metadata"]["name"]
+            counted, ready = (field_at(raw, "status", one) for one in fields)
+            present = found[kind.name, namespace, name]
+            if isinstance(counted, int) and counted > present and not raw["metadata"].get("deletionTimestamp"):
+                yield f"{kind.name} {namespace}/{name}", counted, bool(ready), present
+
+
+def _metrics_without_pods(saved: _Saved) -> str | None:
+    measured = {
+        f"{text_at(raw, 'metadata', 'namespace')}/{name}"
+        for raw in saved.objects.get(_POD_METRICS, ())
+        if (name := text_at(raw, "metadata", "name"))
+    }
+    missing = measured - set(map(str, saved.cluster.pods.values()))
+    elsewhere = [one for one in missing if one.partition("/")[0] not in saved.with_pods]
+    if len(missing) > max(1, _METRICS_CHURN * len(measured)) or len(elsewhere) > max(1, _CHURN * len(measured)):
+        return f"lack {len(missing):,} that the saved metrics name, such as {min(elsewhere or missing)}"
+    return None
+
+
+def _volumes_without_claims(saved: _Saved) -> str | None:
+    if not saved.cluster.claims:  # they were not asked for
+        return None
+    bound = (raw for raw in saved.objects.get("PersistentVolume", ()) if text_at(raw, "status", "phase") == "Bound")
+    unseen = {text_at(raw, "spec", "claimRef", "namespace") for raw in bound} - {"", *saved.with_objects()}
+    return f"nothing of {name_some(unseen)}, where volumes are bound" if unseen else None
+
+
+def _one_namespace(saved: _Saved) -> str | None:
+    if len(saved.with_pods) > 1 or saved.listed == saved.with_pods or len(saved.with_objects()) > 1:
+        return None
+    # The API server always returns `nodeInfo`. Nodes without it are of a made-up cluster, which is what its file says.
+    is_made_up = any(field_at(raw, "status", "nodeInfo") is None for raw in saved.objects.get("Node", ()))
+    if is_made_up and not saved.listed and _SYSTEM not in saved.with_pods:
+        return None
+    lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
+    return None if lists.count([]) > 1 else "seem to have been saved without -A"
+
+
+def _no_system_pods(saved: _Saved) -> str | None:
+    if _SYSTEM in saved.with_pods or not saved.has_kubelets():
+        return None
+    # OpenShift has namespaces of its own for system pods, and EKS Auto Mode runs them outside of Kubernetes.
+    is_auto = "auto" in saved.texts("Node", "metadata", "labels", "eks.amazonaws.com/compute-type")
+    if (
+        is_auto
+        or "openshift-dns" in saved.with_pods
+        or _SYSTEM in saved.texts("ServiceAccount", "metadata", "namespace")
+    ):
+        return None
+    return "lack the cluster's own pods, such as those for DNS"
+
+
+def _selected(saved: _Saved) -> str | None:
+    """Look for the traces of a selector. Where controllers were saved, their counts are the better evidence."""
+    pods = saved.cluster.pods.values()
+    if not saved.objects.get(f"{DAEMON_SET.name}.apps") and any(traits_of(pod.owner).per_node for pod in pods):
+        ready = {node.name for node in saved.cluster.nodes.values() if node.ready}
+        bare = ready - {pod.node for pod in pods}
+        if bare and 2 * len(bare) >= len(ready):
+            return f"not even a DaemonSet's pod on {len(bare):,} of {len(ready):,} Ready nodes"
+    if saved.has_kubelets() and len(saved.with_pods) > 1:
+        for key, value in next(iter(pods)).labels.items():
+            if all(pod.labels.get(key) == value for pod in pods):
+                return f"seem to have been selected by the label {key}={value}"
+    return None
+
+
+_SIGNS: Final = (
+    _too_few_lists,
+    _chosen_namespaces,
+    _controllers_count_more,
+    _metrics_without_pods,
+    _volumes_without_claims,
+    _one_namespace,
+    _no_system_pods,
+    _selected,
+)
