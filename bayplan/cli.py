@@ -59,7 +59,13 @@ class LazyGroup(click.Group):
 
 
 class _RootGroup(LazyGroup):
-    """The outermost group, which gives every command the same endings."""
+    """The outermost group, which lists the commands by task and gives them all the same endings."""
+
+    def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:  # noqa: ARG002  # click's
+        width = max(map(len, self.table))  # one column for all sections
+        for task, commands in _TASKS.items():
+            with formatter.section(task):
+                formatter.write_dl([(name.ljust(width), lazy.help) for name, lazy in commands.items()])
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         with _plain_endings():  # `--help` is printed from here
@@ -88,42 +94,70 @@ def _plain_endings() -> Iterator[None]:
         raise click.ClickException(printable(cause)) from error
 
 
-COMMANDS: Final = {
-    "assess": LazyCommand("bayplan.assess.command", "assess", "Show what Bayplan would do for a cluster (read-only)."),
-    "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
-    "extender": LazyCommand(
-        "bayplan.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
-    ),
-    "descheduler": LazyCommand(
-        "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
-    ),
-    "webhook": LazyCommand("bayplan.webhook", "webhook", "Hold a drain's evictions until replacements are Ready."),
-    "status": LazyCommand("bayplan.status.command", "status", "Show the state, hot nodes, moves and budgets."),
-    "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
-    "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
-    "enrolment": LazyCommand("bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."),
-    "give-back": LazyCommand("bayplan.give_back", "give_back", "Return detached pods to their ReplicaSets."),
-    "explain": LazyCommand(
-        "bayplan.explain.command", "explain", "Explain why a pod is Pending, evicted or left in place."
-    ),
-    "page": LazyCommand("bayplan.page", "page", "Open a live dashboard of nodes, workloads, decisions and plans."),
-    "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
-    "snapshot": LazyCommand("bayplan.live", "snapshot", "Save the cluster's state for offline analysis."),
-    "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
-    "record": LazyCommand("bayplan.trials.record", "record", "Record a cluster and its signals for `bayplan replay`."),
-    "replay": LazyCommand(
-        "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
-    ),
-    "policy": LazyCommand("bayplan.policy", "policy", "Validate or import a policy, or print a preset or the schema."),
-    "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
-    "trace": LazyCommand("bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."),
+_TASKS: Final = {
+    "See what there is to gain": {
+        "assess": LazyCommand(
+            "bayplan.assess.command", "assess", "Show what Bayplan would do for a cluster (read-only)."
+        ),
+        "demo": LazyCommand("bayplan.demo", "demo", "Run a demo on a simulated cluster."),
+    },
+    "See what it is doing": {
+        "status": LazyCommand(
+            "bayplan.status.command", "status", "Show the state, overloaded nodes, moves and budgets."
+        ),
+        "explain": LazyCommand(
+            "bayplan.explain.command", "explain", "Explain why a pod is Pending, evicted or left in place."
+        ),
+        "page": LazyCommand("bayplan.page", "page", "Open a live dashboard of nodes, workloads, decisions and plans."),
+        "doctor": LazyCommand("bayplan.doctor.command", "doctor", "Diagnose an installation and suggest fixes."),
+    },
+    "Stop and undo": {
+        "pause": LazyCommand("bayplan.pause", "pause", "Pause all evictions, including those made by plans."),
+        "resume": LazyCommand("bayplan.pause", "resume", "Resume evictions after a pause."),
+        "give-back": LazyCommand("bayplan.give_back", "give_back", "Return detached pods to their ReplicaSets."),
+        "enrolment": LazyCommand(
+            "bayplan.enrolment", "enrolment", "Stop or resume routing new pods to bayplan-scheduler."
+        ),
+    },
+    "Make room, or run fewer nodes": {
+        "plan": LazyCommand("bayplan.cli", "plan", "Solve, show and abort placement plans."),
+    },
+    "Write and try a policy": {
+        "policy": LazyCommand(
+            "bayplan.policy", "policy", "Validate or import a policy, or print a preset or the schema."
+        ),
+        "simulate": LazyCommand("bayplan.trials.commands", "simulate", "Try a policy on a simulated cluster."),
+        "record": LazyCommand(
+            "bayplan.trials.record", "record", "Record a cluster and its signals for `bayplan replay`."
+        ),
+        "replay": LazyCommand(
+            "bayplan.trials.commands", "replay", "Replay a recording to see what a policy would have done."
+        ),
+        "snapshot": LazyCommand("bayplan.live", "snapshot", "Save the cluster's state for offline analysis."),
+        "trace": LazyCommand(
+            "bayplan.trace", "trace", "Generate workload traces and use them to benchmark the planner."
+        ),
+    },
+    "Run a service (the chart does this for you)": {
+        "descheduler": LazyCommand(
+            "bayplan.descheduler", "descheduler", "Evict pods that would run better on another node."
+        ),
+        "extender": LazyCommand(
+            "bayplan.extender", "extender", "Serve kube-scheduler's filter, prioritize and preempt calls."
+        ),
+        "webhook": LazyCommand("bayplan.webhook", "webhook", "Serve the admission webhooks for drains and steering."),
+    },
 }
+COMMANDS: Final = {name: lazy for commands in _TASKS.values() for name, lazy in commands.items()}
 
 
 @click.group(cls=_RootGroup, table=COMMANDS, context_settings={"help_option_names": ["-h", "--help"]})
 @click.version_option(package_name="bayplan", prog_name="bayplan")
 def main() -> None:
-    """Place and move pods based on node contention and SLOs, alongside an unmodified kube-scheduler."""
+    """Move misplaced pods, relieve overloaded nodes and make room, beside an unmodified kube-scheduler.
+
+    Begin with `bayplan assess`, which changes nothing in your cluster.
+    """
 
 
 def run() -> None:

@@ -1,6 +1,7 @@
 """`bayplan policy`: check a policy, print a shipped preset or the schema. Only `check --live` needs a cluster."""
 
 import json
+import sys
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, NoReturn
 
@@ -29,7 +30,7 @@ from policies.model.eviction import Limit
 from policies.model.fields import duration_text
 from policies.model.loading import LoadedPolicy, dump, load, load_preset, policy_to_dict
 from policies.model.policy import Policy, with_prometheus
-from policies.model.presets import preset_names, preset_text
+from policies.model.presets import preset_names, preset_purpose, preset_text
 from policies.model.reference import default_text, json_schema
 from policies.model.signals import Prometheus
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes
@@ -181,15 +182,23 @@ def schema() -> None:
 
 @policy.command()
 @click.argument("name", required=False)
-def preset(name: str | None) -> None:
+@click.option("--describe", is_flag=True, help="Say what each preset, or the preset NAME, is for.")
+def preset(name: str | None, *, describe: bool = False) -> None:
     """Print the preset NAME, or list all presets.
+
+    On a terminal the list says what each is for; in a pipe it has only the names.
 
     To use one, write `preset: NAME` in your policy, followed by what differs.
     """
-    if name is None:
+    if name is not None:
+        _require_preset(name)
+    if describe or (name is None and sys.stdout.isatty()):
+        formatter = click.HelpFormatter()
+        formatter.write_dl([(one, preset_purpose(one)) for one in preset_names() if name in {None, one}])
+        echo(*formatter.getvalue().splitlines())
+    elif name is None:
         echo(*preset_names())
     else:
-        _require_preset(name)
         echo_document(preset_text(name))
 
 

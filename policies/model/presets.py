@@ -1,6 +1,7 @@
 """The built-in presets: whole policies that ship with the package, and that a short policy names in `preset`."""
 
 from importlib import resources
+from itertools import takewhile
 
 _FOLDER = resources.files("policies") / "presets"
 
@@ -20,3 +21,9 @@ def preset_text(name: str) -> str:
     if name not in preset_names():
         raise KeyError(f"no preset {name!r}; expected one of {', '.join(preset_names())}")
     return (_FOLDER / f"{name}.yaml").read_text(encoding="utf-8")
+
+
+def preset_purpose(name: str) -> str:
+    """Return what a preset is for: the first paragraph of its opening comment."""
+    lines = takewhile(lambda line: line.startswith("# "), preset_text(name).splitlines())
+    return " ".join(line.removeprefix("# ") for line in lines)

@@ -19,7 +19,7 @@ signals:  # where values come from
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # cAdvisor's series carry node, node_exporter's instance
-  resources:  # the contended resources
+  resources:  # the measured resources
     cpu:  # running and waiting, per CPU: demand, which can exceed 1
       # Seconds per second that tasks ran or waited for a CPU, divided by the number of CPUs.
       node: >-
@@ -109,7 +109,7 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: true  # bandwidth of pods adds up
 slos: []  # the paper: 150 % of the p99 at the knee of the load, window 60s, evictBelow 0
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.1  # the paper's threshold, found by experiment
   descheduleBelow: 0  # the paper's example
   descheduleAfter: 0s  # one evaluation is enough
@@ -139,7 +139,7 @@ steering:  # where a replacement goes
 plan:  # joint decisions as in "A Kubernetes Scheduler Plugin for Cluster-Wide Placement Optimisation"
   trigger: periodic  # its first background mode; stable-queue and scheduling-failure are the others
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # the paper does not consider congestion
+  relief: false  # the paper does not consider load
   blocking: false  # its non-blocking mode
   repairs: 0  # an outdated plan is dropped
   blockFor: 11s  # with blocking: for the whole solve

@@ -1,5 +1,5 @@
-# Recommended: kubelet-psi for ordinary workloads. Single replicas move without a gap, scratch space does not pin a
-# pod, and one label enrols a namespace.
+# Begin here. Relieves overloaded nodes and mends placement. Single replicas move without a gap, scratch space does
+# not pin a pod, and one label enrols a namespace.
 #
 # Needs what kubelet-psi needs, and the components surge and enrolment (see docs/install.md).
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
@@ -21,7 +21,7 @@ signals:  # where values come from
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   countUnmeasurableNodes: false  # Fargate, virtual-kubelet and Windows nodes need no series
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
-  resources:  # the contended resources
+  resources:  # the measured resources
     cpu:  # use, plus pressure where use is high
       # Share of CPU time in use. Waiting for IO counts as idle.
       # rate() reads low if samples are late or lost, deriv() if a counter resets, so take the larger.
@@ -149,11 +149,11 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
 slos: []  # add your own; see docs/reference/policy.md
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
+  descheduleBelow: 0  # pods move off a node with less headroom: demand exceeds capacity
   descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
@@ -213,7 +213,7 @@ steering:  # where a replacement goes
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
+  relief: false  # no plans for overloaded nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
   price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan

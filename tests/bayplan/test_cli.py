@@ -63,6 +63,14 @@ def test_help_names_every_command() -> None:
     assert all(f"  {name} " in text and lazy.help in text for name, lazy in COMMANDS.items())
 
 
+def test_help_groups_the_commands_by_task() -> None:
+    sections = [part.splitlines() for part in CliRunner().invoke(main, ["--help"]).output.split("\n\n")]
+    tasks = {title: [row.split()[0] for row in rows] for title, *rows in sections}
+
+    assert tasks["See what there is to gain:"] == ["assess", "demo"]
+    assert tasks["Stop and undo:"] == ["pause", "resume", "give-back", "enrolment"]
+
+
 def test_version_is_that_of_the_distribution() -> None:
     result = CliRunner().invoke(main, ["--version"])
 

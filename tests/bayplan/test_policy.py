@@ -163,6 +163,19 @@ def test_presets_are_listed_and_printed_as_written() -> None:
     assert run("preset", "paper").output == preset_text("paper")
 
 
+def test_presets_are_described_on_request_and_on_a_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+    text = run("preset", "--describe").output
+    monkeypatch.setattr("click.testing._NamedTextIOWrapper.isatty", lambda _: True)
+
+    rows = [line.split(maxsplit=1) for line in text.splitlines() if not line.startswith(" ")]
+    assert tuple(dict(rows)) == preset_names()
+    assert run("preset").output == text
+    assert run("preset", "paper").output == preset_text("paper")
+    one = " ".join(run("preset", "recommended", "--describe").output.split())
+    assert one.startswith("recommended Begin here.")
+    assert one.endswith("does not pin a pod, and one label enrols a namespace.")
+
+
 def test_printed_preset_is_a_policy_file(file: Path) -> None:
     file.write_text(run("preset", "cautious").output)
 

@@ -101,12 +101,12 @@ spec:
                     additionalProperties: {type: string}
                   topUsers:
                     type: array
-                    description: The pods that use most of the hottest nodes.
+                    description: The pods that use most of the busiest nodes.
                     items:
                       type: object
                       required: [node, pod, resource]
                       properties:
-                        node: {type: string, description: The hot node.}
+                        node: {type: string, description: The overloaded node.}
                         pod: {type: string, description: "The pod, namespace/name."}
                         resource: {type: string, description: The node's most loaded resource.}
                         use: {type: number, description: "The pod's usage, in cores or bytes."}

@@ -1,4 +1,4 @@
-# Kubelet PSI and node_exporter: CPU, memory and IO, by usage and pressure.
+# Moves for load only, by the use and pressure of CPU, memory and IO. It evicts before a replacement starts.
 #
 # Needs: a Prometheus that scrapes the kubelets' /metrics/cadvisor and node_exporter on every node; kernel 4.20 with PSI
 # and cgroup v2; Kubernetes 1.34 (enables KubeletPSI by default). No other exporter, no recording rules.
@@ -19,7 +19,7 @@ signals:  # where values come from
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
-  resources:  # the contended resources
+  resources:  # the measured resources
     cpu:  # use, plus pressure where use is high
       # Share of CPU time in use. Waiting for IO counts as idle.
       # rate() reads low if samples are late or lost, deriv() if a counter resets, so take the larger.
@@ -121,11 +121,11 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
 slos: []  # add your own; see docs/reference/policy.md
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
+  descheduleBelow: 0  # pods move off a node with less headroom: demand exceeds capacity
   descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
@@ -148,7 +148,7 @@ steering:  # where a replacement goes
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
+  relief: false  # no plans for overloaded nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
   price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan

@@ -1,4 +1,4 @@
-# cAdvisor with resctrl and perf, and node_exporter: CPU, last-level cache and memory bandwidth, the paper's three.
+# For hardware with counters: measures CPU, last-level cache and memory bandwidth, as the paper does.
 #
 # Needs: cAdvisor as a DaemonSet of its own (the kubelet's has none of these) with the metric sets resctrl and sched,
 # built with libpfm and started with --perf_events_config; its series relabelled so that they carry `namespace`, `pod`,
@@ -20,7 +20,7 @@ signals:  # where values come from
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # cAdvisor's series carry node, node_exporter's instance
-  resources:  # the contended resources
+  resources:  # the measured resources
     cpu:  # running and waiting, per CPU: demand, which can exceed 1
       # Seconds per second that tasks ran or waited for a CPU, divided by the number of CPUs.
       node: >-
@@ -110,11 +110,11 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: true  # bandwidth of pods adds up
 slos: []  # add your own; see docs/reference/policy.md
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
+  descheduleBelow: 0  # pods move off a node with less headroom: demand exceeds capacity
   descheduleAfter: 3m  # thirteen evaluations in a row; grows automatically, like staleAfter
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
@@ -137,7 +137,7 @@ steering:  # where a replacement goes
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
+  relief: false  # no plans for overloaded nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
   price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan

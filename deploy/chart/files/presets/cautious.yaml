@@ -1,4 +1,4 @@
-# Cautious: kubelet-psi with higher thresholds, longer waits and low limits, for the first weeks of enforcing.
+# For the first weeks of enforcing: kubelet-psi with higher thresholds, longer waits and low limits.
 #
 # Requirements: the same as kubelet-psi.
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
@@ -18,7 +18,7 @@ signals:  # where values come from
   staleAfter: 60s  # tolerates three lost scrapes; grows automatically if scrapes are over 15 s apart
   minCoverage: 80%  # with fewer fresh nodes, no pod is evicted for contention
   nodeLabel: [node, instance, kubernetes_node]  # instance may be the node's name or address, with or without a port
-  resources:  # the contended resources
+  resources:  # the measured resources
     cpu:  # use, plus pressure where use is high
       # Share of CPU time in use. Waiting for IO counts as idle.
       # rate() reads low if samples are late or lost, deriv() if a counter resets, so take the larger.
@@ -120,11 +120,11 @@ signals:  # where values come from
       rateWindow: 1m  # range of the rates above; grows automatically, like staleAfter
       additive: false  # pressures do not add up
 slos: []  # add your own; see docs/reference/policy.md
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.05  # only nearly full nodes are refused
   descheduleBelow: -0.1  # demand must exceed capacity by 10%
   descheduleAfter: 10m  # for forty evaluations
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 20%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption
@@ -154,7 +154,7 @@ steering:  # where a replacement goes
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
+  relief: false  # no plans for overloaded nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
   price: 3  # the most disruptions that placing one more pod may cost
   maxDisruptions: 8  # moves and evictions of one plan

@@ -1,4 +1,4 @@
-# metrics-server alone: plain usage of CPU and memory, for clusters without Prometheus.
+# For clusters with only metrics-server: goes by the plain use of CPU and memory.
 #
 # It keeps no history, so run the descheduler as a Deployment (the `descheduler-deployment` overlay in deploy/), not as
 # the CronJob of the base: `bayplan policy check` warns about this, and --once never evicts. SLOs need Prometheus.
@@ -28,11 +28,11 @@ signals:  # where values come from
       rateWindow: 0s  # a gauge: a new pod is seen at once
       additive: true  # working sets of pods add up
 slos: []  # metrics-server measures no indicator
-buoyancy:  # headroom is 1 minus the score of the most contended resource
+buoyancy:  # headroom is 1 minus the score of the busiest resource
   filterBelow: 0.1  # a node with less headroom takes no new pods
-  descheduleBelow: 0  # a node with less headroom is oversubscribed: demand exceeds capacity
+  descheduleBelow: 0  # pods move off a node with less headroom: demand exceeds capacity
   descheduleAfter: 3m  # tracked in memory by the loop; a CronJob run has no history and never evicts
-  clearAbove: 0.05  # a node stays oversubscribed until its headroom is above this
+  clearAbove: 0.05  # a node counts as relieved once its headroom is above this
   includeSlack: score  # SLO breaches lower a node's score, but never get it refused
   maxRefusedNodes: 50%  # at most this share of the nodes in one scheduling request
   maxHold: 5m  # longest veto of a preemption, and longest hold if maxRefusedNodes is 100%
@@ -53,7 +53,7 @@ steering:  # where a replacement goes
 plan:  # moving several pods together
   trigger: off  # no automatic plans; try `bayplan plan solve` first
   mode: observe  # only show plans; review them, then set enforce
-  relief: false  # no plans for congested nodes whose pods have no direct destination
+  relief: false  # no plans for overloaded nodes whose pods have no direct destination
   blocking: false  # pods are placed while a plan is computed
   price: 8  # the most disruptions that placing one more pod may cost
   maxDisruptions: 20  # moves and evictions of one plan

@@ -1,4 +1,4 @@
-# The descheduler alone, with no extender and no Prometheus. It serves the pods of every scheduler.
+# The descheduler alone, without metrics: mends placement and clears stuck pods, for every scheduler.
 #
 # It moves pods whose placement is no longer allowed, restarts pods that keep crashing, and removes failed pods.
 # docs/reference/rules.md has more rules.
