@@ -107,7 +107,7 @@ def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
     yield "margin to the SLO", *(f"{one.slack:+.0%}" for one in last)
     for name, what in (
         ("minutes with pending pods", "waiting"),
-        ("minutes with an oversubscribed node", "oversubscribed"),
+        ("minutes with a node above 100% CPU", "oversubscribed"),
         ("minutes in breach of the SLO", "missed"),
     ):
         yield name, *(f"{minutes(story, what):.1f}" for story in stories)

@@ -238,10 +238,10 @@ class ApiEvictor:
             "deleteOptions": {"preconditions": {"uid": pod.uid, **preconditions}},
         }
         try:
-            answer = self._api.request("POST", f"{pod_path(pod)}/eviction", body=body, timeout=CALL_SECONDS)
+            self._api.request("POST", f"{pod_path(pod)}/eviction", body=body, timeout=CALL_SECONDS)
         except api.ApiError as error:
             return classify(error)
-        return EvictionAnswer(AnswerKind.ACCEPTED, str(answer.status))
+        return EvictionAnswer(AnswerKind.ACCEPTED)
 
 
 def last_check_for(

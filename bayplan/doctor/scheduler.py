@@ -168,7 +168,7 @@ def _entry_faults(entry: ExtenderEntry) -> Iterator[tuple[str, str]]:
         effect = "calls carry full Node objects, and kube-scheduler's own scores see every node as empty"
         yield f"nodeCacheCapable is false: {effect}", "set `nodeCacheCapable: true`"
     for verb, given, effect in (
-        ("filter", entry.filter_verb, "no node is filtered out for congestion, steering or plans"),
+        ("filter", entry.filter_verb, "no node is filtered out for overload, steering or plans"),
         ("prioritize", entry.prioritize_verb, "nodes with headroom are not preferred"),
         ("preempt", entry.preempt_verb, "pods may be preempted on nodes that the filter then rejects"),
     ):

@@ -14,6 +14,7 @@ from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
 _Json: TypeAlias = Mapping[str, Any]
 MOST_LINES: Final = 25
 _MOST_ROWS: Final = 3
+_PART_TITLES: Final = {"hot nodes": "overloaded nodes"}  # programs read the key
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
 
 
@@ -33,7 +34,7 @@ def _fitted(status: _Json) -> list[str]:
 
 
 def _lines(status: _Json, most: int, users: int) -> list[str]:
-    """Return the lines with at most `most` entries in each list, and `users` pods for each hot node."""
+    """Return the lines with at most `most` entries in each list, and `users` pods for each overloaded node."""
     sections = filter(None, _sections(status, most, users))
     return [line.rstrip() for section in sections for line in ("", *section)][1:]
 
@@ -41,14 +42,14 @@ def _lines(status: _Json, most: int, users: int) -> list[str]:
 def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     now = unix_seconds(status["at"])
     yield [*_head(status, now)]
-    yield _hot_nodes(status["load"], most, users)
+    yield _overloaded_nodes(status["load"], most, users)
     yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
     yield _held_evictions(status, most)
     yield _consolidation(status.get("consolidation"), now, most)
     yield [*_budgets(status["budgets"], now, most), *_refusals(status["refusals"], most)]
     causes: dict[str, list[str]] = {}
     for part, cause in status["missing"].items():
-        causes.setdefault(cause, []).append(part)
+        causes.setdefault(cause, []).append(_PART_TITLES.get(part, part))
     yield _section("Could not read", [(f"{', '.join(parts)}: {cause}",) for cause, parts in causes.items()], None)
 
 
@@ -93,15 +94,15 @@ def _service(one: _Json) -> str:
     return f"{one['workload']} ({one['ready']}/{one['wanted']} Ready)"
 
 
-def _hot_nodes(load: _Json | None, most: int, users: int) -> list[str]:
+def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
     if load is None:
-        return ["Hot nodes: unknown"]
+        return ["Overloaded nodes: unknown"]
     if load["source"] is None:
-        return ["Hot nodes: this policy measures no load; `bayplan assess` does"]
+        return ["Overloaded nodes: this policy measures no load; `bayplan assess` does"]
     if not load["measured"]:
-        return ["Hot nodes: unknown, because no node has fresh samples; run `bayplan doctor`"]
+        return ["Overloaded nodes: unknown, because no node has fresh samples; run `bayplan doctor`"]
     hot, limit = load["hot"], format_share(load["hotAbove"])
-    title = f"Hot nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
+    title = f"Overloaded nodes: {len(hot) or 'none'} of {load['measured']} above {limit}"
     title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
     if not hot:
         busiest = load["busiestOther"]

@@ -46,7 +46,7 @@ _TOTALS: Final = {
     "waitingPods": "pods that waited for a node",
     "pendingAtEnd": "pods pending at the end",
     "waitingPodSeconds": "pod-minutes of waiting",
-    "oversubscribedNodeSeconds": "node-minutes oversubscribed",
+    "oversubscribedNodeSeconds": "node-minutes above 100%",
     "missedObjectivePodSeconds": "pod-minutes with a missed objective",
     "kubeletEvictions": "pods evicted by the kubelet",
     "oomKills": "containers killed for lack of memory",

@@ -153,7 +153,7 @@ class HandoverKeeper:
         """Take a cycle's snapshot, and the UIDs of the pods that should leave a hot node but have no destination."""
         self._stranded = tuple(stranded)
         for pod in filter(None, map(cluster.pods.get, self._stranded)):
-            self._remember(pod, "had no destination off its hot node", cluster.now)
+            self._remember(pod, "had no destination off its overloaded node", cluster.now)
             self._nudge()
         if self._deps.watch is None:
             for node in cluster.nodes.values():

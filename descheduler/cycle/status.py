@@ -112,7 +112,7 @@ def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
     rows = [saturation.row[node] for node in contention.hot]
     window = saturation.whole[saturation.verified][:, rows, -evaluations_over(debounce, saturation.step) :]
     if not window.all(axis=(0, 2)).any():
-        yield f"no-history: {contention.hot[0]} is hot, but was not measured throughout the last {debounce:g} s"
+        yield f"no-history: {contention.hot[0]} is overloaded, but was not measured throughout the last {debounce:g} s"
 
 
 class EvictionRight:

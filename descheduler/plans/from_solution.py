@@ -166,7 +166,7 @@ class EntryReasons:
         if item.key in self.built.misplaced:
             return f"leaves {source}{where}: {self.built.misplaced[item.key]}"
         if item.must_leave:
-            return f"leaves {source}, which is congested{where}"
+            return f"leaves {source}, which is overloaded{where}"
         if target is None:
             return f"gives way on {source} to {self._names(coming)}" if coming else f"no longer fits on {source}"
         return f"makes room on {source} for {self._names(coming)}{where}" if coming else f"leaves {source}{where}"

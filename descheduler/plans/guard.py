@@ -104,7 +104,7 @@ class PlanGuard:
         if self.deps.clock.monotonic() > max(self.good_until, self.confirmed_until()):
             old = self.deps.policy().policy.signals.stale_after
             return StopReason(
-                word=STALE, reason=f"the measurements of the contended nodes are more than {old:.0f} s old"
+                word=STALE, reason=f"the measurements of the overloaded nodes are more than {old:.0f} s old"
             )
         return None
 

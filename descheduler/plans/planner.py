@@ -393,7 +393,7 @@ class Planner:
         if not request.purpose.is_enabled(policy):
             return PlanningResult(outcome=UNWANTED, detail=f"trigger {request.trigger} has been switched off")
         if request.purpose.expires and self.deps.clock.monotonic() > good_until(request, policy):
-            return PlanningResult(outcome=OUTDATED, detail="the measurements of the contended nodes are too old")
+            return PlanningResult(outcome=OUTDATED, detail="the measurements of the overloaded nodes are too old")
         return None
 
     def ready(self) -> bool:

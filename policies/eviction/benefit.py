@@ -15,7 +15,7 @@ from policies.scoring.overload import SMALL_SHARE
 from policies.scoring.resource_scores import capacity_ratio
 from policies.values.cluster import Cluster
 from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
-from policies.values.formatting import format_duration, format_number
+from policies.values.formatting import format_duration, format_share
 from policies.values.plans import RELIEF
 from policies.values.resources import MEMORY
 
@@ -24,6 +24,7 @@ _SAMPLE_EVERY: Final = 300.0  # on the clock's multiples, so that all moves shar
 _LONGEST_GAP: Final = 900.0  # that one sample may stand for
 _FEWEST_SECONDS: Final = 900.0  # of samples, before a move that removed nothing is called in vain
 _MIN_REMOVED: Final = 0.6  # node-seconds: 1% of a node for a minute
+_LEAST_SHOWN: Final = 0.001  # of a node; less would be printed as 0%
 _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
 _PLANS_FOR_LOAD: Final = frozenset({RELIEF})
 _FAILED: Final = frozenset({Landing.RETURNED, Landing.TIMED_OUT})
@@ -54,15 +55,21 @@ def is_for_load(record: EvictionRecord) -> bool:
 
 
 def describe_benefit(benefit: Benefit) -> str:
-    """Describe the overload that a move removed or added, such as `removed 4.2 node-minutes of cpu overload in 1 h`."""
+    """Describe a move's mean effect on overload, such as `cut cpu overload by 7% of a node over 1 h`."""
     if not benefit.seconds:
         return "its effect on overload was not measured"
     parts = [
-        f"{'removed' if amount > 0 else 'added'} {format_number(abs(amount) / 60)} node-minutes of {name} overload"
+        _describe_change(name, amount / benefit.seconds)
         for name, amount in sorted(benefit.removed.items())
         if abs(amount) >= _MIN_REMOVED
     ]
-    return f"{' and '.join(parts) or 'removed no overload'} in {format_duration(benefit.seconds)}"
+    span = format_duration(benefit.seconds)
+    return f"{' and '.join(parts)} over {span}" if parts else f"removed no overload in {span}"
+
+
+def _describe_change(resource: str, removed: float) -> str:
+    share = format_share(abs(removed)) if abs(removed) >= _LEAST_SHOWN else f"under {format_share(_LEAST_SHOWN)}"
+    return f"{'cut' if removed > 0 else 'raised'} {resource} overload by {share} of a node"
 
 
 def unjudged(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:

@@ -14,30 +14,30 @@ def _above_threshold(data: dict[str, Any]) -> float:
 
 
 class Buoyancy(Section):
-    """Thresholds for refusing a node and for treating it as oversubscribed. They are headroom values, up to 1."""
+    """When a node is overloaded, and when it loses pods. The thresholds are headroom: 0.1 means a load of 90%."""
 
     filter_below: Number = Field(
         default=0.1,
         le=1,
-        description="A node with less buoyancy takes no new pods (within `maxRefusedNodes`) and is not a move target. "
-        "Default 0.1, the paper's value: 10% of the contested resource is left.",
+        description="A node with less headroom is overloaded: it takes no new pods (within `maxRefusedNodes`) and no "
+        "moved ones. Default 0.1, the paper's value: 10% of its busiest resource is left.",
     )
     deschedule_below: Number = Field(
         default=0.0,
         le=1,
-        description="A node whose headroom is below this value is oversubscribed, and the heaviest users of its "
-        "contested resource may be evicted. Must not exceed `filterBelow`. Default 0, so that this happens only when "
+        description="Pods may be moved off an overloaded node once its headroom is below this value. "
+        "Must not exceed `filterBelow`. Default 0, so that this happens only when "
         "demand exceeds capacity.",
     )
     deschedule_after: Seconds = Field(
         default=180.0,
-        description="How long a node must stay oversubscribed on the same resource. Default 3m, so that short peaks "
-        "are ignored.",
+        description="How long a node must stay below `descheduleBelow` on the same resource. Default 3m, so that short "
+        "peaks are ignored.",
     )
     clear_above: Number = Field(
         default_factory=_above_threshold,
         le=1,
-        description="The headroom above which a node is no longer oversubscribed; at least `descheduleBelow`. Default "
+        description="The headroom above which a node counts as relieved; at least `descheduleBelow`. Default "
         "descheduleBelow + 0.05, to avoid flapping.",
         json_schema_extra={"x-default": "descheduleBelow + 0.05"},
     )
@@ -49,7 +49,7 @@ class Buoyancy(Section):
     max_refused_nodes: Share = Field(
         default=0.5,
         description="The share of a pod's candidate nodes (rounded down) that may be refused for low buoyancy, "
-        "worst first. Only 100% allows refusing them all. Default 50%, so that congestion never stops scheduling.",
+        "worst first. Only 100% allows refusing them all. Default 50%, so that overload never stops scheduling.",
     )
     max_hold: Seconds = Field(
         default=300.0,
@@ -70,7 +70,7 @@ class Buoyancy(Section):
             yield Remark(
                 at=("clearAbove",),
                 message=f"expected at least descheduleBelow ({self.deschedule_below:g}), got {self.clear_above:g}: "
-                "a node would count as recovered while still oversubscribed",
+                "a node would count as recovered while still overloaded",
                 about=(("clearAbove",), ("descheduleBelow",)),
             )
 
@@ -80,7 +80,7 @@ class Buoyancy(Section):
             yield Remark(
                 at=("clearAbove",),
                 message=f"{self.clear_above:g} is above filterBelow ({self.filter_below:g}): a node takes new pods "
-                "again while it still counts as oversubscribed",
+                "again while others may still be moved off it",
             )
         if self.max_refused_nodes == 1 and self.max_hold == 0:
             yield Remark(

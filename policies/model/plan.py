@@ -220,7 +220,7 @@ class ConsolidationSettings(Section):
     quiet_for: Seconds = Field(
         default=600.0,
         description="The wait after a node was opened. Only nodes that could help wait after a pod was unschedulable, "
-        "drained or stranded on a hot node, or a node was added. Default 10m.",
+        "drained or stranded on an overloaded node, or a node was added. Default 10m.",
     )
     max_nodes: Count = Field(default=2, gt=0, description="Nodes closed at once. Default 2.")
     limits: tuple[Limit, ...] = Field(
@@ -266,7 +266,7 @@ class Plan(Section):
     )
     relief: Flag = Field(
         default=False,
-        description="Whether a plan relieves a congested node when no single eviction has a destination. Needs no "
+        description="Whether a plan relieves an overloaded node when no single eviction has a destination. Needs no "
         "`trigger`. Default false.",
     )
     violations: Flag = Field(

@@ -352,9 +352,7 @@ class Policy(Section):
         if self.plan.mode == "enforce" and self.eviction.mode == "observe":
             yield Remark(at=("plan", "mode"), message="plans are only shown while eviction.mode is observe")
         if self.plan.relief and not self.signals.resources:
-            yield Remark(
-                at=("plan", "relief"), message="has no effect without signals.resources: congestion is not measured"
-            )
+            yield Remark(at=("plan", "relief"), message="has no effect without signals.resources: load is not measured")
 
 
 def needs_loop(signals: Signals) -> str:

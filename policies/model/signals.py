@@ -135,7 +135,7 @@ class Prometheus(Section):
 
 
 class ResourceSignal(Section):
-    """How one contended resource is measured. Every query is PromQL.
+    """How one resource is measured. Every query is PromQL.
 
     A raw value becomes a resource score by `R = max(0, (raw - zero) / (full - zero))`: 0 idle, 1 saturated.
     """
@@ -173,7 +173,7 @@ class ResourceSignal(Section):
     )
     pod: Query | None = Field(
         default=None,
-        description="Each pod's usage, one series per pod; it ranks the pods of an oversubscribed node. Default none: "
+        description="Each pod's usage, one series per pod; it ranks the pods of an overloaded node. Default none: "
         "no pod is evicted for this resource.",
     )
     pod_per: Literal["allocatable", "one"] = Field(
@@ -258,7 +258,7 @@ def _field_default(name: str) -> object:
 
 
 class Signals(Section):
-    """Where metrics come from, how often they are read, and the contended resources."""
+    """Where metrics come from, how often they are read, and the resources that are measured."""
 
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",

@@ -1,6 +1,6 @@
 apiVersion: bayplan.dev/v1alpha1
 kind: Scenario
-description: A pod that may not be evicted oversubscribes its node, so a neighbour has to move.
+description: A pod that may not be evicted overloads its node, so a neighbour has to move.
 duration: 10m
 nodes: {count: 4, cpu: 16}
 workloads:

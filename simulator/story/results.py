@@ -19,7 +19,7 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
     )
     yield from _waiting(alone, ours)
     yield ScenarioAssertion(
-        f"without Bayplan, {alone.last.fullest} stays oversubscribed; with Bayplan, no node does",
+        f"without Bayplan, {alone.last.fullest} stays above 100% CPU; with Bayplan, no node does",
         alone.last.oversubscribed > 0 and ours.last.oversubscribed == 0,
     )
     yield ScenarioAssertion(

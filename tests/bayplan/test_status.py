@@ -99,7 +99,7 @@ def test_a_hot_node_is_shown_with_its_top_user_and_the_refusal_of_the_real_desch
         assert "n1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in status()  # from the report
 
     assert text.startswith("State: acting")
-    assert "Hot nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text
+    assert "Overloaded nodes: 1 of 3 above 90%\nn1 cpu 120% default/web-0 uses 2 CPU, requests 0.1\n" in text
     assert "Refused in the last cycle\nready-floor 1 default/web-0: 2 Ready replicas" in text
     assert "Could not read" not in text
     assert all(query.keys() & {"fieldSelector", "labelSelector"} for path, query in api.asked if path.endswith("/pods"))
@@ -128,7 +128,7 @@ def test_moves_are_shown_with_their_progress_or_effect(api):
 
     assert "default/waits n1 -> n3 buoyancy evicted; waiting for a Ready replacement" in text
     assert "default/surges n1 buoyancy not Ready yet" in text
-    assert "default/good n1 -> n2 buoyancy helped: removed 4 node-minutes of cpu overload in 1 h" in text
+    assert "default/good n1 -> n2 buoyancy helped: cut cpu overload by 6.7% of a node over 1 h" in text
     assert "in vain: removed no overload in 1 h" in text
     assert "in vain: the replacement came back to the same node" in text
     assert (len(moves["underWay"]), moves["outcomes"]) == (2, {"in vain": 2, "helped": 1})
@@ -250,9 +250,10 @@ def test_what_a_viewer_may_not_read_is_unknown_and_not_empty(api):
 
     text = status()
 
-    assert all(f"{part}: unknown" in text for part in ("State", "Hot nodes", "Moves", "Budgets", "Refusals"))
+    assert all(f"{part}: unknown" in text for part in ("State", "Overloaded nodes", "Moves", "Budgets", "Refusals"))
     assert "moves: you may not list evictionrecords" in text
-    assert "hot nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
+    assert "overloaded nodes: no extender pod is Ready in bayplan-system, and you may not list nodes" in text
+    assert "hot nodes" in status("-ojson")["missing"]
 
 
 @pytest.mark.parametrize("left_behind", [{}, REPORT, REPORT | {"staleAt": rfc3339(NOW - 1)}])
@@ -281,7 +282,7 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
 
     text = status()
 
-    assert "Hot nodes: 99 of 199 above 90%" in text
+    assert "Overloaded nodes: 99 of 199 above 90%" in text
     assert "n1 cpu 189% default/web-0 uses 1.5 CPU" in text
     assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
     assert "rail-8 8" in text

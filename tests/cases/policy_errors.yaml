@@ -433,7 +433,7 @@
   errors:
   - "p.yaml:4: slos[0].clearAbove: expected at least evictBelow (-0.1), got -0.2: the breach would clear before it begins"
   - "p.yaml:5: buoyancy.filterBelow: expected at least descheduleBelow (-0.1), got -0.2: a node would take new pods while others are evicted from it"
-  - "p.yaml:5: buoyancy.clearAbove: expected at least descheduleBelow (-0.1), got -0.15: a node would count as recovered while still oversubscribed"
+  - "p.yaml:5: buoyancy.clearAbove: expected at least descheduleBelow (-0.1), got -0.15: a node would count as recovered while still overloaded"
 
 - name: an entry that is no objective at all
   body: |
@@ -482,7 +482,7 @@
       maxRefusedNodes: 100%
       maxHold: 0s
   warnings:
-  - "p.yaml:5: buoyancy.clearAbove: 0.2 is above filterBelow (0.1): a node takes new pods again while it still counts as oversubscribed"
+  - "p.yaml:5: buoyancy.clearAbove: 0.2 is above filterBelow (0.1): a node takes new pods again while others may still be moved off it"
   - "p.yaml:6: buoyancy.includeSlack: 'filter' has no effect without any SLO"
   - "p.yaml:8: buoyancy.maxHold: 0s means that no pod is kept pending, even though maxRefusedNodes is 100%"
 
@@ -660,7 +660,7 @@
     plan: {relief: true}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.relief: has no effect without signals.resources: congestion is not measured"
+  - "p.yaml:4: plan.relief: has no effect without signals.resources: load is not measured"
 
 - name: plans with all pods in scope
   body: |

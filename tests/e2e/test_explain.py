@@ -141,7 +141,7 @@ def test_explain_answers_through_the_api_server(placing, binaries, stack, monkey
         answer = explain("pod", pod)
         assert "Insufficient cpu" in text("pod", f"{namespace}/large")
         about_node = " ".join(text("node", hot).split())
-        assert about_node.startswith(f"node {hot}: below buoyancy.filterBelow")
+        assert about_node.startswith(f"node {hot}: overloaded")
         assert f"Summary load cpu 120% top users {pod} uses 3 CPU" in about_node
         assert text("workload", f"{namespace}/web").count("buoyancy wants it moved") == 3
     eviction, series = answer["eviction"], {one["name"].split(" of ")[0]: one["values"][-1] for one in answer["series"]}

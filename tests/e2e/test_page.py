@@ -76,7 +76,7 @@ def recording():
             runs.append(record(cluster, recorder, 12).recording())
     at = runs[0]["start"] + 60
     runs[0]["plans"] = [{"from": at, "row": describe_plan(replace(PLAN, started_at=at))}]
-    totals = [["evictions", "1", "0"], ["plans", "0", "0"], ["node-minutes oversubscribed", "1.0", "8.0"]]
+    totals = [["evictions", "1", "0"], ["plans", "0", "0"], ["node-minutes above 100%", "1.0", "8.0"]]
     summary = {"description": "One hot node.", "totals": totals, "warnings": ["ours: io is not simulated"]}
     return {"runs": runs, "notes": ["frontend is modelled"], **summary}
 

@@ -90,7 +90,7 @@ def hot(observed, monkeypatch):
 @pytest.mark.parametrize(
     ("command", "expected"),
     [
-        ("status", "Hot nodes: 1 of 3"),
+        ("status", "Overloaded nodes: 1 of 3"),
         ("status", "steering observe steering.by: a replacement gets a preferred node; enrolled now: shop"),
         ("assess", "1 node is hot now"),
         ("explain node hot", "Bayplan moves no pod here, but the scheduler may place new ones"),

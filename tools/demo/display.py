@@ -117,12 +117,12 @@ def moves(found: Iterable[RecordedMove]) -> Table:
 def ending(found: Results) -> RenderableType:
     """Return the final report: before and after, moves, decisions and checks."""
     rows = (
-        ("most contended node (score R)", *_columns(found, lambda one: f"{number(one.score)} {one.score_on}")),
+        ("busiest node (score R)", *_columns(found, lambda one: f"{number(one.score)} {one.score_on}")),
         (
             "worst SLO slack",
             *_columns(found, lambda one: f"{number(one.slack, signed=True)} {one.slack_on}"),
         ),
-        ("oversubscribed nodes", *_columns(found, lambda one: str(one.oversubscribed))),
+        ("nodes above 100%", *_columns(found, lambda one: str(one.oversubscribed))),
         ("nodes closed to new pods", *_columns(found, lambda one: str(one.closed))),
         ("pods that miss their SLO", *_columns(found, lambda one: str(one.breaching))),
     )

@@ -176,5 +176,5 @@ def checks(end: DemoFinalState) -> Iterator[ScenarioAssertion]:
         [end.closed.get(one.replacement) for one in moved] == [STEERING] * len(moved),
         ", ".join(f"{one.source}: {end.closed.get(one.replacement) or 'open'}" for one in moved),
     )
-    yield ScenarioAssertion("no node is oversubscribed", end.after.oversubscribed == 0 and end.after.score < 1)
+    yield ScenarioAssertion("no node is above 100%", end.after.oversubscribed == 0 and end.after.score < 1)
     yield ScenarioAssertion("every SLO is met", end.after.breaching == 0 and end.after.slack > 0)

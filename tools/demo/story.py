@@ -138,7 +138,7 @@ class ClusterDemoScenario:
         self._heat(
             surge,
             f"{pod} needs {surge.cores:.1f} more cores, raising demand on {node} to {surge.ratio:.0%}. "
-            f"The node is not oversubscribed, but its {FRONTEND.name} slows down",
+            f"The node stays below 100%, but its {FRONTEND.name} slows down",
         )
         self._until(lambda sight: _less(sight.slack(node), 0.0), f"the SLO to be missed on {node}")
         self._display.tell(f"the 250 ms SLO is missed on {node}; if this lasts, the slow pod will be moved")

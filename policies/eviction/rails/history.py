@@ -175,9 +175,10 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     ref = context.ref(candidate)
     why = f", and {streak} moves in a row did not help" if streak > 1 else ""
     rule = f"{context.section}.coolDown"
+    evicted = "would have been evicted" if pair[-1].state is RecordState.OBSERVED else "was recently evicted"
     return Refusal(
         COOL_DOWN,
-        f"{ref} was recently evicted from this node{why}: in cool-down for another {format_duration(left)} ({rule})",
+        f"{ref} {evicted} from this node{why}: in cool-down for another {format_duration(left)} ({rule})",
     )
 
 

@@ -173,7 +173,7 @@ def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast)
     if intent.for_load and source is None:
         yield RejectedNodes("source not fully measured", everywhere)
     if intent.yields_to_relief and source is not None and _awaits_relief(candidate.node, source, forecast):
-        yield RejectedNodes("source oversubscribed, and about to be relieved", everywhere)
+        yield RejectedNodes("source overloaded, and about to be relieved", everywhere)
     # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
     yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
     yield from gain_of(candidate).rejects(candidate, forecast)

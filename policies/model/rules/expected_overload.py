@@ -12,7 +12,7 @@ DEFAULT_PRICE: Final = 0.02
 
 
 class ExpectedOverloadRule(RuleSettings):
-    """Makes the move off an oversubscribed node that lowers [expected overload](../design/overload.md) most.
+    """Makes the move off an overloaded node that lowers [expected overload](../design/overload.md) most.
 
     It takes the place of `buoyancy` for additive resources.
     """

@@ -7,7 +7,7 @@ from policies.values.evictions import Urgency
 
 
 class SoftSloRule(RuleSettings):
-    """Moves a pod that keeps breaching one of the `slos` on a contended node."""
+    """Moves a pod that keeps breaching one of the `slos` on a node with little headroom."""
 
     needs_steering: ClassVar[bool] = True
     urgency: ClassVar[Urgency] = Urgency.LOAD

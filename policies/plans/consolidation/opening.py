@@ -112,7 +112,7 @@ def _wanting_room(cluster: Cluster, policy: Policy, stranded: Iterable[str]) -> 
         yield pod, Opening(OpenCause.POD_PENDING, f"{pod} is pending, and would fit here")
     replacements = Replacements(cluster, policy.scheduler)
     for pod in filter(None, map(cluster.pods.get, stranded)):
-        message = f"{pod} should leave the hot node {pod.node}, and would fit here"
+        message = f"{pod} should leave the overloaded node {pod.node}, and would fit here"
         yield replacements.of(pod), Opening(OpenCause.HOT_NODE, message)
 
 

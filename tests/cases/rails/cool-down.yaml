@@ -22,6 +22,6 @@
 - name: an observed eviction counts in an observing run
   observing: true
   records: [{pod: web-9, ago: 300, state: Observed}]
-  refused: recently evicted from this node
+  refused: would have been evicted from this node
 - name: an observed eviction does not count in an enforcing run
   records: [{pod: web-9, ago: 300, state: Observed}]

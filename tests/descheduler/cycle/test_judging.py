@@ -31,7 +31,7 @@ def test_the_overload_removed_is_summed_across_restarts():
     assert counted == pytest.approx(benefit["removed"]["cpu"])
     totals = site.server.find("deschedulerreports", "descheduler", OWN)["status"]["totals"]
     assert (totals["verdicts/buoyancy/Helped"], totals["overload-seconds/cpu/removed"]) == (1, round(counted))
-    assert "Helped; removed 15 node-minutes of cpu overload in 75 min" in site.events("EvictionHelped")[0][1]
+    assert "Helped; cut cpu overload by 20% of a node over 75 min" in site.events("EvictionHelped")[0][1]
 
 
 def test_a_rule_rests_after_a_move_in_vain_says_so_and_tries_again():

@@ -68,7 +68,7 @@ def settings(**eviction):
         (signals(failed={"cpu.node": "connection refused"}), "blind", "connection refused"),
         (signals(nodes={"n1": 0.2}), "blind", "coverage: only 25%"),
         (signals(remembers=15), "blind", "no-history"),
-        (hot_for_a_minute(before=None), "blind", "no-history: n1 is hot, but was not measured"),
+        (hot_for_a_minute(before=None), "blind", "no-history: n1 is overloaded, but was not measured"),
         (hot_for_a_minute(before=0.2), "acting", "eviction.mode is enforce"),
         (forbid("*/replicasets"), "blind", "replicasets could not be read"),
         (forbid("*/evictionrecords"), "blind", "evictionrecords could not be read"),

@@ -56,7 +56,7 @@ def test_ledger_record_and_lease_come_before_the_call(server: ApiServer, put_pod
         "patch evictionrecords",
     ]
     assert attempt.happened
-    assert records(server) == {"uid-web-0": ("Accepted", "201 accepted: 201")}
+    assert records(server) == {"uid-web-0": ("Accepted", "201 accepted")}
 
 
 def test_the_record_says_why_and_where_to(server: ApiServer, put_pod: PutPod) -> None:

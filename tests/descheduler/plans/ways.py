@@ -167,7 +167,7 @@ WAYS: Final = {
     ),
     "what was measured is old": Way(
         "stale-decision",
-        "measurements of the contended nodes are more than",
+        "measurements of the overloaded nodes are more than",
         lambda site, _: site.wait(61),
         EVICTION,
         site=relief,

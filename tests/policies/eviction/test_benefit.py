@@ -34,7 +34,10 @@ def test_overload_that_the_source_would_have_is_removed():
     (benefit,) = judged(move(), pods={"a": 0.3}, n1=0.8, n2=0.5)
 
     assert benefit == Benefit(verdict=Verdict.HELPED, removed={"cpu": 20.0}, seconds=100.0, at=NOW)
-    assert describe_benefit(benefit) == "removed 0.333 node-minutes of cpu overload in 100 s"
+    assert describe_benefit(benefit) == "cut cpu overload by 20% of a node over 100 s"
+    assert describe_benefit(replace(benefit, removed={"cpu": 1.0, "memory": -180.0}, seconds=3600)) == (
+        "cut cpu overload by under 0.1% of a node and raised memory overload by 5% of a node over 1 h"
+    )
 
 
 @pytest.mark.parametrize(

@@ -98,6 +98,12 @@ def test_observed_record_says_that_it_was_observed(record: EvictionRecord) -> No
     assert encode_record(record, "bayplan-system")["spec"]["mode"] == "enforce"
 
 
+def test_observed_record_awaits_no_landing(record: EvictionRecord) -> None:
+    records = (replace(record, state=state) for state in (RecordState.OBSERVED, RecordState.ACCEPTED))
+
+    assert [encode_record_status(one)["landing"] for one in records] == [None, "Pending"]
+
+
 def test_status_clears_what_is_not_known_any_more(record: EvictionRecord) -> None:
     assert encode_record_status(record)["replacement"] is None
 

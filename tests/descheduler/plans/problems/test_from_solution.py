@@ -216,7 +216,7 @@ def test_a_victim_of_a_relief_says_so_and_stays_without_a_place() -> None:
 
     moved, stays = plan_of(built, web_0="n2"), plan_of(built)
 
-    assert [entry.reason for entry in moved.entries] == ["leaves n1, which is congested, and fits on n2"]
+    assert [entry.reason for entry in moved.entries] == ["leaves n1, which is overloaded, and fits on n2"]
     assert stays.entries == ()
 
 
