@@ -28,7 +28,7 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.usage import uses
 from tests.e2e.hosting.ways import WAYS, QuickStart, Webhook
 from tests.e2e.versions import PRESSURE
-from tests.nodes.guide import Checkout, command
+from tests.nodes.guide import REMOVE, Checkout, command
 
 # Alone, because kube-scheduler keeps the shipped `httpTimeout`, and `doctor` reports a single late call.
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
@@ -101,7 +101,7 @@ def test_works_as_shipped(way, subtests):
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
     if isinstance(way, QuickStart):  # it has a loop, whose Lease outlives it
-        way.checkout.run(command("11.", "helm uninstall"))
+        way.checkout.run(command(REMOVE, "helm uninstall"))
         assert "not installed" in installation.run("status").output
 
 

@@ -20,17 +20,19 @@ from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import Checkout, command, commands
+from tests.nodes.guide import DRAIN, REMOVE, Checkout, command, commands
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-ON, OFF = "Add drains", "Turning drains off"
+OFF = "Turning drains off"
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
 SECRET = f"/api/v1/namespaces/{NAMESPACE}/secrets/bayplan-webhook-tls"
 WEBHOOKS = "app.kubernetes.io/component=webhook"
-ENFORCE = f"{command(ON, 'helm upgrade')} {command(ON, 'mode=enforce')}"
+# The page's steps in one command, and for every namespace.
+INSTALL = command(DRAIN, "helm install").replace("install", "upgrade --install") + " --set drains.enabled=true"
+ENFORCE = f"{INSTALL} --set policy.eviction.mode=enforce"
 
 
 @pytest.fixture(scope="module")
@@ -49,7 +51,7 @@ def installation(cluster, tmp_path):
 
 
 def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(installation, subtests):
-    installation.checkout.run(*commands(ON)[:-1])
+    installation.checkout.run(INSTALL, command(DRAIN, "rollout status"))
     wait_for_probe(installation, "observe")
     assert findings(installation, "error", "warning", "unchecked") == []
 
@@ -75,7 +77,7 @@ def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(instal
         assert "probably at a firewall" in found
 
     with removing_during_hold(installation):
-        installation.checkout.run(command("11.", "helm uninstall"))
+        installation.checkout.run(command(REMOVE, "helm uninstall"))
 
 
 def test_helm_turns_drains_off_during_a_hold(installation):
@@ -84,7 +86,7 @@ def test_helm_turns_drains_off_during_a_hold(installation):
     with removing_during_hold(installation):
         installation.checkout.run(f"{ENFORCE} {command(OFF, 'enabled=false')}")
 
-    installation.checkout.run(command("11.", "helm uninstall"))
+    installation.checkout.run(command(REMOVE, "helm uninstall"))
 
 
 def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
@@ -97,7 +99,7 @@ def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
         assert {pod["spec"].get("nodeName") for pod in pods} == {None}
     finally:
         kubectl("uncordon", every_node)
-        installation.checkout.run(command("11.", "helm uninstall"))
+        installation.checkout.run(command(REMOVE, "helm uninstall"))
 
 
 def test_kustomize_turns_drains_off_during_a_hold(installation):

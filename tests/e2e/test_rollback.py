@@ -26,7 +26,7 @@ INSTALL = (
     "--set policy.eviction.mode=enforce --set 'policy.scope.namespaces.include={shop}'"
 )
 # The changelog asks for the extended fence, whose pods the release cannot give back.
-UPGRADE = f"helm upgrade bayplan deploy/chart -n {NAMESPACE} --reuse-values --set image.tag=new,surge.fence=extended"
+UPGRADE = guide.command(guide.UPGRADE, "helm upgrade").replace("NEW_TAG", "new") + " --set surge.fence=extended"
 
 
 @pytest.fixture
@@ -70,7 +70,7 @@ def upgrade_during_surges(installation):
 
 def roll_back_during_a_surge(installation):
     cluster, pod = installation.cluster, pod_on(installation.cluster, TAINTED)
-    stop, give_back, roll_back = guide.commands("10.")
+    stop, give_back, roll_back = guide.commands(guide.UPGRADE)[-3:]
     before = identities(cluster, "cart")
     cluster.kubelets.slow_starts = True
     cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu:NoSchedule")
@@ -85,7 +85,7 @@ def roll_back_during_a_surge(installation):
     cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu-")
     cluster.kubelets.slow_starts = False
     last_run = installation.report()["lastRun"]
-    installation.checkout.run(roll_back.replace("REVISION", "1"))
+    installation.checkout.run(roll_back)
 
     def acts_again():
         report = installation.report()

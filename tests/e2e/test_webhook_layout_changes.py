@@ -11,14 +11,13 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.test_as_shipped import carry_out_moves, pod_on
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import Checkout, command
+from tests.nodes.guide import RELIEVE, REMOVE, Checkout, command
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-GUIDE = "Move pods for load"
-INSTALL, SWITCH = command(GUIDE, "--install"), command("Switching", "helm upgrade")
-GATES_ON, GATES_OFF = command(GUIDE, "gates=true"), command("Gates", "gates=false")
-UNINSTALL = command("11.", "helm uninstall")
+INSTALL, SWITCH = command(RELIEVE, "--install"), command("Switching", "helm upgrade")
+GATES_ON, GATES_OFF = command(RELIEVE, "gates=true"), command("Gates", "gates=false")
+UNINSTALL = command(REMOVE, "helm uninstall")
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 
 
@@ -58,7 +57,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
         cluster.deploy(SHOP, app, 1, objects.PodShape(node_selector={"pool": "none"}))
         wait_for_scheduler(app, "bayplan-scheduler")
 
-    notes = run(command(GUIDE, "kubectl label"), f"{INSTALL} {replicas(1)} --set layout=base")
+    notes = run(command(RELIEVE, "enroll=true"), f"{INSTALL} {replicas(1)} --set layout=base")
     assert "Two schedulers can give away the same room" in notes
     check_enrols("waiting")
     cluster.deploy(SHOP, "running", 1)
@@ -70,7 +69,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
     cluster.plane.kubectl("-n", SHOP, "delete", "deployment", "waiting")
     installation.wait_ready()
     before, leaving = Shop(cluster), {CPU_HOT: pod_on(cluster, CPU_HOT)}
-    run(command(GUIDE, "mode=enforce"))
+    run(command(RELIEVE, "mode=enforce"))
     carry_out_moves(installation, leaving)
     before.check_steered("encoder", gated=True)
     assert [one for one in installation.ask("doctor")[1]["findings"] if one["severity"] != "note"] == []

@@ -45,7 +45,7 @@ class GuidedInstallation:
         self.run = self.checkout.run
         self.layout = layout
         self.base = layout == "base"
-        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section("2."))[1]
+        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section("Choose a layout"))[1]
         self.scheduler = "bayplan-scheduler" if self.base else "default-scheduler"
         self.doctor = "bayplan doctor"
         if not self.base:
@@ -97,7 +97,7 @@ class GuidedInstallation:
         return self.run(*(line if self.base else line.partition(" --overrides")[0] for line in lines))
 
     def upgrade(self):
-        """Step 10, to the same images under another tag."""
+        """Upgrade to the same images under another tag."""
         if self._helm is None:
             tag = next(iter(guide.images())).rpartition(":")[2]
             self.checkout.edit("kustomization.yaml", f"newTag: {tag}", f"newTag: {NEXT_TAG}")
@@ -108,17 +108,18 @@ class GuidedInstallation:
         assert all(pod["spec"]["containers"][-1]["image"].endswith(NEXT_TAG) for pod in self.extenders())
 
     def remove(self):
-        """Step 11."""
+        """Follow the page on removing."""
         self.cluster.plane.wait_established()
-        self.run(guide.command("11.", "delete cronjob"))
+        self.run(guide.command(guide.REMOVE, "delete cronjob"))
         if self.base:
-            self.run(guide.command("11.", "enrolment stop"))
+            self.run(guide.command(guide.REMOVE, "enrolment stop"))
         if self.host_files.exists():
             self._reconfigure({})
             shutil.rmtree(self.host_files)
-        self.run(guide.command("11.", "get evictionrecords"))
-        self.run(*([guide.command("11.", "delete -k")] if self._helm is None else guide.commands("11.")))
-        self.run(guide.command("11.", "give-back"))
+        self.run(guide.command(guide.REMOVE, "get evictionrecords"))
+        steps = ("delete -k",) if self._helm is None else ("helm uninstall", "delete crd", "delete namespace")
+        self.run(*(guide.command(guide.REMOVE, words) for words in steps))
+        self.run(guide.command(guide.REMOVE, "bayplan give-back"))
 
     def _reconfigure(self, section):
         """Give kubeadm this `scheduler` section, and wait until the restarted kube-scheduler leads."""

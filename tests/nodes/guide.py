@@ -14,21 +14,35 @@ from controlplane.processes import Command
 from simulator.kube.objects import merged
 from tests.e2e.charts import HELM
 from tests.manifests import DEPLOY
+from tests.samples import samples_in
 
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
 OWN_SCHEDULER = "The cluster's own scheduler"
+JOBS = (MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) = (
+    "mend-placement",
+    "relieve-overload",
+    "drain-without-a-gap",
+    "make-room",
+    "run-fewer-nodes",
+    "upgrade",
+    "remove",
+)
 
 
 def section(heading):
-    """Return the section whose heading begins like this, such as "5.", with the registry filled in."""
+    """Return the section whose heading begins like this, such as "5.", or a job's page, with the registry filled in."""
+    if heading in JOBS:
+        return (ROOT / f"docs/jobs/{heading}.md").read_text().replace("REGISTRY", REGISTRY)
     pages = "".join((ROOT / "docs" / page).read_text() for page in ("install.md", "reference/deployment.md"))
     (found,) = [text for text in pages.split("\n## ") if text.startswith(heading)]
     return found.replace("REGISTRY", REGISTRY)
 
 
 def commands(heading):
-    """Return the commands in a section's indented blocks."""
+    """Return the commands in a section's indented blocks, or in a job's samples."""
+    if heading in JOBS:
+        return [one.command for one in samples_in(section(heading))]
     return _indented(section(heading))
 
 

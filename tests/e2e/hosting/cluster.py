@@ -191,7 +191,15 @@ def forwarded(source, target):
 
 @contextlib.contextmanager
 def hosted_cluster(binaries):
-    """Start the cluster, and keep this thread in its network meanwhile."""
+    """Start the cluster with the `NODES`."""
+    with empty_cluster(binaries, NODES) as cluster:
+        cluster.populate()
+        yield cluster
+
+
+@contextlib.contextmanager
+def empty_cluster(binaries, nodes):
+    """Start a cluster to which these nodes can be added, and keep this thread in its network meanwhile."""
     if os.geteuid():
         pytest.skip("network and mount namespaces need root")
     options = ControlPlaneOptions(
@@ -209,7 +217,7 @@ def hosted_cluster(binaries):
         controller_flags=("--controllers=*,-cronjob-controller",),
         keep=bool(os.environ.get("E2E_KEEP")),
     )
-    usage = Usage({name: f"{_SUBNET}.{11 + at}" for at, name in enumerate(NODES)}, boot=time.time() - 3 * _DAY)
+    usage = Usage({name: f"{_SUBNET}.{11 + at}" for at, name in enumerate(nodes)}, boot=time.time() - 3 * _DAY)
     hosts = f"127.0.0.1 localhost\n{_PROMETHEUS} prometheus.monitoring\n"
     with (
         bridged_network(),
@@ -218,6 +226,4 @@ def hosted_cluster(binaries):
         Kubelets(plane, usage, hosts=hosts) as kubelets,
     ):
         execute(f"ip route add 10.96.0.0/16 dev {BRIDGE}".split())
-        cluster = HostedCluster(plane, kubelets)
-        cluster.populate()
-        yield cluster
+        yield HostedCluster(plane, kubelets)

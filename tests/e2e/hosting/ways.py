@@ -1,4 +1,4 @@
-"""The documented ways to install Bayplan, with the commands taken from the README and docs/install.md.
+"""The documented ways to install Bayplan, with the commands taken from the README, docs/install.md and docs/jobs/.
 
 Only the page is switched on besides. A new layout is one more class here.
 """
@@ -12,8 +12,6 @@ from tests.nodes import guide
 
 _PAGE = " --set page.enabled=true"
 _BY_NAME = None if ENROLMENT.present else "bayplan-scheduler"
-_ALONE = "Start with the descheduler alone"
-_WEBHOOK = "Move pods for load"
 
 
 class Way:
@@ -34,7 +32,7 @@ class Way:
 
     def take_shop(self):
         """Give Bayplan the placement of the shop's pods, once its own pods are Ready."""
-        self.checkout.run(guide.command("8.", "kubectl label namespace"))
+        self.checkout.run(guide.command("6.", "kubectl label namespace"))
 
     def enforce(self):
         """Let it act in the shop."""
@@ -89,13 +87,13 @@ class DeschedulerAlone(Way):
     source = None
 
     def install(self):
-        self.checkout.run(guide.command(_ALONE, "helm upgrade"))
+        self.checkout.run(guide.command(guide.MEND, "helm install"))
 
     def take_shop(self):
         pass
 
     def enforce(self):
-        self.checkout.run(f"{guide.command(_ALONE, 'helm upgrade')} {guide.command(_ALONE, 'mode=enforce')}")
+        self.checkout.run(guide.command(guide.MEND, "mode=enforce"))
 
 
 class OwnScheduler(Way):
@@ -123,13 +121,15 @@ class Webhook(Way):
     marks = (pytest.mark.long_installation,)  # CI runs it on the oldest version
 
     def install(self):
-        self.checkout.run(guide.command(_WEBHOOK, "--install") + _PAGE, guide.command(_WEBHOOK, "rollout status"))
+        self.checkout.run(
+            guide.command(guide.RELIEVE, "--install") + _PAGE, guide.command(guide.RELIEVE, "rollout status")
+        )
 
     def take_shop(self):
-        self.checkout.run(guide.command(_WEBHOOK, "kubectl label"))
+        self.checkout.run(guide.command(guide.RELIEVE, "enroll=true"))
 
     def enforce(self):
-        self.checkout.run(guide.command(_WEBHOOK, "mode=enforce"))
+        self.checkout.run(guide.command(guide.RELIEVE, "mode=enforce"))
 
 
 class WebhookByKustomize(Webhook):

@@ -1,0 +1,41 @@
+"""Reads the `console` blocks of a page, and compares their samples with what a command printed.
+
+A sample is the whole output, except where a line says `...`. Generated names, hashes, ages and the widths of columns
+may differ. A command without a sample may print anything.
+"""
+
+import re
+from typing import NamedTuple
+
+_GENERATED = "[bcdfghjklmnpqrstvwxz2456789]"
+_VARYING = {
+    "UID": r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b",
+    "-POD": rf"-{_GENERATED}{{6,10}}-{_GENERATED}{{5}}\b",
+    "HASH": r"\b[0-9a-f]{12,16}\b",
+    "AGE": r"\b(\d+m)?\d+[sm]\b",
+}
+
+
+class Sample(NamedTuple):
+    """A command, and the lines that the page shows below it."""
+
+    command: str
+    shown: list[str]
+
+    def matches(self, printed):
+        """Return whether the page shows this output."""
+        lines = (r"(?:.*\n)*" if line == "..." else re.escape(f"{line}\n") for line in _masked(self.shown or ["..."]))
+        return bool(re.fullmatch("".join(lines), "".join(f"{line}\n" for line in _masked(printed.splitlines()))))
+
+
+def samples_in(text):
+    """Return the commands of a page or section, in order."""
+    blocks = re.sub(r"\\\n *", "", "".join(re.findall(r"(?s)```console\n(.*?)```", text)))
+    return [Sample(command, shown) for command, *shown in map(str.splitlines, re.split(r"(?m)^\$ ", blocks)[1:])]
+
+
+def _masked(lines):
+    text = "\n".join(lines)
+    for name, pattern in _VARYING.items():
+        text = re.sub(pattern, name, text)
+    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]
