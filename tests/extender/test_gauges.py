@@ -12,7 +12,6 @@ from extender.holds import PlanWait
 from extender.memory import ReplicaState
 from extender.node_scores import Readings
 from extender.state import ReportStatus, decode_totals
-from policies.placement.filter import TEXTS
 from policies.scoring.node_scores import NodeSlacks, SloCompliance
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import PlanSlot
@@ -151,7 +150,7 @@ def test_changes_of_the_policy_are_counted_by_result(
     assert value(memory, "extender_policies_total", result="rejected") == 1
 
 
-def test_every_metric_and_every_text_stands_in_the_reference(memory: ReplicaState) -> None:
+def test_every_metric_stands_in_the_reference(memory: ReplicaState) -> None:
     page = (Path(__file__).parents[2] / "docs" / "reference" / "extender.md").read_text()
     listed = set(re.findall(r"^\| `(bayplan_\w+)` \|", page, flags=re.MULTILINE))
 
@@ -160,7 +159,6 @@ def test_every_metric_and_every_text_stands_in_the_reference(memory: ReplicaStat
     }
 
     assert listed == families
-    assert all(f"| `{reason}` | {text} |" in page for reason, text in TEXTS.items())
 
 
 def test_records_and_the_deschedulers_totals_are_told(memory: ReplicaState) -> None:

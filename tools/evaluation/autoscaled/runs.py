@@ -114,7 +114,7 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     seeds = {one.run.seed for one in results[_WEBHOOK.name].whole()}
     steered = ResultSet([one for one in every if one.run.seed in seeds])
     varied = ResultSet([one for one in every if one.run.seed == _VARIED_SEED]).where(cluster=_VARIED_CLUSTER)
-    head = ["", "", "node-hours", "% of `MostAllocated`", "hot pod time, %", "no Ready replica, s", "moves"]
+    head = ["", "", "node-hours", "% of `MostAllocated`", "overloaded time, %", "no Ready replica, s", "moves"]
     head += ["nodes removed (bought again)", "Pending, pod-minutes"]
     settings = _rows(varied, ["alone", "consolidation", *_SETTINGS])
     return {

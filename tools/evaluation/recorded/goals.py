@@ -20,7 +20,7 @@ from simulator.estimate.outcome import estimate
 from simulator.estimate.overload import OverloadStrategy
 
 _JUDGED: Final = ("50 nodes", "20 nodes", "peak 88%", "mean 70%")
-# The most that hot pod time, excess and moves may be, as ratios. Other kinds of cluster have a goal for the first.
+# The most that overloaded time, excess and moves may be, as ratios. Other kinds of cluster have a goal for the first.
 _GOALS: Final = {"google": (1.0, 1.0, 0.5), "bitbrains": (1.0, 0.65, 0.5), "planetlab": (0.8, 0.7, 0.5)}
 _OTHER_GOALS: Final = (1.0, np.inf, np.inf)
 
@@ -41,7 +41,15 @@ def main(
     """
     models = {text: _parse_model(text) for text in settings or ("",)}
     known = json.loads(cache.read_text(encoding="utf-8")) if cache and cache.exists() else {}
-    head = ["cluster", "trace", "variant", "hot pod time", "excess", "moves", "% hot / % excess / moves per 100 pods"]
+    head = [
+        "cluster",
+        "trace",
+        "variant",
+        "overloaded time",
+        "excess",
+        "moves",
+        "% hot / % excess / moves per 100 pods",
+    ]
     click.echo(pages.table(head, []), nl=False)
     for kind in kinds:
         for trace in traces:

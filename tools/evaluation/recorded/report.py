@@ -10,53 +10,48 @@ from matplotlib.ticker import LogLocator
 from evaluation import pages
 from evaluation.experiments import ResultSet
 from evaluation.recorded import tables
-from evaluation.recorded.runs import EXPERIMENTS, MAIN
+from evaluation.recorded.runs import DAYS, EXPERIMENTS, MAIN
 from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, CURVE, PEERS, RECOMMENDED, STOCK
-from evaluation.recorded.tables import TOOLS, best_setting, mean, rounded
+from evaluation.recorded.tables import TOOLS, mean, rounded
 from evaluation.recorded.traces import TRACES
 
 _BLUE, _GREY = "#0072b2", "#999999"
 _STYLES: Final = (("#e69f00", "s"), ("#009e73", "^"), ("#cc79a7", "D"))  # colour-blind safe
 _HOT: Final = "% of pod time on nodes above 90% CPU"
 _MOVES: Final = "moves per 100 pods and day"
+_BARS: Final = {STOCK: "kube-scheduler alone", **{name: f"Bayplan, {name}" for name in (BASELINE, RECOMMENDED)}}
 
 
 def draw(results: pages.ResultsByName, folder: Path) -> None:
-    """Write the plots, once stock and `recommended` have run on every trace."""
-    main = tables.results_of(results, "recorded-model").where(cluster=MAIN, hours=0)
-    if not all(main.where(trace=trace, strategy=name) for trace in TRACES for name in (STOCK, RECOMMENDED)):
-        return
+    """Write each plot, once stock and both presets have run on every trace."""
+    services = tables.results_of(results, "recorded-services").where(cluster=MAIN)
+    model = tables.results_of(results, "recorded-model").where(cluster=MAIN, hours=0)
     with mpl.rc_context({"svg.hashsalt": "bayplan", "svg.fonttype": "none", "font.size": 9}):
-        for name, figure in {"recorded": headline(main), "recorded-curve": curve(main)}.items():
-            figure.savefig(folder / f"{name}.svg", metadata={"Date": None, "Creator": None})
+        for name, plot, runs in (("recorded", headline, services), ("recorded-curve", curve, model)):
+            if all(runs.where(trace=trace, strategy=strategy) for trace in TRACES for strategy in _BARS):
+                plot(runs).savefig(folder / f"{name}.svg", metadata={"Date": None, "Creator": None})
 
 
 def headline(results: ResultSet) -> Figure:
-    """Plot hot pod time as a bar for each tool, with its moves beside it."""
-    figure = Figure(figsize=(9, 2.1), layout="constrained")
-    labels = {STOCK: "kube-scheduler alone", **{tool: tool for tool in TOOLS}, RECOMMENDED: "Bayplan"}
+    """Plot the shipped services' overloaded time as a bar for each preset."""
+    figure = Figure(figsize=(9, 1.6), layout="constrained")
     panels = figure.subplots(1, len(TRACES), sharey=True, sharex=True, squeeze=False)[0]
     for axes, (trace, title) in zip(panels, TRACES.items(), strict=True):
         runs = results.where(trace=trace)
-        names = [best_setting(runs, name) for name in labels]
-        hot, moves = ([mean(runs, name, what) for name in names] for what in ("hot_pod_time", "moves"))
-        bars = axes.barh([*labels.values()], hot, color=[_BLUE if name == RECOMMENDED else _GREY for name in names])
-        texts = [
-            f"{rounded(share)}%" + (f", {rounded(count)} moves" if count else "")
-            for share, count in zip(hot, moves, strict=True)
-        ]
-        axes.bar_label(bars, texts, padding=3)
+        shares = [mean(runs, name, "hot_pod_time") for name in _BARS]
+        bars = axes.barh([*_BARS.values()], shares, color=[_BLUE if name == RECOMMENDED else _GREY for name in _BARS])
+        axes.bar_label(bars, [f"{rounded(share)}%" for share in shares], padding=3)
         axes.set(title=title, xticks=[])
         axes.margins(x=0.25)
         axes.tick_params(left=False)
         axes.spines[["top", "right", "bottom"]].set_visible(False)
     panels[0].invert_yaxis()
-    figure.supxlabel(f"{_HOT}, and {_MOVES}. Less is better.", fontsize=9)
+    figure.supxlabel(f"{_HOT}, in the busiest {dict(DAYS)[MAIN]} hours on {MAIN}. Less is better.", fontsize=9)
     return figure
 
 
 def curve(results: ResultSet) -> Figure:
-    """Plot hot pod time and excess against moves, for every setting of every tool."""
+    """Plot overloaded time and excess against moves, for every setting of every tool."""
     figure = Figure(figsize=(9, 5), layout="constrained")
     series = [
         ("stock", [STOCK], _GREY, "o"),
@@ -67,7 +62,7 @@ def curve(results: ResultSet) -> Figure:
     ]
     grid = figure.subplots(2, len(TRACES), sharex=True, squeeze=False)
     for panels, (what, label) in zip(
-        grid, {"hot_pod_time": "hot pod time, %", "excess": "excess, %"}.items(), strict=True
+        grid, {"hot_pod_time": "overloaded time, %", "excess": "excess, %"}.items(), strict=True
     ):
         for axes, (trace, title) in zip(panels, TRACES.items(), strict=True):
             runs = results.where(trace=trace)

@@ -25,7 +25,7 @@ def preset(name: str) -> Policy:
     return load_preset(name).policy
 
 
-# The settings with the least hot pod time on some trace, of 22 that were tried on another seed.
+# The settings with the least overloaded time on some trace, of 22 that were tried on another seed.
 PEERS: Final[Mapping[str, Callable[[], Strategy]]] = {
     "LowNodeUtilization 70/85": partial(peers.LowNodeUtilization, low=0.7, high=0.85, taints=True),
     "LowNodeUtilization 70/90": partial(peers.LowNodeUtilization, low=0.7, high=0.9, taints=True),

@@ -11,7 +11,7 @@ from evaluation.recorded.runs import DAYS, EXPERIMENTS, MAIN, OTHER_KINDS, WEBHO
 from evaluation.recorded.strategies import BASELINE, CLAIRVOYANT, PEERS, RECOMMENDED, STOCK
 from evaluation.recorded.traces import TRACES
 
-FIGURES: Final = {"hot_pod_time": "hot pod time", "excess": "excess", "moves": "moves"}
+FIGURES: Final = {"hot_pod_time": "overloaded time", "excess": "excess", "moves": "moves"}
 TOOLS: Final = tuple(dict.fromkeys(name.split()[0] for name in PEERS))
 
 
@@ -31,7 +31,7 @@ def mean(results: ResultSet, strategy: str, figure: str) -> float:
 
 
 def best_setting(results: ResultSet, name: str) -> str:
-    """Return the setting of another tool that had the least hot pod time. Any other name is returned as it is."""
+    """Return the setting of another tool that had the least overloaded time. Any other name is returned as it is."""
     settings = [peer for peer in PEERS if peer.split()[0] == name and results.where(strategy=peer)] or [name]
     return min(settings, key=lambda peer: mean(results, peer, "hot_pod_time"))
 
@@ -54,9 +54,6 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         "recorded-ratios": pages.table(["cluster", "ratio of", "to", *titles], _ratios(model.where(hours=0))),
         "recorded-days": pages.table(["cluster", "", *titles], _days(model, services)),
         "recorded-steering": pages.table(["steered by", *titles], _steering(results["recorded-steering-rule"])),
-        "recorded-stock": _means(main, STOCK, "hot_pod_time"),
-        "recorded-hot": _means(main, RECOMMENDED, "hot_pod_time"),
-        "recorded-moves": _means(main, RECOMMENDED, "moves"),
         "recorded-landed": " and ".join(_landed(services)),
         "recorded-missing": f" {missing} runs have not been made yet, and their rows are left out." if missing else "",
     }
@@ -64,11 +61,6 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
 
 def _label(name: str) -> str:
     return f"`{name}`" if name in {BASELINE, RECOMMENDED} else name
-
-
-def _means(results: ResultSet, strategy: str, figure: str) -> str:
-    texts = [rounded(mean(results.where(trace=trace), strategy, figure)) for trace in TRACES]
-    return f"{', '.join(texts[:-1])} and {texts[-1]}"
 
 
 def _rows(results: ResultSet, names: Iterable[str], *, prefix: str = "") -> list[list[str]]:
@@ -107,7 +99,7 @@ def _days(model: ResultSet, services: ResultSet) -> Iterator[list[str]]:
 
 
 def _steering(results: ResultSet) -> Iterator[list[str]]:
-    """Yield the figures of each layout, and how much of the extender's reduction in hot pod time the webhook keeps."""
+    """Yield the figures of each layout, and how much of the extender's gain the webhook keeps."""
     labels = {STOCK: "no Bayplan", RECOMMENDED: "the extender", WEBHOOK: "the webhook"}
     yield from ([label, *_cells(results, name)] for name, label in labels.items())
     hot = ([mean(results.where(trace=trace), name, "hot_pod_time") for name in labels] for trace in TRACES)
