@@ -67,7 +67,7 @@ def test_readme_reaches_every_guide_and_reference() -> None:
 
     reached = {(index.parent / target).resolve() for target in links(index)}
 
-    expected = {*ROOT.glob("docs/*.md"), *ROOT.glob("docs/reference/*.md"), *ROOT.glob("docs/design/*.md")}
+    expected = {page for folder in ("", "jobs/", "reference/", "design/") for page in ROOT.glob(f"docs/{folder}*.md")}
     assert expected - reached == {ROOT / "docs" / "README.md"}
 
 

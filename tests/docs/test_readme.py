@@ -8,6 +8,7 @@ import yaml
 
 from controlplane.autoscaler import software
 from descheduler.reporting import decisions
+from policies.model.presets import preset_names
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text()
@@ -79,39 +80,39 @@ def test_quick_start_enforces_only_in_the_namespace_that_it_labels():
     assert f"--set 'policy.scope.namespaces.include={{{labelled}}}'" in enforcing
 
 
-# By link text: a pattern for the linked page, whose groups are the headline's figures in order.
+_THREE_CELLS = r"\| (\S+) [^|]*" * 3
+# By link text: patterns for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
-    "Deployments that may move": r"drawn (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) .*\n"
-    r".*others (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) ",
-    "Filter call": r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
-    "Pods bound per second": r"Bayplan ÷ Go echo \| (\S+) (?s:.*)Bayplan ÷ no extender \| (\S+) ",
-    "Extender memory": r"extender memory \| (\d+) MiB(?s:.*)watches (\S+) nodes and (\S+) pods",
-    "Descheduler cycle": r"descheduler cycle \| (\S+) s.*\n.*? \| (\d+) MiB"
-    r"(?=(?s:.*)server with (\S+) nodes and (\S+) )"
-    r"(?s:.*)descheduler cycle, \S+ nodes \| (\S+) s(?s:.*)peak, (?=\S+ nodes \| (\d+) MiB)(\S+) ",
-    "Beside kubernetes-sigs/descheduler": r".*÷ peer \| .*? = (\S+) .*\n" * 3
-    + r"(?s:.*)hard constraints, single run.*? = (\S+) ",
-    "Plans": r"\| (1,000) nodes \| (\d+) s, price \d+ \| \d+ \| (\d+) of (\d+) \| (\S+) to (\S+) \| (\S+) s",
-    "Beside the real Karpenter": r"(?s)starts with (\d+) nodes.*nodes at the end \| (\d+), (\d+) .*\| evictions \| "
-    r"(\d+), (\d+) .*workloads \| (\d+), (\d+) \| 0 \| 0 .*cost is (\d+) to (\d+)% lower.* at (\d+)% and (\d+)%",
+    "Overload": [rf"\| (50) nodes, 2 h \| stock {_THREE_CELLS}.*\n.*\n\|  \| `recommended` {_THREE_CELLS}"],
+    "Slow requests": [
+        r"\| stock \| 4 \| (\S+) ",
+        r"\| Bayplan \| 4 \| (\S+) .* (\d+) \| \S+ \|\n",
+        r"by use \| 4 .* (\d+) \| \S+ \|\n",
+    ],
+    "Drains": [r"replaces (\d+) nodes", r"can surge \| (\S+) s \| \*\*(\d+) s"],
+    "Fewer nodes": [r"\|  \| Bayplan \| (\d+) (?s:.*?)" * 3, r"\| autoscaler alone \| (\d+) (?s:.*?)" * 3],
+    "Deployments that may move": [
+        *(rf"{row} (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) " for row in ("drawn", "others")),
+        *(rf"{row} \| \d+ \| (\d+) " for row in ("drawn", "others")),
+    ],
+    "The extender's cost": [
+        r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
+        r"extender memory \| (\d+) MiB",
+        r"Bayplan ÷ no extender \| (\S+) ",
+    ],
+    "The descheduler's cost": [r"descheduler cycle, (\S+) nodes \| (\S+) s", r"peak, \S+ nodes \| (\d+) MiB"],
 }
 
 
 @pytest.mark.parametrize("item", section("Headline figures").split("\n* ")[1:], ids=lambda item: item[1:].split("]")[0])
-def test_headline_figures_are_those_of_their_page(item):
+def test_headline_names_a_preset_and_has_the_figures_of_its_page(item):
     name, page, text = re.fullmatch(r"\[(.+?)\]\(([^#)]+)[^)]*\)(.*)", item, flags=re.DOTALL).groups()
 
-    found = re.search(HEADLINES[name], (ROOT / page).read_text())
+    found = [re.search(pattern, (ROOT / page).read_text()) for pattern in HEADLINES[name]]
 
-    assert found, f"{page} does not support this headline"
-    assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == [*found.groups()]
-
-
-def test_the_gain_on_recorded_load_is_that_of_the_evaluation():
-    page = (ROOT / "docs" / "evaluation.md").read_text()
-    before, after = (re.search(f"<!-- recorded-{name} -->(.+?)<!--", page)[1] for name in ("stock", "hot"))
-
-    assert f"from {before}% to {after}%" in " ".join(README.split())
+    assert all(found), f"{page} does not support this headline"
+    assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == [figure for one in found for figure in one.groups()]
+    assert any(f"`{preset}`" in text for preset in preset_names())
 
 
 def test_readme_is_short():
