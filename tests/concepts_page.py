@@ -3,7 +3,8 @@
 import re
 from pathlib import Path
 
-PAGE = (Path(__file__).parents[1] / "docs" / "concepts.md").read_text()
+_TEXT = (Path(__file__).parents[1] / "docs" / "concepts.md").read_text()
+PAGE = re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", _TEXT)  # without the links' targets
 
 
 def table(heading):
