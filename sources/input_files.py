@@ -2,22 +2,27 @@
 
 import gzip
 import zlib
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import IO, Any, Final
 
 import yaml
+from yaml.reader import ReaderError
 
 from sources.text_files import as_utf8
+from sources.yaml_values import build_documents
 
 LARGEST_DATA: Final = 2**30  # bytes of a snapshot, a recording or the like
 LARGEST_SETTINGS: Final = 2**24  # bytes of a file that people edit
 DEEPEST: Final = 100
 _MOST_ALIASED: Final = 100_000  # values that aliases may add to a file
+_MOST_VALUES: Final = 20_000_000  # keys included; bounds the memory for YAML that is denser than kubectl's
+_TOO_MANY: Final = f"the YAML exceeds the limit of {_MOST_VALUES:,} keys and values; save it as JSON"
 _CHUNK: Final = 2**20
 _GZIP: Final = b"\x1f\x8b"
 _ARCHIVES: Final = {b"\x28\xb5\x2f\xfd": "zstd", b"PK\x03\x04": "zip", b"\xfd7zXZ": "xz", b"BZh91AY": "bzip2"}
-_PARSER: Final = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
+_PARSER: Final = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # LibYAML is ten times faster, but optional
+_UNFINISHED: Final = ("while scanning a simple key", "while scanning a quoted scalar")
 
 
 class InputError(ValueError):
@@ -41,6 +46,8 @@ def read_input(path: Path, *, limit: int = LARGEST_DATA) -> bytes:
             return as_utf8(_read_up_to(gzip.GzipFile(fileobj=file) if beginning.startswith(_GZIP) else file, limit))
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise InputError(f"the gzip file is damaged or incomplete: {error}") from error
+    except MemoryError:
+        raise InputError("there is not enough memory to read it") from None
     except OSError as error:
         raise InputError(f"cannot be read: {error.strerror or error}") from error
 
@@ -60,34 +67,39 @@ def _too_large(limit: int) -> InputError:
     return InputError(f"the file exceeds the limit of {limit / 2**20:g} MiB")
 
 
-class _Loader(_PARSER):  # type: ignore[misc, valid-type]  # LibYAML's parser is ten times faster, but optional
-    """Reads YAML as Kubernetes' programs do: dates stay strings."""
+def line_at(content: bytes, offset: int) -> int:
+    """Return the number of the line that holds a byte."""
+    return content.count(b"\n", 0, offset) + 1
 
 
-for _tag in ("timestamp", "value"):  # `value` is a bare `=`
-    _Loader.add_constructor(f"tag:yaml.org,2002:{_tag}", yaml.SafeLoader.construct_yaml_str)
-
-
-def parse_foreign_yaml(content: str | bytes) -> list[Any]:
+def parse_foreign_yaml(content: str | bytes, *, appended: bool = False, repeated: list[str] | None = None) -> list[Any]:
     """Return the non-empty documents in YAML that was written for another program, which may use aliases.
 
+    With `appended`, documents may follow each other without `---`, if they begin with the same key.
+    `repeated` gets each key that a mapping has twice.
+
     Raises:
-        InputError: it is not YAML, is nested too deeply, or grows too much by its aliases.
+        InputError: it is not YAML, is nested too deeply, or has too many values.
     """
+    encoded = content.encode(errors="replace") if isinstance(content, str) else content
     try:
-        _check_size(yaml.parse(content, _Loader))
-        return [document for document in yaml.load_all(content, _Loader) if document is not None]
+        events = _within_limits(iter(_PARSER(encoded).get_event, None))
+        return [
+            document
+            for document in build_documents(events, appended=appended, repeated=repeated)
+            if document is not None
+        ]
     except yaml.MarkedYAMLError as error:
-        line = f"line {error.problem_mark.line + 1}: " if error.problem_mark else ""
+        # A key without its colon, or a string without its end, is noticed only on a later line.
+        mark = error.context_mark if error.context in _UNFINISHED else error.problem_mark
+        line = f"line {mark.line + 1}: " if mark else ""
         raise InputError(f"{line}invalid YAML: {', '.join(filter(None, (error.context, error.problem)))}") from error
-    except InputError:
-        raise
-    except (yaml.YAMLError, ValueError, LookupError) as error:  # a bad byte, or a value that does not fit its tag
-        raise InputError(f"invalid YAML: {' '.join(str(error).split())}") from error
+    except ReaderError as error:
+        raise InputError(f"line {line_at(encoded, error.position)}: invalid YAML: {error.reason}") from error
 
 
-def _check_size(events: Iterable[yaml.Event]) -> None:
-    """Count values and levels as they would be with every alias written out, without building anything."""
+def _within_limits(events: Iterable[yaml.Event]) -> Iterator[yaml.Event]:
+    """Pass events on, counting values and levels as they would be with every alias written out."""
     total = aliased = 0
     anchors: dict[str | None, tuple[int, int]] = {}  # values and levels of each anchored value
     parents: list[tuple[str | None, int, int]] = []  # of each open collection: its anchor, and both counts before it
@@ -111,7 +123,8 @@ def _check_size(events: Iterable[yaml.Event]) -> None:
                 problem = f"the alias *{event.anchor} refers to itself"
             elif aliased > _MOST_ALIASED:
                 problem = f"aliases expand to more than {_MOST_ALIASED:,} values"
-        if deepest > DEEPEST:
-            problem = f"nested deeper than {DEEPEST} levels"
+        if deepest > DEEPEST or total > _MOST_VALUES:
+            problem = f"nested deeper than {DEEPEST} levels" if deepest > DEEPEST else _TOO_MANY
         if problem is not None:
             raise InputError(f"line {event.start_mark.line + 1 if event.start_mark else 1}: {problem}")
+        yield event
