@@ -73,8 +73,10 @@ def read_evictor(args: Settings) -> Evictor:
     scope |= _priority(args, is_void=_CRITICAL in chosen) | args.carry_over("minReplicas", int) | _min_age(args)
     if _NO_PDB in chosen:
         scope["onlyWithPdb"] = True
-    claims = protections.section("config").section(_CLAIMS)
-    classes = [name for one in claims.sections("protectedStorageClasses") if (name := one.get("name", str))]
+    config = protections.section("config")
+    claims = config.section(_CLAIMS)
+    entries = claims.sections("protectedStorageClasses")
+    classes = [name for one in entries if (name := one.get("name", str))]
     if classes and _CLAIMS in chosen:
         claims.note(Outcome.SAME, "protectedStorageClasses", "eviction.protectedStorageClasses")
     elif classes:
@@ -88,7 +90,7 @@ def read_evictor(args: Settings) -> Evictor:
         is_preference_mandatory=_is_mandatory(args),
     )
     args.skip("apiVersion", "kind")
-    for one in (args, protections, claims):
+    for one in (args, protections, config, claims, *entries):
         one.refuse_unknown()
     return evictor
 
@@ -121,6 +123,8 @@ def _priority(args: Settings, *, is_void: bool) -> Raw:
     threshold.refuse_unknown()
     if value is None and not name:
         return {}
+    if value is not None and name:
+        args.note(Outcome.NEVER_RAN, key, f"it rejects a name beside a value; only the value {value} is imported")
     if is_void:
         args.note(Outcome.NEVER_RAN, key, "it is void once system-critical pods may be evicted; here it applies")
     else:

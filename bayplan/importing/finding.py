@@ -3,7 +3,7 @@
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from bayplan.importing.settings import CannotImportError, Raw
@@ -17,6 +17,9 @@ _CHART_KEYS: Final = frozenset(
 _WORKLOADS: Final = ("CronJob", "Deployment", "Job")
 _OTHER_VALUES: Final = (("valuesFrom",), ("source", "helm", "valueFiles"), ("source", "helm", "parameters"), ("set",))
 _FIRST_WITHOUT_V1ALPHA1: Final = (0, 31)
+_MESSAGES: Final = re.compile(r"(?m)^(?:(?:USER-SUPPLIED|COMPUTED) VALUES:|Warning: |WARNING: |[IWE]\d{4} \d\d:).*")
+# A ConfigMap's value in the output of `kubectl describe`.
+_DESCRIBED: Final = re.compile(r"(?ms)^----\r?$(.*?)(?=^BinaryData\r?$|^Events:|^[\w.-]+:\r?\n----\r?$|\Z)")
 _UTILIZATION: Final = {
     "thresholds": {"cpu": 20, "memory": 20, "pods": 20},
     "targetThresholds": {"cpu": 50, "memory": 50, "pods": 50},
@@ -74,25 +77,40 @@ def find_policies(text: str) -> list[FoundPolicy]:
     Raises:
         CannotImportError: the text cannot be parsed, or has no policy.
     """
+    text = _MESSAGES.sub("", text)
+    if text.strip() == "null":  # what Helm prints for a release without values
+        return [_from_values(_Place({}, (), {}))]
+    repeated: list[str] = []
     try:
-        places = [place for document in _parse(text) for place in _mappings(document, (), {})]
+        documents = [document for part in _undescribed(text) for document in _parse(part, repeated)]
+        places = [*_mappings(documents, (), {}, repeated)]
     except RecursionError:
         raise CannotImportError("the file is nested too deeply") from None
     found = [one for place in places if (one := _explicit(place, places)) is not None]
     found = found or [_from_values(place) for place in places if _uses_chart_defaults(place)][:1]
     if not found:
         raise CannotImportError(_why_none(places))
+    twice = tuple(f"the key {key} is given twice, and only its last value counts" for key in dict.fromkeys(repeated))
+    found = [replace(one, caveats=one.caveats + twice) for one in found]
     return [one for index, one in enumerate(found) if all(one.policy != other.policy for other in found[:index])]
 
 
-def _parse(text: str) -> list[Any]:
-    """Parse as Kubernetes and Helm do: YAML 1.1, with aliases."""
+def _undescribed(text: str) -> list[str]:
+    """Return the policies in the output of `kubectl describe`, each on its own lines; or else the text itself."""
+    if not re.match(r"\s*Name: +\S+\s+Namespace:", text):
+        return [text]
+    values = (one for one in _DESCRIBED.finditer(text) if _names_policy(one[1]))
+    return ["\n" * text.count("\n", 0, one.start()) + one[1] for one in values]
+
+
+def _parse(text: str, repeated: list[str]) -> list[Any]:
+    """Parse as Kubernetes and Helm do: YAML 1.1, with aliases. `repeated` gets the keys that are given twice."""
     try:
         return [json.loads(text)]  # may be indented with tabs, which YAML forbids
     except ValueError:
         pass
     try:
-        return parse_foreign_yaml(text)
+        return parse_foreign_yaml(text, repeated=repeated)
     except InputError as error:
         raise CannotImportError(f"{error}{'; render templates first' * ('{{' in text)}") from None
 
@@ -110,7 +128,7 @@ class _Place:
         return ", ".join(filter(None, (name, ".".join(self.path))))
 
 
-def _mappings(value: object, path: tuple[str, ...], holder: Raw) -> Iterator[_Place]:
+def _mappings(value: object, path: tuple[str, ...], holder: Raw, repeated: list[str]) -> Iterator[_Place]:
     """Yield every mapping, also those in strings that hold YAML."""
     if isinstance(value, dict):
         if "apiVersion" in value and "metadata" in value:
@@ -118,21 +136,29 @@ def _mappings(value: object, path: tuple[str, ...], holder: Raw) -> Iterator[_Pl
         yield _Place(value, path, holder)
         for key, inner in value.items():
             if key not in {"metadata", "status", _VALUES_KEY}:  # the first two may hold earlier versions
-                yield from _mappings(inner, (*path, str(key)), holder)
+                yield from _mappings(inner, (*path, str(key)), holder, repeated)
     elif isinstance(value, list):
         for inner in value:
-            yield from _mappings(inner, path, holder)
-    elif isinstance(value, str) and path and _holds_yaml(value, key=path[-1]):
-        try:
-            documents = _parse(value)
-        except CannotImportError as error:
+            yield from _mappings(inner, path, holder, repeated)
+    elif isinstance(value, str) and path:
+        yield from _mappings(_embedded(value, path, holder, repeated), path, holder, repeated)
+
+
+def _embedded(text: str, path: tuple[str, ...], holder: Raw, repeated: list[str]) -> list[Raw]:
+    """Parse a string that holds a policy or Helm values. Another program's values need not be valid."""
+    if not (_names_policy(text) or (path[-1] in {"values", "valuesContent"} and "\n" in text)):
+        return []
+    is_ours = _names_policy(text) or _chart_version(holder) is not None
+    try:
+        return [one for one in _parse(text, repeated if is_ours else []) if isinstance(one, dict)]
+    except CannotImportError as error:
+        if is_ours:
             raise CannotImportError(f"in {'.'.join(path)}: {error}") from None
-        yield from _mappings([one for one in documents if isinstance(one, dict)], path, holder)
+        return []
 
 
-def _holds_yaml(text: str, *, key: str) -> bool:
-    has_policy = re.search(rf"""kind["']?:\s*["']?{_KIND}\b|(^|[\s"{{]){_VALUES_KEY}"?:""", text)
-    return bool(has_policy) or (key in {"values", "valuesContent"} and "\n" in text)
+def _names_policy(text: str) -> bool:
+    return re.search(rf"""kind["']?:\s*["']?{_KIND}\b|(^|[\s"{{]){_VALUES_KEY}"?:""", text) is not None
 
 
 def _at(value: object, *path: str) -> Any:  # noqa: ANN401  # any YAML value
@@ -183,7 +209,7 @@ def _uses_chart_defaults(place: _Place) -> bool:
 
 
 def _has_values(release: Raw) -> bool:
-    return any(_uses_chart_defaults(one) for one in _mappings(release["spec"], ("spec",), release))
+    return any(_uses_chart_defaults(one) for one in _mappings(release["spec"], ("spec",), release, []))
 
 
 def _chart_version(release: Raw) -> str | None:
@@ -213,7 +239,8 @@ def _from_values(place: _Place) -> FoundPolicy:
         caveats.append("old charts enabled further strategies by default; import the ConfigMap to include them")
     else:
         policy = {"profiles": [_DEFAULT_PROFILE]} | own | {"apiVersion": "descheduler/v1alpha2"}
-    running = {"kind": "CronJob", "schedule": "*/2 * * * *", "deschedulingInterval": "5m"}
+    is_cron = values.get("kind") in (None, "CronJob")
+    running = {"kind": "CronJob", "schedule": "*/2 * * * *"} if is_cron else {"deschedulingInterval": "5m"}
     running |= {key: value for key, value in values.items() if value is not None}
     uses_default = "profiles" in policy and "profiles" not in own
     origin = (

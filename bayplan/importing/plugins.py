@@ -148,9 +148,13 @@ def _metrics_preset(metrics: Settings) -> str | None:
     """Return the preset that measures what `metricsUtilization` asks for, or None if the plugin goes by requests."""
     is_deprecated = metrics.get("metricsServer", bool)
     source = metrics.get("source", str) or ("KubernetesMetrics" if is_deprecated else None)
-    query = metrics.section("prometheus").get("query", str)
+    prometheus = metrics.section("prometheus")
+    query = prometheus.get("query", str)
+    prometheus.refuse_unknown()
     metrics.refuse_unknown()
     if source is None:
+        if query:
+            prometheus.note(Outcome.NEVER_RAN, "query", "metricsUtilization has no source, so requests count")
         return None
     if source not in _METRICS_PRESETS:
         raise CannotImportError(

@@ -56,7 +56,10 @@ def read_profiles(policy: Settings) -> list[Profile]:
     if version not in {_V1, _V2}:
         raise CannotImportError(f"apiVersion: expected {_V2} or {_V1}, got {shown(version)}")
     if version == _V1:
-        return list(_strategies(policy))
+        strategies = list(_strategies(policy))
+        for key in () if strategies else filter(policy.values.get, _V1_SWITCHES):
+            policy.note(Outcome.NEVER_RAN, key, "no strategy is enabled")
+        return strategies
     for name in policy.section("strategies").values:
         policy.note(Outcome.NEVER_RAN, f"strategies.{name}", "v1alpha2 ignores strategies")
     listed = policy.sections("profiles")
@@ -87,6 +90,8 @@ def _profile(profile: Settings, *, is_alone: bool) -> Profile:
         text = f"it cannot be built, because {' and '.join(faults)}; its other plugins are imported as they were meant"
         profile.note(Outcome.NEVER_RAN, "", text)
     plugins = {plugin: configured[plugin] for plugin in enabled if plugin in configured and plugin in PLUGINS}
+    if evictor.values and not plugins:
+        evictor.note(Outcome.NEVER_RAN, "", "its profile runs no plugin that is known here")
     return Profile(name=name, evictor=evictor, plugins=plugins)
 
 
@@ -135,7 +140,8 @@ def _strategies(policy: Settings) -> Iterator[Profile]:
         if name not in PLUGINS:
             strategy.note(Outcome.NOT_HERE, "", "not a strategy of kubernetes-sigs/descheduler; a fork's, or mistyped")
             continue
-        strategy.get("weight", int)  # never had an effect
+        if strategy.get("weight", int):
+            strategy.note(Outcome.NEVER_RAN, "weight", "it has no effect")
         params = strategy.section("params")
         evictor, args = _v1_evictor(params, switches), _v1_args(name, params)
         strategy.note_unknown()
@@ -158,12 +164,25 @@ def _v1_args(name: str, params: Settings) -> Settings:
     params.skip(*args)
     written_as = {}
     if name in _V1_NESTED:
-        args |= params.get(_V1_NESTED[name], dict) or {}
+        nested = params.get(_V1_NESTED[name], dict) or {}
+        for key in args.keys() & nested.keys():
+            params.note(Outcome.NEVER_RAN, key, f"the one under {_V1_NESTED[name]} counts")
+        args |= nested
     if "podStatusPhases" in args:
         phases = args.pop("podStatusPhases")
-        args["states"], written_as["states"] = args.get("states") or phases, "podStatusPhases"
+        if args.get("states"):
+            params.note(Outcome.NEVER_RAN, "podLifeTime.podStatusPhases", "states takes its place")
+        else:
+            args["states"], written_as["states"] = phases, "podStatusPhases"
     if name == "RemovePodsViolatingTopologySpreadConstraint" and params.get("includeSoftConstraints", bool):
         args["constraints"], written_as["constraints"] = ["DoNotSchedule", "ScheduleAnyway"], "includeSoftConstraints"
     key = "evictableNamespaces" if name.endswith("NodeUtilization") else "namespaces"
-    args[key], written_as[key] = params.get("namespaces", dict), "namespaces"
+    namespaces, misplaced = params.get("namespaces", dict), f"{_V1_NESTED.get(name)}.{key}"
+    if args.get(key) and not namespaces:
+        params.note(
+            Outcome.NEVER_RAN, misplaced, "v1alpha1 reads only params.namespaces; it is imported as it was meant"
+        )
+    else:
+        args |= {misplaced: args[key]} if args.get(key) else {}  # as an unknown key, it keeps the strategy out
+        args[key], written_as[key] = namespaces, "namespaces"
     return Settings(args, name, params.notes, written_as)

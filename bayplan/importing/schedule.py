@@ -1,5 +1,6 @@
 """Works out how often the descheduler ran, which turns its limits for a run into limits for a rolling window."""
 
+import re
 from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final
@@ -10,7 +11,16 @@ from policies.model.fields import duration_text, shown
 from policies.values.pods import duration
 
 ASSUMED_INTERVAL: Final = 300.0  # the chart's for a Deployment; its CronJob's is shorter, and would allow more
-_NICKNAMES: Final = {"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0"}
+_NICKNAMES: Final = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
+_ZONE: Final = re.compile(r"(?:CRON_)?TZ=(\S+)\s+")
 _HOURS, _MINUTES = 24, 60
 
 
@@ -24,13 +34,23 @@ class Schedule:
 
 def read_schedule(running: Settings, flags: Settings) -> Schedule | None:
     """Return the schedule that Helm values or a workload state, or None if they state none that can be read."""
-    if running.values.get("kind") == "CronJob":
+    is_cron = running.values.get("kind") == "CronJob"
+    for unused in ("deschedulingInterval",) if is_cron else ("schedule", "timeZone"):
+        if running.values.get(unused):
+            running.note(Outcome.NEVER_RAN, unused, f"it has no effect on a {running.values.get('kind')}")
+    if is_cron:
         return _from_cron(running)
     owner, key = (flags, "descheduling-interval")
     if key not in flags.values:
         owner, key = (running, "deschedulingInterval")
-    interval = duration(str(owner.values.get(key)))
+    owner.skip(key)
+    return _every(str(owner.values[key]), owner, key) if key in owner.values else None
+
+
+def _every(text: str, owner: Settings, key: str) -> Schedule | None:
+    interval = duration(text)
     if not interval:
+        owner.note(Outcome.NOT_HERE, key, f"expected a duration such as 5m, got {shown(text)}")
         return None
     owner.note(Outcome.OTHERWISE, key, f"limits count over {duration_text(interval)}; Bayplan has its own schedule")
     return Schedule(interval)
@@ -38,6 +58,11 @@ def read_schedule(running: Settings, flags: Settings) -> Schedule | None:
 
 def _from_cron(running: Settings) -> Schedule | None:
     text = str(running.values.get("schedule")).strip()
+    zone_name = running.values.get("timeZone")
+    if prefix := _ZONE.match(text):
+        zone_name, text = prefix[1], text[prefix.end() :]
+    if text.startswith("@every "):
+        return _every(text.removeprefix("@every ").strip(), running, "schedule")
     try:
         minute, hour, day, month, weekday = _NICKNAMES.get(text, text).replace("?", "*").split()
         minutes, hours = field_values(minute, 0, _MINUTES - 1), field_values(hour, 0, _HOURS - 1)
@@ -50,10 +75,13 @@ def _from_cron(running: Settings) -> Schedule | None:
     base: Raw = {"days": days} if len(days) < len(DAYS) else {}
     # "Every few hours" sets a pace. Named hours are the times at which evictions are welcome.
     spans = [] if hour.startswith("*") or len(hours) == _HOURS else _spans(hours)
-    zone = {"timeZone": zone_name} if (zone_name := running.values.get("timeZone")) else {}
+    zone = {"timeZone": zone_name} if zone_name else {}
     windows = tuple(base | span | zone for span in spans or [{}] if base or span)
     kept = "its hours and days are the rules' windows" if windows else "Bayplan has its own schedule"
     running.note(Outcome.OTHERWISE, "schedule", f"limits count over {duration_text(interval)}; {kept}")
+    if zone:
+        use = (Outcome.SAME, "that of the windows") if windows else (Outcome.NOT_HERE, "the rules act at any hour")
+        running.note(use[0], "timeZone", use[1])
     if (day, month) != ("*", "*"):
         running.note(Outcome.NOT_HERE, "schedule", "windows are weekly, so its days of the month and months are lost")
     return Schedule(interval, windows)

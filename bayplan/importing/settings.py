@@ -106,18 +106,21 @@ class Settings:
         self.note(Outcome.SAME, key, to or "unchanged")
         return {to or key: value}
 
-    def _unread(self) -> Iterable[tuple[str, str]]:
-        for key in self.values:
-            if key not in self._read:
-                near = difflib.get_close_matches(str(key), self._read, n=1)
-                yield str(key), "unknown key" + "".join(f" (did you mean {one}?)" for one in near)
+    def unread(self) -> list[str]:
+        """Return the keys that were not read."""
+        return [key for key in self.values if key not in self._read]
+
+    def _unknown(self) -> Iterable[tuple[str, str]]:
+        for key in self.unread():
+            near = difflib.get_close_matches(str(key), self._read, n=1)
+            yield str(key), "unknown key" + "".join(f" (did you mean {one}?)" for one in near)
 
     def note_unknown(self) -> None:
         """Report the keys that were not read, which the descheduler ignores at this place."""
-        for key, text in self._unread():
+        for key, text in self._unknown():
             self.note(Outcome.NEVER_RAN, key, f"{text}, which is ignored")
 
     def refuse_unknown(self) -> None:
         """Raise `CannotImportError` for a key that was not read. It may have been meant to protect pods."""
-        for key, text in self._unread():
+        for key, text in self._unknown():
             raise CannotImportError(f"{self.name(key)}: {text}")

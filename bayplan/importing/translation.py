@@ -14,6 +14,7 @@ from bayplan.importing.finding import FoundPolicy
 from bayplan.importing.packing import read_packing
 from bayplan.importing.plugins import PACKING, PLUGINS, Rules, validate
 from bayplan.importing.profiles import Profile, read_profiles
+from bayplan.importing.running import note_running, settings_in_flags
 from bayplan.importing.schedule import ASSUMED_INTERVAL, Schedule, read_schedule
 from bayplan.importing.settings import CannotImportError, Note, Outcome, Raw, Settings
 from policies.model.eviction import DEFAULT_LIMITS
@@ -52,7 +53,7 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     notes: list[Note] = []
     running = Settings(found.running, "", notes)
     flags = running.section("cmdOptions")
-    policy = Settings(_from_flags(flags, found.policy) | found.policy, "", notes)
+    policy = Settings(settings_in_flags(flags, found.policy) | found.policy, "", notes)
     schedule = read_schedule(running, flags)
     window = duration_text(interval or (schedule.interval if schedule else ASSUMED_INTERVAL))
     profiles = read_profiles(policy)
@@ -74,27 +75,9 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
         result["scope"] |= packing.scope
         result["eviction"] |= packing.eviction
         result["plan"] = packing.plan
-    _note_the_rest(policy, running, flags)
+    _note_the_rest(policy)
+    note_running(running, flags)
     return Translation(policy=result, notes=tuple(dict.fromkeys(notes)))
-
-
-def _from_flags(flags: Settings, policy: Raw) -> Raw:
-    """Return the settings that early versions took as flags."""
-    found: Raw = {}
-    if (most := str(flags.values.get("max-pods-to-evict-per-node", 0))).isdecimal() and int(most):
-        flags.note(Outcome.SAME, "max-pods-to-evict-per-node", "read as maxNoOfPodsToEvictPerNode")
-        found["maxNoOfPodsToEvictPerNode"] = int(most)
-    if selector := flags.get("node-selector", str):
-        flags.note(Outcome.SAME, "node-selector", "read as nodeSelector")
-        found["nodeSelector"] = selector
-    if _is_on(flags, "evict-local-storage-pods") and "strategies" in policy:
-        flags.note(Outcome.SAME, "evict-local-storage-pods", "read as evictLocalStoragePods")
-        found["evictLocalStoragePods"] = True
-    return found
-
-
-def _is_on(flags: Settings, name: str) -> bool:
-    return name in flags.values and str(flags.values[name]).lower() not in {"false", "f", "0"}  # as Go reads them
 
 
 def _rules(profiles: list[Profile], schedule: Schedule | None, *, window: str) -> tuple[Rules, list[Evictor]]:
@@ -176,8 +159,16 @@ def _signals(policy: Settings, preset: str | None) -> Raw:
             if prometheus.get("authToken", dict):
                 text = "mount the Secret, and name its file in signals.prometheus.bearerTokenFile"
                 prometheus.note(Outcome.OTHERWISE, "authToken", text)
-    if policy.section("metricsCollector").get("enabled", bool):
+        elif prometheus.values:
+            prometheus.note(Outcome.NEVER_RAN, "", "no enabled plugin asks this Prometheus")
+        provider.skip("source")
+        prometheus.skip("url", "authToken")
+        provider.note_unknown()
+        prometheus.note_unknown()
+    collector = policy.section("metricsCollector")
+    if collector.get("enabled", bool):
         policy.note(Outcome.OTHERWISE if preset else Outcome.NEVER_RAN, "metricsCollector", used)
+    collector.note_unknown()
     return {"signals": signals} if signals else {}
 
 
@@ -228,7 +219,7 @@ def _protections(evictors: list[Evictor], policy: Settings) -> Raw:
     return found | {"deschedulerAnnotations": annotations}
 
 
-def _note_the_rest(policy: Settings, running: Settings, flags: Settings) -> None:
+def _note_the_rest(policy: Settings) -> None:
     for setting, text in _ALWAYS:
         policy.note(Outcome.OTHERWISE, setting, text)
     if policy.get("gracePeriodSeconds", int) is not None:
@@ -237,10 +228,3 @@ def _note_the_rest(policy: Settings, running: Settings, flags: Settings) -> None
         policy.note(Outcome.SAME, "evictionFailureEventNotification", "a refused eviction always gets an event")
     policy.skip("metadata")
     policy.note_unknown()
-    if _is_on(flags, "dry-run"):
-        flags.note(Outcome.SAME, "dry-run", "eviction.mode: observe")
-    if "EvictionsInBackground=true" in str(flags.values.get("feature-gates")):
-        flags.note(Outcome.NOT_HERE, "feature-gates", "EvictionsInBackground: virtual machines are not migrated")
-    for key, stopping in (("suspend", True), ("enabled", False)):
-        if running.values.get(key) is stopping:
-            running.note(Outcome.NEVER_RAN, key, "the descheduler is switched off")

@@ -388,6 +388,19 @@ class _Dumper(yaml.SafeDumper):
 use_core_schema(_Dumper)
 
 
+class _HelmDumper(_Dumper):
+    """Also quotes what Helm, which reads YAML 1.1, would take for a boolean or a number."""
+
+    def represent_text(self, text: str) -> yaml.ScalarNode:
+        return self.represent_scalar("tag:yaml.org,2002:str", text, style="'" if _NO_TEXT.fullmatch(text) else None)
+
+
+_NO_TEXT: Final = re.compile(
+    r"(?i)y|n|yes|no|on|off|[-+]?(0[box][\da-f_]+|\d[\d_]*(\.[\d_]*)?(e[-+]?\d+)?)|\d{4}-\d\d?-\d\d?"
+)
+_HelmDumper.add_representer(str, _HelmDumper.represent_text)
+
+
 def policy_to_dict(policy: Policy) -> dict[str, Any]:
     """Return the whole policy, defaults included, as a dictionary with the same keys as the YAML file."""
     return policy.model_dump(mode="json", by_alias=True, exclude_none=True)
@@ -400,7 +413,9 @@ def dump(policy: Policy) -> str:
 
 def yaml_text(settings: Mapping[str, Any]) -> str:
     """Return settings as compact YAML: a list or mapping of plain values takes one line."""
-    return yaml.dump(settings, Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=110, default_flow_style=None)
+    return yaml.dump(
+        settings, Dumper=_HelmDumper, sort_keys=False, allow_unicode=True, width=110, default_flow_style=None
+    )
 
 
 def content_hash(policy: Policy) -> str:

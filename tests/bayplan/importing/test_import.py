@@ -75,6 +75,9 @@ FLUX = {"chart": {"spec": {"chart": "descheduler", "version": "0.33.0"}}}
         [wrapped("Namespace"), "", CONFIG_MAP, CONFIG_MAP],
         [{"apiVersion": "v1", "kind": "List", "items": [CONFIG_MAP]}],
         [VALUES],
+        ["Warning: this is old\n" + json.dumps(CONFIG_MAP, indent=2)],
+        [CONFIG_MAP, wrapped("ConfigMap", data={"values": "{{- if .a }}\nb: c\n{{- end }}"})],
+        [f"Name:  a\nNamespace:  b\n\nData\n====\npolicy.yaml:\n----\n{yaml.safe_dump(SIMPLE)}\nBinaryData\n====\n"],
         ["USER-SUPPLIED VALUES:\nname: &name descheduler\nother: *name\n" + yaml.safe_dump(VALUES)],
         [{"descheduler": VALUES, "other": {"profiles": []}}],
         [wrapped("HelmRelease", spec=FLUX | {"values": VALUES})],
@@ -93,6 +96,7 @@ def test_a_file_that_powershell_saved_is_read():
     "document",
     [
         {"kind": "Deployment"},
+        "USER-SUPPLIED VALUES:\nnull\n",
         {"descheduler": {"replicas": 1}},
         {"deschedulerPolicy": {"maxNoOfPodsToEvictTotal": 3}},
         wrapped("HelmRelease", spec=FLUX),
