@@ -16,6 +16,7 @@ from policies.values.cluster import Cluster
 from policies.values.formatting import printable
 from policies.values.resources import CPU
 from sources.input_files import InputError, read_input
+from sources.kube.decode_fields import describe_fault
 from sources.prometheus.client import PrometheusSource
 from sources.signals.past_use import PresentUse, PrometheusUse, UseSource
 from sources.snapshots.kubectl import ObjectsByKind, is_kubectl_output
@@ -24,7 +25,7 @@ from sources.snapshots.snapshot import Snapshot
 
 Basis = Literal["prometheus", "metrics-server", "snapshot", "extender", "requests"]
 QUERY_TIMEOUT: Final = 60.0
-MALFORMED: Final = (KeyError, TypeError, ValueError)
+MALFORMED: Final = (KeyError, TypeError, ValueError, AttributeError, OverflowError)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -108,7 +109,7 @@ def _find_saved_use(
         if (saved := saved_metrics(cluster, objects)) is not None:
             return AssessInputs(cluster=cluster, source=saved, basis="metrics-server", unknown=unknown)
     except MALFORMED as error:
-        unknown.append(f"the saved metrics are malformed: {type(error).__name__}: {error}")
+        unknown.append(f"the saved metrics are malformed: {describe_fault(error)}")
     return AssessInputs(cluster=cluster, source=PresentUse.from_requests(cluster), basis="requests", unknown=unknown)
 
 

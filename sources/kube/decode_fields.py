@@ -34,6 +34,11 @@ T = TypeVar("T")
 
 # Raised by fields of the wrong shape. Any other exception is a bug and must propagate.
 _MALFORMED: Final = (KeyError, TypeError, ValueError, AttributeError, IndexError, OverflowError)
+_EXPECTED: Final = {
+    "Invalid isoformat string": "a time",
+    "invalid literal for int() with base 10": "a whole number",
+    "could not convert string to float": "a number",
+}
 
 _DECODE_CACHE_SIZE: Final = 50_000  # arbitrary: far above the number of templates, far below what would fill the memory
 
@@ -58,7 +63,17 @@ def decode_checked(decode: Callable[[Mapping[str, Any]], T], raw: object) -> T:
     try:
         return decode(raw)  # type: ignore[arg-type]  # malformed input is expected here
     except _MALFORMED as problem:
-        raise MalformedObject(f"{name_of(raw)}: {type(problem).__name__}: {problem}") from problem
+        raise MalformedObject(f"{name_of(raw)}: {describe_fault(problem)}") from problem
+
+
+def describe_fault(fault: BaseException) -> str:
+    """Say what a decoder's exception means for the object, without Python's terms."""
+    if isinstance(fault, KeyError):
+        return f"the field {fault} is missing"
+    if not isinstance(fault, ValueError):
+        return "a field has the wrong type or size"
+    beginning, _, value = str(fault).partition(": ")
+    return f"expected {_EXPECTED[beginning]}, got {value}" if beginning in _EXPECTED else str(fault)
 
 
 def name_of(raw: object) -> str:

@@ -12,7 +12,7 @@ from typing import Final
 
 from policies.values.cluster import Cluster
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
-from sources.snapshots.kubectl import POD_LISTS, ObjectsByKind, field_at, text_at
+from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, field_at, text_at
 
 KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
 # Every namespace has a ServiceAccount, so this output is known to be whole even if only one namespace has pods.
@@ -21,6 +21,7 @@ _SYSTEM: Final = "kube-system"
 _PUBLIC: Final = "kube-public"
 _LEASES: Final = "kube-node-lease"
 _BEFORE_LEASES: Final = re.compile(r"v1\.(\d|1[0-3])\.")
+_NO_MORE_PODS: Final = re.compile(r"\bpods is forbidden|\(get pods\)|^Unable to connect")
 _POD_METRICS: Final = "PodMetrics.metrics.k8s.io"
 _CHURN: Final = 0.02  # the share of pods that may come or go while the lists are saved
 _METRICS_CHURN: Final = 0.2  # metrics outlive their pods, and are saved by another command
@@ -67,6 +68,14 @@ def name_some(names: Collection[str]) -> str:
     if len(names) > _MOST_NAMED:
         first, last = first[: _MOST_NAMED - 1], f"{len(names) - _MOST_NAMED + 1:,} more"
     return f"{', '.join(first)} and {last}" if first else last
+
+
+def _broken_off(saved: _Saved) -> str | None:
+    if any(one["isPage"] for one in saved.objects.get(POD_LISTS, ())[-1:]):
+        return "their list breaks off after a page"
+    if any(map(_NO_MORE_PODS.search, saved.texts(ERRORS, "message"))):
+        return "kubectl reported an error in place of others"
+    return None
 
 
 def _too_few_lists(saved: _Saved) -> str | None:
@@ -185,6 +194,7 @@ def _selected(saved: _Saved) -> str | None:
 
 
 _SIGNS: Final = (
+    _broken_off,
     _too_few_lists,
     _chosen_namespaces,
     _controllers_count_more,

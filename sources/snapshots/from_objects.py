@@ -5,25 +5,25 @@ so such a snapshot is never acted on.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import suppress
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from policies.values import cluster
-from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, WATCHED, traits_named
+from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_named
 from sources.kube import listing
-from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
+from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.workloads import assemble_cluster
 from sources.snapshots.coverage import why_partial
-from sources.snapshots.kubectl import ObjectsByKind, Raw
+from sources.snapshots.kubectl import CONTROLLERS, ERRORS, ObjectsByKind, Raw, field_at, mappings_at, text_at
+from sources.snapshots.scrubbed import REDACTED, drop_redacted_addresses, restore_times, restore_uids, seconds_of
+from sources.snapshots.shapes import locate_fault, why_nameless
 from sources.snapshots.snapshot import Snapshot
 
-_CONTROLLERS: Final = {kind.name: f"{kind.name}.{kind.api_version.partition('/')[0]}" for kind in WATCHED}
 _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "Node": listing.NODES,
     "Namespace": listing.NAMESPACES,
     "Pod": listing.PODS,
-    **{qualified: listing.CONTROLLERS[kind] for kind, qualified in _CONTROLLERS.items()},
+    **{qualified: listing.CONTROLLERS[kind] for kind, qualified in CONTROLLERS.items()},
     "PodDisruptionBudget.policy": listing.PDBS,
     "PersistentVolumeClaim": listing.CLAIMS,
     "PersistentVolume": listing.VOLUMES,
@@ -40,52 +40,91 @@ _HEARTBEAT: Final = 300.0  # a kubelet writes its node's status at least this of
 _LONG_AGO: Final = "2000-01-01T00:00:00Z"
 _MOST_PROBLEMS: Final = 50
 _ABSENT: Final = "not in the files"
+_IN_PART: Final = "not all in the files"
 
 
 class MalformedObjectsError(ValueError):
-    """Some objects cannot be decoded. `problems` has a message for each."""
+    """Some objects cannot be decoded. `problems` has a message for each of `objects`, and may count the rest."""
 
-    def __init__(self, problems: list[str]) -> None:
+    def __init__(self, problems: list[str], objects: Sequence[Raw] = ()) -> None:
         super().__init__("; ".join(problems))
-        self.problems = problems
+        self.problems, self.objects = problems, objects
 
 
 def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapshot:
     """Return the snapshot of some objects. `saved_at` is when their file was last written, in Unix seconds.
 
+    In `objects`, what was scrubbed is restored, and an object that was saved twice is kept once.
+
     Raises:
         MalformedObjectsError: some objects are not as the API server returns them.
     """
+    now = _taken_at(objects, saved_at)
+    restore_uids(objects)
+    drop_redacted_addresses(objects)
+    ageless = restore_times(objects, now=now)
     stores = _decode(objects)
-    # Decoded first, so that the guesses below start from well-formed pods.
-    pods = [*{listing.by_uid(raw): raw for raw in objects.get("Pod", ())}.values()]
-    guessed = {kind: made for kind, made in _guess(pods, objects).items() if kind not in objects and made}
-    stores |= _decode(guessed)
-    has_claims = any(pod.claims for pod in stores.get(cluster.PODS, {}).values())
-    unreadable = {kind: _ABSENT for kind in (cluster.CLAIMS, cluster.VOLUMES) if has_claims and kind not in stores}
-    assembled = assemble_cluster(stores, now=_taken_at(objects, saved_at), unreadable=unreadable, skipped={})
-    return Snapshot(
-        cluster=assembled,
-        partial=why_partial(objects, assembled),
-        records=tuple(stores.get(cluster.RECORDS, {}).values()),
-        lacks=dict(_lacks(objects, guessed)) | dict.fromkeys(unreadable, f"{_ABSENT}, so pods with claims stay"),
-    )
+    _refuse_merged_nodes(objects.get("Node", []))
+    # Decoded first, so that everything below starts from well-formed objects.
+    for name in _KINDS.keys() & objects.keys():
+        objects[name] = [*{_KINDS[name].key(raw): raw for raw in objects[name]}.values()]
+    guessed = _guess(objects.get("Pod", []), objects)
+    for kind, store in _decode(guessed).items():
+        stores.setdefault(kind, {}).update(store)
+    unreadable = dict(_missing_storage(stores))
+    lacks = dict(_lacks(objects, guessed)) | {
+        kind: f"{why}, so pods with claims stay" for kind, why in unreadable.items()
+    }
+    if ageless:
+        lacks["timestamps"] = "stripped from nodes or pods, which are taken to be a day old"
+    assembled = assemble_cluster(stores, now=now, unreadable=unreadable, skipped={})
+    records = tuple(stores.get(cluster.RECORDS, {}).values())
+    return Snapshot(cluster=assembled, records=records, lacks=lacks, partial=why_partial(objects, assembled))
 
 
 def _decode(objects: ObjectsByKind) -> dict[str, dict[str, Any]]:
     stores: dict[str, dict[str, Any]] = {}
-    problems = []
+    faults: list[tuple[str, Raw, BaseException | None]] = []
     for name, kind in _KINDS.items():
         for raw in objects.get(name, ()):
+            if why_nameless(raw):
+                faults.append((name, raw, None))
+                continue
             try:
                 stores.setdefault(kind.name, {})[decode_checked(kind.key, raw)] = decode_checked(kind.decode, raw)
             except MalformedObject as problem:
-                problems.append(f"{name} {problem}; expected the object as the API server returns it")
-    if len(problems) > _MOST_PROBLEMS:
-        problems[_MOST_PROBLEMS:] = [f"and {len(problems) - _MOST_PROBLEMS:,} more objects"]
-    if problems:
-        raise MalformedObjectsError(problems)
+                faults.append((name, raw, problem.__cause__ or problem))
+    if faults:
+        raise _malformed(faults)
     return stores
+
+
+def _refuse_merged_nodes(nodes: list[Raw]) -> None:
+    """Refuse nodes that share a placeholder for their names, as happens where they are named by their addresses."""
+    first: dict[str, Raw] = {}
+    for raw in nodes:
+        if REDACTED.search(name := raw["metadata"]["name"]) and first.setdefault(name, raw) != raw:
+            raise MalformedObjectsError(
+                [f"several nodes are named {name}; expected a name for each, to find its pods"], [raw]
+            )
+
+
+def _malformed(faults: list[tuple[str, Raw, BaseException | None]]) -> MalformedObjectsError:
+    first, rest = faults[:_MOST_PROBLEMS], len(faults[_MOST_PROBLEMS:])
+    problems = [
+        f"{kind} {name_of(raw)}: {why_nameless(raw) if fault is None else locate_fault(raw, kind, fault)}"
+        for kind, raw, fault in first
+    ]
+    return MalformedObjectsError(problems + [f"and {rest:,} more objects"] * bool(rest), [raw for _, raw, _ in first])
+
+
+def _missing_storage(stores: Mapping[str, Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
+    """Yield the kinds of storage that pods need but the files lack. A Ready pod's claim exists, saved or not."""
+    pods = [pod for pod in stores.get(cluster.PODS, {}).values() if pod.claims]
+    yield from ((kind, _ABSENT) for kind in (cluster.CLAIMS, cluster.VOLUMES) if pods and kind not in stores)
+    covered = {claim.namespace for claim in stores.get(cluster.CLAIMS, {}).values()}
+    if covered and any(pod.ready and pod.namespace not in covered for pod in pods):
+        yield cluster.CLAIMS, _IN_PART
 
 
 def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str, str]]:
@@ -94,13 +133,19 @@ def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str
         yield cluster.NODES, f"{_ABSENT}, so no pod has a known destination"
     elif absent := {pod["spec"].get("nodeName") for pod in objects.get("Pod", ())} - _node_names(objects) - {None, ""}:
         yield cluster.NODES, f"some pods run on nodes that are {_ABSENT}, such as {min(absent)}"
-    if controllers := [_KINDS[kind].name for kind in _CONTROLLERS.values() if kind in guessed]:
+    if controllers := [_KINDS[kind].name for kind in CONTROLLERS.values() if kind in guessed]:
+        absence = _IN_PART if any(objects.get(kind) for kind in CONTROLLERS.values() if kind in guessed) else _ABSENT
         yield (
             ", ".join(controllers),
-            f"{_ABSENT}, so replicas are counted from the pods, and default strategies assumed",
+            f"{absence}, so replicas are counted from the pods, and default strategies assumed",
         )
     if "PodDisruptionBudget.policy" not in objects:
         yield cluster.PDBS, "none in the files, so none is assumed"
+    if errors := objects.get(ERRORS):
+        yield (
+            "kubectl reported",
+            errors[0]["message"] + (f" (and {len(errors) - 1:,} more errors)" if errors[1:] else ""),
+        )
 
 
 def _node_names(objects: ObjectsByKind) -> set[str]:
@@ -109,28 +154,31 @@ def _node_names(objects: ObjectsByKind) -> set[str]:
 
 def _taken_at(objects: ObjectsByKind, saved_at: float) -> float:
     """Estimate when objects were listed. Copying a file changes its time, but the nodes' heartbeats stay."""
-    conditions = [one for kind in ("Node", "Pod") for raw in objects.get(kind, ()) for one in _conditions(raw)]
+    conditions = [
+        one
+        for kind in ("Node", "Pod")
+        for raw in objects.get(kind, ())
+        for one in mappings_at(raw, "status", "conditions")
+    ]
     heartbeat = _newest(one.get("lastHeartbeatTime") for one in conditions)
-    created = _newest(raw["metadata"].get("creationTimestamp") for raw in objects.get("Pod", ()))
+    created = _newest(field_at(raw, "metadata", "creationTimestamp") for raw in objects.get("Pod", ()))
     changed = max(created, _newest(one.get("lastTransitionTime") for one in conditions))
     return max(changed, heartbeat, min(saved_at, max(changed, heartbeat) + _HEARTBEAT) if heartbeat else saved_at)
 
 
-def _conditions(raw: Raw) -> list[Raw]:
-    return [one for one in (raw.get("status") or {}).get("conditions") or () if isinstance(one, dict)]
-
-
 def _newest(times: Iterable[object]) -> float:
-    with suppress(ValueError):  # no times, or an odd one
-        return unix_seconds(max(one for one in times if isinstance(one, str)))
-    return 0.0
+    return max([0.0, *map(seconds_of, times)])
 
 
 def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
     """Return the nodes, namespaces and controllers that the pods imply, as the API server would return them."""
     nodes: dict[str, set[str]] = {name: set() for pod in pods if (name := pod["spec"].get("nodeName"))}
     for pod in pods:  # by its address, a node is found in node_exporter's series
-        if (name := pod["spec"].get("nodeName")) and isinstance(host := (pod.get("status") or {}).get("hostIP"), str):
+        if (
+            (name := pod["spec"].get("nodeName"))
+            and (host := text_at(pod, "status", "hostIP"))
+            and not REDACTED.search(host)
+        ):
             nodes[name].add(host)
     namespaces = {pod["metadata"]["namespace"] for pod in pods}
     made: ObjectsByKind = {
@@ -140,13 +188,21 @@ def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:
         ],
     }
     for (kind, namespace, name, uid), owned in _by_controller(pods).items():
-        made.setdefault(_CONTROLLERS[kind], []).append(_controller(kind, namespace, name, uid, owned))
-    sets = objects.get(_CONTROLLERS[REPLICA_SET.name], made.get(_CONTROLLERS[REPLICA_SET.name], []))
+        made.setdefault(CONTROLLERS[kind], []).append(_controller(kind, namespace, name, uid, owned))
+    replica_sets = CONTROLLERS[REPLICA_SET.name]
+    sets = [*objects.get(replica_sets, ()), *_unlisted(replica_sets, made.get(replica_sets, []), objects)]
     for (kind, namespace, name, uid), owned in _by_controller(sets).items():
         if traits_named(kind).through is REPLICA_SET:
             sizes = [int((one.get("status") or {}).get("replicas") or 0) for one in owned]
-            made.setdefault(_CONTROLLERS[kind], []).append(_scaled(namespace, name, uid, sum(sizes), max(sizes)))
-    return made
+            made.setdefault(CONTROLLERS[kind], []).append(_scaled(namespace, name, uid, sum(sizes), max(sizes)))
+    return {kind: kept for kind, listed in made.items() if (kept := _unlisted(kind, listed, objects))}
+
+
+def _unlisted(kind: str, guessed: list[Raw], objects: ObjectsByKind) -> list[Raw]:
+    """Keep the guesses for namespaces of which no such object was saved. Elsewhere, an absent one has been deleted."""
+    field = "name" if kind == "Namespace" else "namespace"
+    covered = {text_at(raw, "metadata", field) for raw in objects.get(kind, ())}
+    return [raw for raw in guessed if text_at(raw, "metadata", field) not in covered]
 
 
 def _node(name: str, hosts: set[str]) -> Raw:
@@ -164,8 +220,8 @@ def _by_controller(objects: Iterable[Raw]) -> dict[tuple[str, str, str, str], li
     for raw in objects:
         for owner in raw["metadata"].get("ownerReferences") or ():
             built_in = str(owner.get("apiVersion", "apps/")).startswith(("apps/", "batch/"))
-            if owner.get("controller") and built_in and owner["kind"] in _CONTROLLERS:
-                found[owner["kind"], raw["metadata"]["namespace"], owner["name"], owner.get("uid", "")].append(raw)
+            if owner.get("controller") and built_in and owner["kind"] in CONTROLLERS:
+                found[owner["kind"], raw["metadata"]["namespace"], owner["name"], text_at(owner, "uid")].append(raw)
     return found
 
 

@@ -1,35 +1,49 @@
 """Read Kubernetes objects as kubectl prints them: `get -o json`, `get -o yaml` and `cluster-info dump`."""
 
-import json
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
-from pathlib import Path
+from pathlib import Path, PurePath
 from typing import Any, Final, TypeAlias
 
-import orjson
-
-from sources.input_files import InputError, parse_foreign_yaml
+from policies.values.workload_kinds import WATCHED
+from sources.input_files import InputError
+from sources.snapshots.printed import Printed, separate
 
 Raw: TypeAlias = dict[str, Any]
 ObjectsByKind: TypeAlias = dict[str, list[Raw]]
 """Objects by `Kind.group`, such as `Pod` or `Deployment.apps`. A kind whose list was empty has an entry too."""
 POD_LISTS: Final = "PodList"
 """The entry of `ObjectsByKind` that has, for each list of pods that was read, the `namespaces` of its pods."""
+ERRORS: Final = "Status"
+"""The entry of `ObjectsByKind` that has the `message` of each error that kubectl printed."""
+CONTROLLERS: Final = {kind.name: f"{kind.name}.{kind.api_version.partition('/')[0]}" for kind in WATCHED}
 
-_HEAD: Final = 4096
-_API_VERSION: Final = re.compile(rb'(?m)"apiVersion"\s*:|^(- )?apiVersion:|^\s*\{\s*"items"\s*:')
+_HEAD: Final = 2**16
+_API_VERSION: Final = re.compile(rb'(?m)"(apiVersion|items|selfLink)"\s*:|^(- )?apiVersion:')
 _OUR_KIND: Final = re.compile(rb'\s*\{\s*"kind"\s*:\s*"(Snapshot|Recording)"')
 _SUFFIXES: Final = (".json", ".yaml", ".yml", ".json.gz", ".yaml.gz", ".yml.gz")
-_LOGS: Final = re.compile(r"(?ms)^==== START logs for container .*?==== END logs for container [^\n]*====\r?$")
-# Output that was appended with `>>` has no `---` between its lists, and the second would replace the first.
-_NEXT_LIST: Final = re.compile(r"(?m)^(?=apiVersion: \S+\r?\nitems:)")
-_SPACE: Final = re.compile(r"[\s\ufeff]*")
+# Older support bundles and dumps, and OpenShift's Insights archives, name no kinds.
+_BY_PATH: Final = {
+    **dict.fromkeys(("node", "nodes"), "Node"),
+    **dict.fromkeys(("pod", "pods"), "Pod"),
+    **dict.fromkeys(("events", "services", "replicationcontrollers", "replication-controllers"), "Unknown"),
+    **{kind.resource: CONTROLLERS[kind.name] for kind in WATCHED},
+    **dict.fromkeys(("pvcs", "persistentvolumeclaims"), "PersistentVolumeClaim"),
+    **dict.fromkeys(("pvs", "persistentvolumes"), "PersistentVolume"),
+    **dict.fromkeys(("pdbs", "pod-disruption-budgets"), "PodDisruptionBudget.policy"),
+    "storage-classes": "StorageClass.storage.k8s.io",
+}
+_EXPECTED: Final = "expected Kubernetes objects, as from `kubectl get -o json` or `-o yaml`"
 
 
 def is_kubectl_output(content: bytes) -> bool:
     """Return whether a file looks like Kubernetes objects rather than one of Bayplan's own formats."""
-    return _API_VERSION.search(content, 0, _HEAD) is not None and _OUR_KIND.match(content) is None
+    return is_archive(content) or bool(_API_VERSION.search(content, 0, _HEAD) and not _OUR_KIND.match(content))
+
+
+def is_archive(content: bytes) -> bool:
+    """Return whether a file is a tar archive."""
+    return content.startswith((b"ustar\x00", b"ustar  \x00"), 257)
 
 
 def field_at(raw: object, *path: str) -> object:
@@ -42,6 +56,22 @@ def field_at(raw: object, *path: str) -> object:
 def text_at(raw: object, *path: str) -> str:
     """Return a field that should be a string, or "" if it is none."""
     return value if isinstance(value := field_at(raw, *path), str) else ""
+
+
+def mappings_at(raw: object, *path: str) -> list[Raw]:
+    """Return the mappings in a field that should be a list of them."""
+    value = field_at(raw, *path)
+    return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
+
+
+def kind_by_path(path: PurePath) -> str:
+    """Return the kind that a path such as `pods/shop.json` or `/api/v1/nodes` implies, or ""."""
+    names = [part.partition(".")[0] for part in path.parts[-3:]]
+    if names[-2:] == ["cluster-resources", "namespaces"]:
+        return "Namespace"
+    # The name of a namespace, which may be `jobs`, comes last in a support bundle, and first in a dump.
+    ordered = names if "cluster-resources" in names else names[::-1]
+    return next((_BY_PATH[name] for name in ordered if name in _BY_PATH), "")
 
 
 def files_in(path: Path) -> list[Path]:
@@ -57,63 +87,65 @@ def parse_objects(content: bytes) -> ObjectsByKind:
     Raises:
         InputError: the file is neither JSON nor YAML, or holds something other than Kubernetes objects.
     """
+    return objects_in(separate(content))
+
+
+def objects_in(printed: Printed, *, default_kind: str = "") -> ObjectsByKind:
+    """Do what `parse_objects` does. Objects that do not name their kind are of `default_kind`."""
     found: ObjectsByKind = defaultdict(list)
-    # Names are ASCII. Other text, which PowerShell may have saved in a code page, decides nothing.
-    for document in _documents(content.decode(errors="replace")):
-        for one in document if isinstance(document, list) else [document]:
-            _add(one, found, default_kind="")
+    for document in printed.documents():
+        if isinstance(document, list) and not any(field_at(one, "items") is not None for one in document):
+            _add_items(document, found, kind=default_kind)
+        else:
+            for one in document if isinstance(document, list) else [document]:
+                _add_document(one, found, default_kind=default_kind)
+    if printed.errors and not any(found.values()):
+        raise InputError(f"expected objects, got an error of kubectl: {printed.errors[0]}")
+    for message in printed.errors:
+        found[ERRORS].append({"message": message})
     return dict(found)
 
 
-def _documents(text: str) -> Iterable[object]:
-    text = _LOGS.sub("", text) if "==== START logs" in text else text
-    if not text.lstrip().startswith(("{", "[")):
-        return parse_foreign_yaml(_NEXT_LIST.sub(lambda found: "---\n" if found.start() else "", text))
-    try:
-        return [orjson.loads(text)]
-    except orjson.JSONDecodeError:
-        return _json_values(text)
-
-
-def _json_values(text: str) -> Iterator[object]:
-    """Yield JSON values that follow one another, as they do in a dump."""
-    decoder, at = json.JSONDecoder(), 0
-    try:
-        while (at := _SPACE.match(text, at).end()) < len(text):  # type: ignore[union-attr]  # it always matches
-            value, at = decoder.raw_decode(text, at)
-            yield value
-    except json.JSONDecodeError as error:
-        cut_off = not text[error.pos :].strip() or error.msg.startswith("Unterminated")
-        why = "the file ends in the middle of an object" if cut_off else f"invalid JSON: {error.msg.lower()}"
-        raise InputError(f"line {error.lineno}: {why}") from error
-    except (RecursionError, ValueError) as error:
-        raise InputError("invalid JSON: it is nested too deeply, or a number is too long") from error
-
-
-def _add(raw: object, found: ObjectsByKind, *, default_kind: str) -> None:
+def _add_document(raw: object, found: ObjectsByKind, *, default_kind: str) -> None:
     """Add an object, or the items of a list. The items of a `PodList` or the like do not name their kind."""
+    if not isinstance(raw, dict) or "items" not in raw:
+        _add_object(raw, found, default_kind=default_kind)
+        return
+    name, items = text_at(raw, "kind"), raw["items"] or []
+    if not isinstance(items, list):
+        raise InputError(f"expected a list in the items of a {name or 'List'}")
+    link = PurePath(text_at(raw, "metadata", "selfLink"))
+    kind = _qualified(name.removesuffix("List"), raw) or kind_by_path(link) or default_kind
+    _add_items(items, found, kind=kind or "Unknown", is_page=bool(text_at(raw, "metadata", "continue")))
+
+
+def _add_items(items: list[object], found: ObjectsByKind, *, kind: str, is_page: bool = False) -> None:
+    before = len(found.get("Pod", ()))
+    for item in items:
+        _add_object(item, found, default_kind=kind)
+    if kind and not items:
+        found.setdefault(kind, [])
+    if (pods := found.get("Pod", [])[before:]) or (kind == "Pod" and not items):
+        namespaces = sorted({text_at(one, "metadata", "namespace") for one in pods})
+        found[POD_LISTS].append({"namespaces": namespaces, "isPage": is_page})
+
+
+def _add_object(raw: object, found: ObjectsByKind, *, default_kind: str) -> None:
     if not isinstance(raw, dict):
-        raise InputError("expected Kubernetes objects, as from `kubectl get -o json` or `-o yaml`")
-    group = str(raw.get("apiVersion") or "").rpartition("/")[0]
-    name = str(raw.get("kind") or "")
-    if "items" in raw and not default_kind:
-        if not isinstance(raw["items"] or [], list):
-            raise InputError(f"expected a list in the items of a {name or 'List'}")
-        inner = _qualified(name.removesuffix("List"), group)
-        if inner:
-            found.setdefault(inner, [])
-        before = len(found.get("Pod", ()))
-        for item in raw["items"] or ():
-            _add(item, found, default_kind=inner or "Unknown")
-        if (pods := found.get("Pod", [])[before:]) or inner == "Pod":
-            found[POD_LISTS].append({"namespaces": sorted({text_at(one, "metadata", "namespace") for one in pods})})
-    elif name == "Status":
+        raise InputError(_EXPECTED)
+    kind = _qualified(text_at(raw, "kind"), raw) or (default_kind if "metadata" in raw else "")
+    if kind == ERRORS:
         raise InputError(f"expected objects, got an error of the API server: {raw.get('message')}")
-    elif name or default_kind:
-        found[_qualified(name, group) or default_kind].append(raw)
-    else:
+    if not kind and "Items" in raw:
+        raise InputError("expected the API's objects, got an old kubectl's internal ones; use `kubectl get -o json`")
+    if not kind:
         raise InputError("expected Kubernetes objects, got a document without `kind`")
+    if kind != POD_LISTS:
+        found[kind].append(raw)
 
 
-def _qualified(kind: str, group: str) -> str:
+def _qualified(kind: str, raw: Raw) -> str:
+    group = text_at(raw, "apiVersion").rpartition("/")[0]
+    if kind in CONTROLLERS and group in {"", "extensions"}:
+        return CONTROLLERS[kind]
     return f"{kind}.{group}" if kind and group else kind

@@ -9,7 +9,9 @@ import math
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, fields, is_dataclass
+from contextlib import suppress
+from dataclasses import dataclass, fields, is_dataclass, replace
+from itertools import zip_longest
 from pathlib import Path
 from types import NoneType
 from typing import Any, Final, get_args, get_type_hints
@@ -24,7 +26,8 @@ from sources.input_files import InputError, read_input
 from sources.runtime import COLLECTOR
 from sources.snapshots.coverage import KUBECTL_GET
 from sources.snapshots.from_objects import MalformedObjectsError, snapshot_from_objects
-from sources.snapshots.kubectl import POD_LISTS, ObjectsByKind, files_in, is_kubectl_output, parse_objects
+from sources.snapshots.gathering import Gathered, gather
+from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, is_kubectl_output
 from sources.snapshots.snapshot import ADAPTER, VERSION, Snapshot, SnapshotDocument, snapshot_of
 
 _SHOWN: Final = 60  # characters of a value that a message repeats
@@ -251,32 +254,36 @@ def snapshot_in(content: bytes, path: Path) -> Snapshot:
 def read_kubectl_files(
     paths: Sequence[Path], *, read: Callable[[Path], bytes] = read_input
 ) -> tuple[Snapshot, ObjectsByKind]:
-    """Read kubectl's output from files and folders. Return its snapshot, and all of its objects as they were saved.
+    """Read kubectl's output from files, folders and archives. Return its snapshot, and all of its objects.
 
     An object that is in several files counts once.
 
     Raises:
         SnapshotErrors: a file cannot be read, or together they have neither pods nor nodes; lists all errors.
     """
-    objects: ObjectsByKind = {}
-    problems, saved_at = [], 0.0
-    for file in (file for path in paths for file in files_in(path)):
-        try:
-            for kind, listed in parse_objects(read(file)).items():
-                objects.setdefault(kind, []).extend(listed)
-            saved_at = max(saved_at, file.stat().st_mtime)
-        except InputError as cause:
-            problems.append(SnapshotProblem(str(file), "", str(cause)))
     names = ", ".join(map(str, paths))
-    if problems:
-        raise SnapshotErrors(problems)
+    with suppress(MemoryError):  # the error is raised outside, once all that was read has been freed
+        return _snapshot_of_files(gather(paths, read), names)
+    raise _refused(names, "there is not enough memory to read it; expected up to ten times its size")
+
+
+def _snapshot_of_files(files: Gathered, names: str) -> tuple[Snapshot, ObjectsByKind]:
+    objects = files.objects
+    if files.problems:
+        raise SnapshotErrors([SnapshotProblem(file, "", message) for file, message in files.problems])
     if not objects.get("Pod") and not objects.get("Node"):
-        found = ", ".join(kind for kind in sorted(objects.keys() - {POD_LISTS}) if objects[kind]) or "no objects"
+        found = ", ".join(kind for kind in sorted(objects.keys() - {POD_LISTS, ERRORS}) if objects[kind])
+        found = found or (files.describe_passed_over() if files.passed_over else "no objects")
         raise _refused(names, f"expected pods or nodes, got {found}; save them with `{KUBECTL_GET}`")
     try:
-        return snapshot_from_objects(objects, saved_at=saved_at), objects
+        snapshot = snapshot_from_objects(objects, saved_at=files.saved_at)
     except MalformedObjectsError as cause:
-        raise SnapshotErrors([SnapshotProblem(names, "", one) for one in cause.problems]) from cause
+        problems = zip_longest(cause.objects, cause.problems)
+        flaws = [SnapshotProblem(files.file_of.get(id(raw), names), "", message) for raw, message in problems]
+        raise SnapshotErrors(flaws) from cause
+    if files.passed_over:
+        snapshot = replace(snapshot, lacks={**snapshot.lacks, "passed over": files.describe_passed_over()})
+    return snapshot, objects
 
 
 @COLLECTOR.paused()

@@ -100,7 +100,7 @@ def test_one_malformed_record_makes_the_whole_ledger_unreadable(server: ApiServe
     raw = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "EvictionRecord"}
     server.put(raw | {"metadata": {"name": "odd", "namespace": "bayplan-system"}, "spec": {"pod": {}}})
 
-    with pytest.raises(LedgerUnreadable, match="bayplan-system/odd: KeyError: 'uid'"):
+    with pytest.raises(LedgerUnreadable, match="bayplan-system/odd: the field 'uid' is missing"):
         ledger.read()
 
 

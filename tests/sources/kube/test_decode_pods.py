@@ -506,12 +506,12 @@ def test_malformed_pod_raises_nothing_else(path: tuple[Any, ...], odd: Any, lean
 @pytest.mark.parametrize(
     ("raw", "text"),
     [
-        ("text", "an object without metadata: TypeError"),
+        ("text", "an object without metadata: a field has the wrong type"),
         (
             raw_pod(spec__containers=[{"resources": {"requests": {"cpu": "lots"}}}]),
-            "shop/web-0: QuantityError: invalid quantity 'lots'",
+            "shop/web-0: invalid quantity 'lots'",
         ),
-        (raw_pod(metadata__namespace=None, spec=None), "web-0: KeyError: 'spec'"),
+        (raw_pod(metadata__namespace=None, spec=None), "web-0: the field 'spec' is missing"),
     ],
     ids=["no object", "quantity", "spec missing"],
 )

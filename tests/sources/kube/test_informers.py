@@ -219,7 +219,7 @@ def test_object_that_becomes_malformed_is_dropped_and_named_once(
         api.remove("nodes", "n2")
         eventually(lambda: not nodes.skipped)
 
-    assert caplog.text.count("n1: QuantityError") == 1
+    assert caplog.text.count("n1: invalid quantity") == 1
     assert ("n1", None) in seen
 
 

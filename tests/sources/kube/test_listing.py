@@ -85,8 +85,8 @@ def test_malformed_object_is_skipped_and_named(api: ApiServer, caplog: pytest.Lo
     listed = list_kind(api, listing.NODES)
 
     assert "odd" not in listed.values
-    assert "QuantityError: invalid quantity 'lots'" in listed.skipped["odd"]
-    assert "1 malformed nodes skipped: odd: QuantityError" in caplog.text
+    assert "invalid quantity 'lots'" in listed.skipped["odd"]
+    assert "1 malformed nodes skipped: odd: invalid quantity" in caplog.text
 
 
 def test_empty_list_may_be_null() -> None:

@@ -154,7 +154,7 @@ def test_malformed_object_is_named_and_the_others_are_read(reader: MetricsServer
     history = reader.latest(AT)
 
     assert history.resources["cpu"].node.newest("n1") == 0.25
-    assert "2 malformed: n2: QuantityError" in history.failures["metrics-server nodes"]
+    assert "2 malformed: n2: invalid quantity" in history.failures["metrics-server nodes"]
     reader.close()
 
 

@@ -11,13 +11,15 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from sources.snapshots.reading import SnapshotErrors, read_kubectl_files, read_snapshot
-from tests.raw import raw_namespace, raw_node, raw_pdb, raw_workload
+from tests.raw import raw_namespace, raw_node, raw_pdb, raw_pod, raw_workload
 
 NODES = [raw_node("n1"), raw_node("n2")]
 WORKLOAD = raw_workload("web", nodes=("n1", "n1", "n2"))
 PODS = [one for one in WORKLOAD if one["kind"] == "Pod"]
 OBJECTS = [*NODES, raw_namespace("default"), *WORKLOAD, raw_pdb("web")]
 LOGS = "==== START logs for container a of pod b/c ====\n{cut off\n==== END logs for container a of pod b/c ====\n"
+WARNINGS = "Warning: v1 X is deprecated: use Y\nW0102 10:00:00.1  7 gcp.go:120] old plugin\nTo learn more, read on\n"
+CLOSING = "Cluster info dumped to standard output\n"
 
 
 def listed(objects):
@@ -56,8 +58,24 @@ def timeless(snapshot):
         ),
         json.dumps(listed(OBJECTS)) + "\n" + json.dumps(listed(PODS)),
         f"\n{LOGS}".join(json.dumps(one, indent=4) for one in typed_lists().values()),
+        f"{WARNINGS}{json.dumps(listed(NODES), indent=4)}\n{WARNINGS}{json.dumps(listed(OBJECTS))}\n{CLOSING}",
+        f"$ kubectl get all\n{WARNINGS}{yaml.safe_dump(listed(NODES))}{WARNINGS}{yaml.safe_dump(listed(OBJECTS))}",
+        LOGS.join(map(yaml.safe_dump, typed_lists().values())) + CLOSING,
+        "".join(map(yaml.safe_dump, OBJECTS)),
     ],
-    ids=["YAML", "documents", "appended YAML", "PowerShell", "a code page", "appended JSON", "a dump with logs"],
+    ids=[
+        "YAML",
+        "documents",
+        "appended YAML",
+        "PowerShell",
+        "a code page",
+        "appended JSON",
+        "a dump with logs",
+        "JSON among messages",
+        "YAML among messages",
+        "a dump as YAML",
+        "appended objects",
+    ],
 )
 def test_every_way_of_saving_gives_the_same_cluster(content, tmp_path):
     clean = read(tmp_path, json.dumps(listed(OBJECTS)))
@@ -113,10 +131,39 @@ def test_every_command_that_reads_a_snapshot_takes_it_and_says_what_it_lacks(com
         (json.dumps(listed([raw_pdb()])), "expected pods or nodes, got PodDisruptionBudget.policy; save them with"),
         (json.dumps(listed([])), "expected pods or nodes, got no objects"),
         ('{"kind": "Status", "apiVersion": "v1", "message": "forbidden"}', "error of the API server: forbidden"),
-        ("apiVersion: v1\nkind: Pod\nmetadata: {name: a}", "Pod a: KeyError.*expected the object as the API server"),
+        (
+            "apiVersion: v1\nkind: Pod\nmetadata: {name: a}",
+            "Pod a: it has no status; expected the object as the API server",
+        ),
         ("apiVersion: v1\nitems: 3", "expected a list in the items"),
+        (f'{WARNINGS}{json.dumps(listed(NODES))}\n{LOGS}{{\n "a": ?\n}}', "line 9: invalid JSON"),
+        ("apiVersion: v1\nitems: []\nkind: List\n" * 3 + f"{LOGS}a: b: c\n", "line 13: invalid YAML"),
+        ("apiVersion: v1\nitems:\n- kind: Pod\n  metadata:\n    na", "line 5: the file ends in the middle of a list"),
+        (f"{json.dumps(listed(OBJECTS))}\n{LOGS[:60]}", "line 2: the file ends in the log"),
+        (json.dumps(raw_pod(patch={"spec": {"containers": "***"}})), r"web-0: spec.containers: expected a list, got"),
+        (
+            json.dumps(raw_node(patch={"status": {"allocatable": {"cpu": "***"}}})),
+            "Node n1: status.allocatable.cpu: invalid quantity",
+        ),
+        (json.dumps([raw_node("***", uid=uid) for uid in "ab"]), "several nodes are named"),
+        (json.dumps(PODS[0]).replace('"web-rs"', "7"), r"ownerReferences\[0\].name: expected a string, got 7"),
     ],
-    ids=["cut off", "no pods", "empty", "an error", "a manifest", "no list"],
+    ids=[
+        "cut off",
+        "no pods",
+        "empty",
+        "an error",
+        "a manifest",
+        "no list",
+        "after logs",
+        "after lists",
+        "cut YAML",
+        "a cut log",
+        "a type",
+        "a value",
+        "a name",
+        "an owner",
+    ],
 )
 def test_what_is_unusable_is_refused_with_its_cause(content, message, tmp_path):
     with pytest.raises(SnapshotErrors, match=message):

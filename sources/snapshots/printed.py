@@ -1,0 +1,113 @@
+"""Find the JSON or YAML documents in what kubectl printed, among its warnings and the containers' logs.
+
+Whatever is taken out leaves its line breaks behind, so that an error names the line of the file.
+"""
+
+import json
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from typing import Final
+
+import orjson
+
+from sources.input_files import InputError, line_at, parse_foreign_yaml
+
+_LOG_START: Final = b"\n==== START logs for "
+_LOG_END: Final = re.compile(rb"==== END logs for [^\n]{1,1000}====(?=\r*\n|\r*\Z)")
+# An unindented line of words: a message, a shell's prompt or a Markdown fence. Objects' own keys begin in lower case.
+_MESSAGE: Final = re.compile(
+    rb"\n((?:[A-Z$+`\x1b]|error: |warning: |\[\w+@|[a-z][\w.-]*(?:@| +[^:\s])|kubectl(?:\.exe)? : )[^\n]*)"
+)
+_ERROR: Final = re.compile(rb"Error from server|error: |Unable to connect")
+_JSON: Final = re.compile(rb"\s*[{\[]")
+_BARE_STARS: Final = re.compile(rb"(?m)(?<=[:-] )\*\*+[\w*./:-]*(?=\r?$)")  # a redaction, which YAML takes for an alias
+_SPACE: Final = re.compile(r"[\s\ufeff]*")
+_BOM: Final = "\ufeff".encode()
+
+
+@dataclass(frozen=True, slots=True)
+class Printed:
+    """A file's documents as text, and the errors that kubectl printed among them."""
+
+    content: bytes
+    errors: tuple[str, ...] = ()
+
+    @property
+    def is_yaml(self) -> bool:
+        """Whether the documents are anything but JSON."""
+        return _JSON.match(self.content) is None
+
+    def documents(self) -> Iterable[object]:
+        """Parse the documents.
+
+        Raises:
+            InputError: they are malformed or cut off.
+        """
+        if self.is_yaml:
+            return _yaml_documents(self.content)
+        try:
+            return [orjson.loads(self.content)]
+        except orjson.JSONDecodeError:
+            return _json_values(self.content.decode())
+
+
+def separate(content: bytes) -> Printed:
+    """Take logs and messages out of kubectl's output.
+
+    Raises:
+        InputError: the file ends within a log, so that more lists may have followed.
+    """
+    content = b"".join((b"\n", *_outside_logs(content)))
+    if not content.isascii():
+        # Names are ASCII. Other text, which PowerShell may have saved in a code page, decides nothing.
+        content = b"".join(_as_utf8(content)).replace(b"\n" + _BOM, b"\n")
+    messages = _MESSAGE.findall(content)
+    errors = tuple(one.decode().strip() for one in messages if _ERROR.match(one))
+    return Printed((_MESSAGE.sub(b"\n", content) if messages else content)[1:], errors)
+
+
+def _as_utf8(content: bytes) -> Iterator[bytes]:
+    at = 0
+    while at < len(content):  # in pieces, because one emoji makes a whole string take four bytes a character
+        end = content.find(b"\n", at + 2**20) + 1 or len(content)
+        yield content[at:end].decode(errors="replace").encode()
+        at = end
+
+
+def _outside_logs(content: bytes) -> Iterator[bytes]:
+    at = 0
+    while (start := content.find(_LOG_START, at)) >= 0:
+        end = _LOG_END.search(content, start)
+        if end is None:
+            raise InputError(f"line {line_at(content, start + 1)}: the file ends in the log that begins here")
+        yield content[at:start] + b"\n" * content.count(b"\n", start, end.end())
+        at = end.end()
+    yield content[at:]
+
+
+def _yaml_documents(content: bytes) -> list[object]:
+    quoted = _BARE_STARS.sub(rb"redacted", content) if b" **" in content else content
+    documents = parse_foreign_yaml(quoted, appended=True)  # `>>` puts no `---` between two lists
+    for one in documents:
+        # Most beginnings of a YAML file are valid YAML, but kubectl prints a list's kind after its items.
+        if isinstance(one, dict) and [*one] == ["apiVersion", "items"] and isinstance(one["items"], list):
+            last = f"line {line_at(content, len(content.rstrip()))}: the file ends in the middle of a list"
+            where = last if one is documents[-1] else "a list is cut off"
+            raise InputError(f"{where}; expected `kind: List` after its items")
+    return documents
+
+
+def _json_values(text: str) -> Iterator[object]:
+    """Yield JSON values that follow one another, as they do in a dump."""
+    decoder, at = json.JSONDecoder(), 0
+    try:
+        while (at := _SPACE.match(text, at).end()) < len(text):  # type: ignore[union-attr]  # it always matches
+            value, at = decoder.raw_decode(text, at)
+            yield value
+    except json.JSONDecodeError as error:
+        cut_off = not text[error.pos :].strip() or error.msg.startswith("Unterminated")
+        why = "the file ends in the middle of an object" if cut_off else f"invalid JSON: {error.msg.lower()}"
+        raise InputError(f"line {error.lineno}: {why.removesuffix(' at')}") from error
+    except (RecursionError, ValueError) as error:
+        raise InputError("invalid JSON: it is nested too deeply, or a number is too long") from error
