@@ -1,5 +1,6 @@
 """`bayplan plan solve` and `bayplan plan replay`: run a solver without changing the cluster."""
 
+import json
 from collections.abc import Mapping
 from contextlib import ExitStack
 from dataclasses import replace
@@ -19,6 +20,7 @@ from bayplan.policy_choice import ChosenPolicy, given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from descheduler.plans.dry_run import DryRunner
+from descheduler.plans.posing import ComputedPlan
 from descheduler.plans.printing import as_json, print_room, print_tables
 from descheduler.solver import protocol
 from descheduler.solver.opening import GuardedSolver, open_solver
@@ -161,6 +163,9 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
 
 
 def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curve: bool, output: str) -> None:
+    if snapshot.partial:
+        _withhold(as_json(ComputedPlan(), ()), "No plan is made", snapshot.partial, output=output)
+        return
     if policy.steers_by_webhook:
         echo("warning: only the extender can carry out such a plan, but steering.by is webhook", err=True)
     stop = stop_on_signals()
@@ -183,6 +188,16 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
         print_tables(computed, points, console(), verdict)
         if room is not None:
             print_room(room, console())
+
+
+def _withhold(empty: str, what: str, partial: str, *, output: str) -> None:
+    """Say that nothing follows from part of a cluster. `empty` is the JSON of an answer without moves."""
+    why = f"{what}, because the room on the nodes is not known"
+    if output == "json":
+        echo(f"warning: {partial}", err=True)
+        echo_document(json.dumps(json.loads(empty) | {"why": why, "partial": partial}, indent=2))
+    else:
+        echo(f"{why}.", partial)
 
 
 def _runnable_here(chosen: ChosenPolicy) -> Policy:
@@ -218,6 +233,9 @@ def _consolidate(
     stop_on_signals(search.stop)
     with progress("solving"):
         answer = consolidate_inputs(inputs, chosen, search, use=use)
+    if inputs.partial:
+        _withhold(consolidation.as_json(answer, inputs.cluster), "No node is judged", inputs.partial, output=output)
+        return
     if answer.failure:
         raise click.ClickException(f"the search failed: {answer.failure}")
     if given is None and not chosen.installed:

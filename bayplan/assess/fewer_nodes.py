@@ -48,6 +48,8 @@ def consolidate_inputs(
 ) -> Consolidation:
     """Return the nodes that could go. `use` comes from the inputs' source, and may be None unless `needs_use`."""
     policy, known = policy_of(chosen, inputs), inputs.snapshot or Snapshot(cluster=inputs.cluster)
+    if inputs.partial:
+        return Consolidation(at=inputs.cluster.now, margin=policy.plan.consolidation.margin, notes=(inputs.partial,))
     if not inputs.has_nodes:
         return Consolidation(
             at=inputs.cluster.now, proven=True, margin=policy.plan.consolidation.margin, notes=(_NO_NODES,)

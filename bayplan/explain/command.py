@@ -131,4 +131,6 @@ def _inputs(snapshot: Path | None, kubeconfig: Path | None, *, namespace: str, p
             saved = read_snapshot(snapshot)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
+    if saved.partial:  # also where the object that is asked for is among the missing
+        echo(f"warning: {saved.partial}", err=True)
     yield SavedInputs(saved, namespace=namespace, policy=policy)

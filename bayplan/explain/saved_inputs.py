@@ -1,13 +1,16 @@
 """The inputs of an explanation, read from a saved snapshot. Those that it lacks are recorded as missing."""
 
 import threading
+from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
+from typing import Final
 
 import click
 
 from bayplan.exits import NotInstalled
+from bayplan.explain.live_drains import ROOM
 from bayplan.explain.live_inputs import Json, eviction_context
 from bayplan.holds import HELD_EVICTIONS
 from bayplan.policy_choice import given_policy
@@ -17,6 +20,7 @@ from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import Replacements
+from policies.model.policy import Policy
 from policies.placement.saved_ranking import rank_snapshot
 from policies.placement.verdicts import ask_filter, describe_nodes, describe_placement, view_of_snapshot
 from policies.scope import next_scheduler
@@ -30,9 +34,23 @@ from policies.values.signals import Traces
 from sources.runtime import SystemClock
 from sources.snapshots.snapshot import Snapshot
 
+_NOT_JUDGED: Final = "not judged, because the files lack some of the cluster's pods"
+# The rules whose findings rest on pods' being absent from somewhere.
+_NEED_ALL_PODS: Final = frozenset(
+    {
+        "duplicates",
+        "lowNodeUtilization",
+        "podAffinity",
+        "preferNoSchedule",
+        "preferredNodeAffinity",
+        "softTopologySpread",
+        "topologySpread",
+    }
+)
+
 
 class SavedInputs:
-    """The same inputs as `LiveInputs`, read from a snapshot. A snapshot has every pod but no history."""
+    """The same inputs as `LiveInputs`, read from a snapshot. It has no history, and may be partial."""
 
     def __init__(self, snapshot: Snapshot, *, namespace: str, policy: Path | None) -> None:
         self.namespace, self.records, self.chosen = namespace, snapshot.records, given_policy(policy)
@@ -43,10 +61,27 @@ class SavedInputs:
         self.controls = Controls()
         self.snapshot = snapshot
         self._context = eviction_context(
-            snapshot.cluster, self.loaded.policy, self.records, namespace, measured=snapshot.standings
+            snapshot.cluster, self._policy_to_judge_by(), self.records, namespace, measured=snapshot.standings
         )
         if policy is None:
             self.missing["policy"] = "a snapshot has no policy, so defaults are used; pass one with --policy"
+
+    def _policy_to_judge_by(self) -> Policy:
+        """Return the policy without the rules that a partial snapshot would mislead, and note what is not judged."""
+        policy = self.loaded.policy
+        if not self.snapshot.partial:
+            return policy
+        rules = {name: rule for name, rule in policy.rules.items() if rule.type not in _NEED_ALL_PODS}
+        withheld = ", ".join(("destinations", *(name for name in policy.rules if name not in rules)))
+        self.missing = {"other pods": self.snapshot.partial, withheld: _NOT_JUDGED, **self.missing}
+        return policy.model_copy(update={"rules": rules})
+
+    def _short_of_siblings(self) -> frozenset[str]:
+        """Return the UIDs of the pods whose workloads want more replicas than were saved."""
+        cluster = self.snapshot.cluster
+        found = Counter(cluster.workload_of.values())
+        short = {ref for ref, one in cluster.workloads.items() if found[ref] < (one.wanted or 0)}
+        return frozenset(uid for uid, ref in cluster.workload_of.items() if ref in short)
 
     def find(self, _kind: str, _namespace: str, _name: str) -> Cluster:
         """Return the whole cluster."""
@@ -76,6 +111,8 @@ class SavedInputs:
 
     def case(self, _pods: Sequence[Pod], _nodes: Sequence[str], _placement: Json | None) -> EvictionCase:
         """Return the whole snapshot as an `EvictionCase`."""
+        if self.snapshot.partial:
+            return EvictionCase(context=self._context, siblings_unknown=self._short_of_siblings())
         if not self.loaded.policy.needs_steering:
             self.missing["history"] = "a snapshot has no events or descheduler report"
             return EvictionCase(context=self._context, standings={})
@@ -88,7 +125,12 @@ class SavedInputs:
 
     def preview_drain(self, case: EvictionCase, pods: Sequence[Pod]) -> list[PodPreview]:
         """Predict what a drain does to these pods."""
-        occupancy = None if NODES in self.missing else case.context.new_occupancy()
+        occupancy = None if NODES in self.missing or self.snapshot.partial else case.context.new_occupancy()
+        if occupancy is None:
+            self.missing[ROOM] = "not checked, because the files lack nodes or pods"
+        if self.snapshot.partial and (short := self._short_of_siblings().intersection(pod.uid for pod in pods)):
+            self.missing["the drain of pods whose replicas are missing"] = _NOT_JUDGED
+            pods = [pod for pod in pods if pod.uid not in short]
         found = [*map(DrainPreviewer(case.context, occupancy=occupancy).preview, pods)]
         if any(one.held.outcome is Outcome.SURGES for one in found):
             self.missing["drain"] = "a snapshot has no Services, NetworkPolicies or quotas, which can forbid a surge"
@@ -109,7 +151,9 @@ class SavedInputs:
         return []
 
     def scheduling(self, pod: Pod) -> str:
-        """Run kube-scheduler's filters for a pending pod."""
+        """Run kube-scheduler's filters for a pending pod, or repeat its own answer if the nodes' room is not known."""
+        if self.snapshot.partial:
+            return pod.unscheduled or _NOT_JUDGED
         cluster = self.snapshot.cluster
         view = ClusterIndex(cluster, ())  # kube-scheduler leaves no node out
         occupancy = Occupancy(view, ignored=ignored_resources(cluster, self.loaded.policy.scheduler))
@@ -120,6 +164,8 @@ class SavedInputs:
 
     def planning(self, pod: Pod) -> list[str]:
         """Compute a plan for the snapshot, and say where it would place a pending pod or why it would not."""
+        if self.snapshot.partial:
+            return [_NOT_JUDGED]
         from bayplan.plan_solve import require_solver  # noqa: PLC0415  # slow to import, and needed only here
         from descheduler.plans.dry_run import DryRunner  # noqa: PLC0415
 

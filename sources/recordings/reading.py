@@ -110,7 +110,9 @@ def _from_snapshot(content: bytes, path: Path) -> Recording:
     except SnapshotErrors as errors:
         first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
-    snapshot = replace(for_recording(saved), lacks=saved.lacks, partial=saved.partial)
+    if saved.partial:
+        _refuse(file, f"a replay needs every pod. {saved.partial}")
+    snapshot = replace(for_recording(saved), lacks=saved.lacks)
     header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)
     times = header.start + np.arange(0, SNAPSHOT_DURATION + 1, header.step, dtype=np.float64)
     return Recording(header=header, snapshot=snapshot, times=times, from_snapshot=True)
