@@ -40,7 +40,7 @@ _BAYPLAN_TITLE: Final = "Run 2: the same scenario with Bayplan's extender, desch
 _PAGE_TITLE: Final = "Demo: 12 nodes over 20 minutes"
 _PAGE_NOTES: Final = (
     "The cluster and its load are simulated. The extender, descheduler and solver are the real code.",
-    "Headroom and slack are Bayplan's own measurements: averages of noisy samples, which lag behind the load.",
+    "Load and slack are Bayplan's own measurements: averages of noisy samples, which lag behind the load.",
 )
 _NEXT_STEPS: Final = """\
 Next steps:

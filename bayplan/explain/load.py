@@ -82,8 +82,7 @@ def measured_scores(row: Mapping[str, Any]) -> dict[str, float]:
 
 def full_shares(policy: Policy) -> dict[str, float]:
     """Return the share of allocatable at which a resource scores 1, for those whose score is not that share itself."""
-    shares = {name: one for name, one in policy.signals.resources.items() if one.node_per == "allocatable"}
-    return {name: one.full for name, one in shares.items() if not one.zero and one.full != 1}
+    return policy.signals.full_shares()
 
 
 def describe_load(scores: Mapping[str, float], full_at: Mapping[str, float] | None = None) -> str:

@@ -6,6 +6,7 @@ The format is private to the page, whose script is always shipped with its data.
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import repeat
 from operator import attrgetter
 from typing import Final, NamedTuple, TypeVar
 
@@ -66,6 +67,7 @@ class FrameReader:
         compiled, report, slacks = memory.compiled_policies.current, memory.reports.status, memory.board.readings.slacks
         policy = compiled.policy
         resources = sorted(policy.signals.resources)
+        full_at = policy.signals.full_shares()
         known = [*memory.cache.nodes.values()]
         nodes = [self._node(node, resources) for node in self._each(known)]
         records = sorted(memory.ledger.all(), key=attrgetter("at"))
@@ -81,10 +83,12 @@ class FrameReader:
                 "filterBelow": policy.buoyancy.filter_below,
                 "descheduleBelow": policy.buoyancy.deschedule_below,
                 "resources": resources,
+                "fullAt": full_at,
                 "slos": [*map(timeline.describe_slo, policy.slos)],
             },
             "summary": {
                 "at": now,
+                "load": _busiest_load(self._each(nodes), [full_at.get(name, 1.0) for name in resources]),
                 "headroom": _lowest(node.headroom for node in nodes),
                 "slack": _lowest(workload["slack"] for workload in slacks.workloads),
                 "pods": len(memory.cache),
@@ -176,6 +180,18 @@ def _with_pauses(items: Iterable[T]) -> Iterator[T]:
         if time.perf_counter() > until:
             time.sleep(_REST)
             until = time.perf_counter() + _WORK
+
+
+def _busiest_load(nodes: Iterable[_NodeRow], full_at: Sequence[float]) -> float | None:
+    """Return the busiest node's load as `bayplan status` shows it: without what is assumed for new pods."""
+    loads = (
+        (score - (assumed or 0.0), full)
+        for node in nodes
+        for score, assumed, full in zip(node.scores, node.assumed or repeat(0.0), full_at, strict=False)
+        if isinstance(score, float)
+    )
+    busiest = max(loads, default=None)
+    return None if busiest is None else busiest[0] * busiest[1]
 
 
 def _rounded(value: float | None) -> float | None:

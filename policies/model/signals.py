@@ -390,6 +390,11 @@ class Signals(Section):
         """The resources whose past usage by workload is read."""
         return tuple(name for name, one in self.resources.items() if one.additive and one.workload and one.history)
 
+    def full_shares(self) -> dict[str, float]:
+        """Return the share of allocatable at which a resource scores 1, for those whose score is not that share."""
+        shares = {name: one for name, one in self.resources.items() if one.node_per == "allocatable"}
+        return {name: one.full for name, one in shares.items() if not one.zero and one.full != 1}
+
     def measure_pods(self, resource: str) -> bool:
         """Return whether per-pod usage of a resource is measured; metrics-server needs no query for it."""
         return self.source == "metrics-server" or self.resources[resource].pod is not None

@@ -13,13 +13,14 @@ import pytest
 from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect
 
+from bayplan.explain.load import describe_load, full_shares
 from extender.memory import ReplicaState
 from extender.page.document import render_document
 from extender.page.timeline import describe_plan
 from extender.service import ExtenderService
 from extender.state import CompiledPolicy, ReportStatus
 from launching.browser import chromium
-from policies.model.loading import dump
+from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ConsolidationReport, StayingNode
@@ -32,6 +33,7 @@ from simulator.services import policy_file
 from tests.builders import make_node, make_pod
 from tests.drains.site import DrainSite
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
+from tests.policies.placement.cases import make_standing
 from tests.steering.site import SteeredSite
 from tests.steering.test_views import start_page
 
@@ -97,7 +99,7 @@ def memory():
 
 
 def panel(page, name):
-    return page.get_by_role("region", name=name, exact=name == "Warnings")
+    return page.get_by_role("region", name=name, exact=name in {"Warnings", "Moves"})
 
 
 def button(within, name):
@@ -114,34 +116,74 @@ def test_the_slider_and_the_switch_choose_what_is_shown(page, show, recording):
     show(recording)
     expect(panel(page, "Active plan")).to_contain_text("move from n0 to n1")
     expect(panel(page, "Workloads")).to_contain_text("threshold 0")
-    expect(panel(page, "Budgets left")).to_contain_text("0 of 1")
-    expect(panel(page, "Refusals by rail")).to_contain_text("cool-down")
+    expect(panel(page, "Budgets in use")).to_contain_text("0 of 1")
+    expect(panel(page, "Refusals")).to_contain_text("cool-down")
     expect(panel(page, "Warnings")).to_contain_text("missing for 1 of 3 nodes")
     page.get_by_role("slider").press("Home")
     expect(page.get_by_role("slider")).to_have_attribute("aria-valuetext", "0:15")
-    expect(panel(page, "Plan")).to_contain_text("No plan so far")
-    expect(button(page, "n0, headroom")).to_contain_text("cpu · congested")
+    expect(panel(page, "Plan")).to_have_count(0)
+    expect(button(page, "n0, cpu")).to_contain_text("overloaded")
     button(page, "alone").click()
-    expect(panel(page, "Decisions")).to_contain_text("No decisions so far")
+    expect(panel(page, "Moves")).to_have_count(0)
     button(page, "Play").click()
     expect(page.get_by_role("slider")).not_to_have_value("0")
 
 
+def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
+    policy = load_preset("recommended").policy
+    memory = ReplicaState.under(CompiledPolicy.of(policy, digest="abc", own_namespace="ours"))
+    measured = {"idle": {"cpu": 0.065, "memory": 0.04}, "full": {"cpu": 0.2, "memory": 1.02}, "edge": {"cpu": 0.9}}
+    standings = {name: replace(make_standing(name, 0.5), scores=scores) for name, scores in measured.items()}
+    standings["new"] = replace(make_standing("new", -0.2), scores={"cpu": 1.2}, assumed={"cpu": 0.9})
+    memory.cache.nodes |= {name: make_node(name) for name in standings}
+    monkeypatch.setattr(memory.board, "standing", standings.get)
+    with served(live_app(memory, ManualClock())) as url:
+        page.goto(url)
+        for name, scores in (measured | {"new": {"cpu": 0.3}}).items():
+            label = f"{name}, {describe_load(scores, full_shares(policy))}{', overloaded' * (name == 'full')}"
+            expect(button(page, f"{name},")).to_have_attribute("aria-label", label)
+        expect(button(page, "idle,")).to_contain_text(re.compile(r"6\.5% cpu.*3\.8% memory"))
+        expect(button(page, "full,")).to_have_class("heat-0")
+        expect(button(page, "edge,")).to_have_class("heat-2")
+        expect(panel(page, "Key figures")).to_contain_text(re.compile(r"Busiest node97%\s*1 of 4 nodes overloaded"))
+        button(page, "new,").click()
+        expect(page.get_by_role("row", name="cpu").get_by_role("cell")).to_have_text(["cpu", "30%", "90%"])
+
+
+def test_newer_refusals_do_not_crowd_out_a_move(page, show, recording):
+    run = recording["runs"][0]
+    refused = {"kind": "refused", "at": run["frames"][-1]["at"], "rail": "pdb", "message": "no disruption"}
+    refusals = [refused | {"id": f"r{at}", "pod": f"shop/p{at}"} for at in range(200)]
+    show(recording | {"runs": [run | {"decisions": [*run["decisions"], *refusals]}]})
+    expect(button(page, "Evicted")).to_be_visible()
+    assert button(page, "Evicted").bounding_box()["y"] < button(page, "Refused").bounding_box()["y"]
+
+
+def test_panels_and_figures_with_nothing_to_say_give_way(page, memory):
+    memory.cache.nodes["n1"] = make_node("n1")
+    with served(live_app(memory, ManualClock())) as url:
+        page.goto(url)
+        expect(page.get_by_role("heading", level=2)).to_have_text(["Pending pods", "Would evict", "Nodes"])
+        expect(page.get_by_role("main")).to_contain_text("No refusals are reported. No budget is in use.")
+        assert panel(page, "Nodes").bounding_box()["width"] == page.get_by_role("main").bounding_box()["width"]
+
+
 def test_a_file_begins_with_the_totals_and_warnings_of_the_run(page, show, recording):
     show(recording)
-    expect(page.get_by_role("region").first).to_contain_text(re.compile(r"One hot node.*oversubscribed1\.08\.0"))
+    expect(page.get_by_role("region").first).to_contain_text(re.compile(r"One hot node.*above 100%1\.08\.0"))
     expect(panel(page, "Whole run")).not_to_contain_text("plans")
     expect(panel(page, "Warnings about the run")).to_contain_text("io is not simulated")
     expect(panel(page, "Moves for load")).to_contain_text("node-min")
-    button(page, "n1, headroom").click()
+    button(page, "n1, cpu").click()
     expect(page.get_by_role("dialog")).to_contain_text("above the threshold of 0.1")
 
 
-def test_a_phone_shows_wide_charts_then_the_decisions_and_the_plan_in_words(page, show, recording):
+def test_a_phone_shows_wide_charts_then_nodes_and_moves_and_the_plan_in_words(page, show, recording):
     page.set_viewport_size({"width": 390, "height": 800})
     show(recording)
     assert page.locator(".trend").first.bounding_box()["width"] > 120
-    assert panel(page, "Decisions").bounding_box()["y"] < panel(page, "Nodes").bounding_box()["y"]
+    tops = [panel(page, name).bounding_box()["y"] for name in ("Nodes", "Moves", "Active plan", "Refusals")]
+    assert tops == sorted(tops)
     assert page.get_by_text("move from n0 to n1").bounding_box()["width"] > 200
     assert_accessible(page)
 
@@ -156,7 +198,7 @@ def test_an_outcome_is_not_shown_before_it_was_known(page, show, recording):
     )
     for key, landing in (("End", "TimedOut"), ("ArrowLeft", "Pending")):
         page.get_by_role("slider").press(key)
-        button(panel(page, "Decisions"), "Evicted").click()
+        button(panel(page, "Moves"), "Evicted").click()
         expect(page.get_by_role("dialog")).to_contain_text(landing)
         page.keyboard.press("Escape")
         expect(page.get_by_role("dialog")).to_be_hidden()
@@ -173,8 +215,7 @@ def test_a_node_lists_an_eviction_that_landed_on_it_unexpectedly(page, show, rec
 def test_a_decision_leads_to_its_pod_and_its_node(page, show, recording):
     show(recording)
     dialog = page.get_by_role("dialog")
-    button(panel(page, "Decisions"), "Evictions").click()
-    button(panel(page, "Decisions"), "Evicted").click()
+    button(panel(page, "Moves"), "Evicted").click()
     expect(dialog).to_contain_text(re.compile(r"Moved.*Evidence.*headroom"))
     button(dialog, "shop/frontend-").click()
     expect(dialog).to_contain_text("no such pod at this time")
@@ -201,16 +242,16 @@ def test_stale_signals_give_no_headroom_and_a_silent_descheduler_is_named(page):
 
 def test_the_keyboard_is_enough(page, show, recording):
     show(recording)
-    button(page, "By headroom").focus()
+    button(page, "By load").focus()
     for key in ("Tab", "End", "ArrowLeft", "Enter"):
         page.keyboard.press(key)
     expect(page.get_by_role("heading", name="Node n1")).to_be_focused()
     page.keyboard.press("Escape")
-    expect(button(page, "n1, headroom")).to_be_focused()
+    expect(button(page, "n1, cpu")).to_be_focused()
     page.keyboard.press("Tab")
     expect(button(panel(page, "Nodes"), "All")).to_be_focused()
     page.keyboard.press("Shift+Tab")
-    expect(button(page, "n1, headroom")).to_be_focused()
+    expect(button(page, "n1, cpu")).to_be_focused()
 
 
 @pytest.mark.parametrize(
@@ -223,7 +264,7 @@ def test_both_colour_schemes_are_accessible(page, show, recording, scheme, other
     assert_accessible(page)
     page.get_by_role("button", name=other, exact=True).click()
     expect(page.locator("body")).not_to_have_css("background-color", f"rgb({background})")
-    button(page, "n0, headroom").click()
+    button(page, "n0, cpu").click()
     expect(page.get_by_role("dialog")).to_contain_text("shop/hog")
     assert_accessible(page)
 
@@ -232,7 +273,7 @@ def test_markup_in_names_stays_text_and_fits_a_phone(page, show, recording):
     text = re.sub("n0|frontend|ours|cpu", lambda name: name[0] + json.dumps(MARKUP)[1:-1], json.dumps(recording))
     page.set_viewport_size({"width": 400, "height": 800})
     show(json.loads(text), title=MARKUP)
-    for name in ("Nodes", "Workloads", "Decisions", "Active plan", "Budgets left"):
+    for name in ("Nodes", "Workloads", "Moves", "Active plan", "Budgets in use"):
         expect(panel(page, name)).to_contain_text(MARKUP)
     assert page.evaluate("document.documentElement.scrollWidth") == 400
     button(panel(page, "Nodes"), "n0").click()
@@ -250,7 +291,7 @@ def test_live_page_goes_from_no_data_to_data_to_outdated(page, memory):
     page.clock.install()
     with served(live_app(memory, clock)) as url:
         page.goto(url)
-        for text in ("No nodes are known", "not measured", "no objectives", "No decisions", "has not reported"):
+        for text in ("No nodes are known", "No moves are on record", "has not reported"):
             expect(page.locator("#app")).to_contain_text(text)
         assert_accessible(page)
         memory.cache.nodes["n1"] = make_node("n1")
@@ -342,7 +383,9 @@ def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
         return panel(page, "Drains")
 
     with closing(site.cluster), served(service.admin) as url:
-        expect(look()).to_contain_text("No eviction is held")
+        look()
+        expect(page.get_by_role("main")).to_contain_text("No eviction is held")
+        expect(panel(page, "Drains")).to_have_count(0)
         site.drain(user=f"system:serviceaccount:kube-system:upgrader{MARKUP}")
         expect(look()).to_contain_text(re.compile(r"held, 8\d s left.*is not Ready"))
         expect(panel(page, "Drains")).to_contain_text(MARKUP)
@@ -352,7 +395,7 @@ def test_an_extender_shows_held_evictions_or_that_it_cannot_read_them(page):
         site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="*/evictionholds", times=math.inf)
         site.run(10)  # the simulated watch is opened only after a change
         expect(look()).to_contain_text("could not be read")
-        expect(panel(page, "Drains")).not_to_contain_text("No eviction")
+        expect(page.get_by_role("main")).not_to_contain_text("No eviction")
 
 
 def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
@@ -361,7 +404,7 @@ def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
 
     with closing(site.cluster), served(service.admin) as url:
         page.goto(url)
-        expect(panel(page, "Nodes")).to_contain_text("The scheduler still places other new pods on congested nodes")
+        expect(panel(page, "Nodes")).to_contain_text("The scheduler still places other new pods on overloaded nodes")
         assert_accessible(page)
         button(panel(page, "Nodes"), "hot").click()
         expect(page.get_by_role("dialog")).to_contain_text("other new pods may land here")

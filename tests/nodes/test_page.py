@@ -88,6 +88,6 @@ def test_a_viewer_with_the_shipped_role_sees_the_page_and_keeps_it_when_the_repl
         assert "node verdicts:" not in explained
 
         plane.kubectl("-n", NAMESPACE, "delete", "pod", replica)
-        page.get_by_role("button", name="node-1, headroom").click(timeout=PATIENCE)
+        page.get_by_role("button", name=re.compile(r"^node-1, \w+ [\d.]+%")).click(timeout=PATIENCE)
         expect(page.get_by_role("dialog")).to_contain_text("bayplan-descheduler", timeout=PATIENCE)
         expect(page.get_by_role("dialog")).not_to_contain_text(replica)

@@ -42,7 +42,7 @@ function Warnings() {
   const counted = nodes.filter((node) => !node.leftOut);
   const lacking = ["stale", "missing"].map((state) => {
     const number = policy.resources.length && counted.filter((node) => node.signals === state).length;
-    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: their headroom is unknown.`;
+    return number && `Signals are ${state} for ${count(number)} of ${plural(counted.length, "node")}: their load is unknown.`;
   });
   const overdue = cycle.at != null && at - cycle.at > CYCLE_OVERDUE;
   const all = [
@@ -58,17 +58,42 @@ function Warnings() {
   </section>`;
 }
 
+/** One line in place of the panels that have nothing to say. */
+function Quiet() {
+  const { decisions, rails, budgets, drains } = useContext(View);
+  const sentences = [
+    !decisions.some(isMove) && "No moves are on record.",
+    !rails.length && !decisions.some(isRefusal) && "No refusals are reported.",
+    !budgets.some(isInUse) && (budgets.length ? "No budget is in use." : "The policy has no limits."),
+    drains && !showsDrains(drains) && "No eviction is held.",
+  ].filter(Boolean);
+  return sentences.length > 0 && html`<p>${sentences.join(" ")}</p>`;
+}
+
+function Footer({ notes }) {
+  const { policy, cycle, consolidation, installed, time } = useContext(View);
+  const terms = [
+    policy.resources.length > 0 && "A load above 100% means that demand exceeds capacity.",
+    ...Object.entries(policy.fullAt).map(([name, full]) => `For the colours, ${name} is full at ${share(full)}.`),
+    policy.slos.length > 0 && "Slack is the margin to an objective, as a fraction of it.",
+  ];
+  const reported = cycle.at == null ? "The descheduler has not reported." : `Last cycle at ${time(cycle.at)}.`;
+  return html`<footer class="muted">
+    ${notes.map((text) => html`<p>${text}</p>`)}
+    ${installed && !showsConsolidation(consolidation) &&
+    html`<p>Consolidation is off. To see which nodes could go, run <code>bayplan assess</code> or set <code>plan.consolidation.mode: observe</code>.</p>`}
+    <p>${terms.filter(Boolean).join(" ")}</p>
+    ${installed && html`<p>Policy ${policy.hash}. ${reported}</p>`}
+  </footer>`;
+}
+
 /** Draws a frame. `source` has the fields of `View` that depend on where frames come from. */
 function Dashboard({ frame, source, tools, notes = [], installed = true, outdated, children }) {
   const [trail, setTrail] = useState([]);
   const open = (kind, id) => setTrail((before) => [...before, { kind, id }]);
-  const nodes = useMemo(() => {
-    const closed = new Set(frame.consolidation.closed.map((one) => one.name));
-    return frame.nodes.map((row) => decodeNode(row, closed)).sort((a, b) => compareNames(a.name, b.name));
-  }, [frame.nodes]);
+  const nodes = useMemo(() => decodeNodes(frame).sort((a, b) => compareNames(a.name, b.name)), [frame.nodes]);
   const decisions = [...frame.plans, ...frame.decisions].sort((a, b) => a.at - b.at).reverse();
   const { policy, cycle } = frame;
-  const reported = cycle.at == null ? "The descheduler has not reported." : `Last cycle at ${source.time(cycle.at)}.`;
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open, installed }}>
     <${Header} onSearch=${(text) => open("search", text)}>
       ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
@@ -85,21 +110,14 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <${KeyFigures} />
       <div class="columns">
         <div>
-          <${Nodes} />
-          ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><div class="pair"><${Rails} /><${Budgets} /></div>`}
+          <${Nodes} /><${Workloads} />
+          ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><${Budgets} />`}
         </div>
-        <div><${Workloads} /><${Decisions} /></div>
+        <div><${Moves} /><${Refusals} /></div>
       </div>
+      ${installed && html`<${Quiet} />`}
     </main>
-    <footer class="muted">
-      ${notes.map((text) => html`<p>${text}</p>`)}
-      ${installed && !showsConsolidation(frame.consolidation) &&
-      html`<p>Consolidation is off. To see which nodes could go, run <code>bayplan assess</code> or set <code>plan.consolidation.mode: observe</code>.</p>`}
-      <p>
-        Headroom is 1 minus the score of a node's most contended resource; slack is the margin to an objective, as a fraction of it.
-        ${installed && ` Policy ${policy.hash}. ${reported}`}
-      </p>
-    </footer>
+    <${Footer} notes=${notes} />
     ${trail.length > 0 && html`<${Details} trail=${trail} setTrail=${setTrail} />`}
   <//>`;
 }

@@ -17,6 +17,9 @@ const signed = (value) => (value > 0 ? "+" : "") + decimal(value);
 const figure = (value) => (value == null ? UNKNOWN : String(+value.toFixed(3)).replace("-", "−"));
 const percent = (fraction) => `${100 * clamp(fraction, 0, 1)}%`;
 
+/** A fraction as `format_share` prints it: `135%`, or `6.5%` below ten. */
+const share = (value) => (value == null ? UNKNOWN : `${figure(+(100 * value).toFixed(Math.abs(value) < 0.1 ? 1 : 0))}%`);
+
 /** A node's name for narrow places: without its domain, unless it is an IP address. */
 const hostName = (name) => name.replace(/\.[a-z].*/, "");
 

@@ -11,7 +11,8 @@ function Section({ title, head, rows }) {
 }
 
 function RelatedDecisions({ test }) {
-  return html`<h3>Decisions</h3><${DecisionList} decisions=${useContext(View).decisions.filter(test)} />`;
+  const decisions = useContext(View).decisions.filter(test).sort((a, b) => isRefusal(a) - isRefusal(b));
+  return decisions.length > 0 && html`<h3>Decisions</h3><${DecisionList} decisions=${decisions} />`;
 }
 
 /** Looks pods up once, since that is a pass over all pods in the extender. Returns `pods`, or a `status` to show. */
@@ -37,7 +38,7 @@ function podSlack(workloads, pod) {
 }
 
 function PodTable({ by, value }) {
-  const { workloads } = useContext(View);
+  const { workloads, policy } = useContext(View);
   const { pods, truncated, status } = usePods(by, value);
   if (!pods?.length) return html`<h3>Pods</h3><${Empty}>${status ?? "No pods."}<//>`;
   const rows = pods.toSorted((a, b) => compareNames(a.name, b.name)).map((pod) => [
@@ -45,10 +46,10 @@ function PodTable({ by, value }) {
     (by !== "node" && link("node", pod.node)) || pod.status,
     quantity("cpu", pod.requests.cpu),
     quantity("memory", pod.requests.memory),
-    signed(podSlack(workloads, pod)),
+    ...(policy.slos.length ? [signed(podSlack(workloads, pod))] : []),
   ]);
   return html`<${Section} title="Pods and their requests (${truncated ? "the first " : ""}${count(pods.length)})"
-    head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", "Slack"]} rows=${rows} />`;
+    head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", ...(policy.slos.length ? ["Slack"] : [])]} rows=${rows} />`;
 }
 
 /** A value, and on which side of a threshold it is. */
@@ -68,24 +69,24 @@ function NodeDetails({ id }) {
   const related = html`<${RelatedDecisions} test=${(one) => places(one).includes(id)} />`;
   if (!node) return html`<${Empty}>There is no such node at this time.<//>${related}`;
   const rows = policy.resources.map((name, index) => {
-    const score = node.scores[index];
-    if (typeof score !== "number") return [name, score ?? "missing", UNKNOWN];
-    const bar = html`<${Bar} tone=${score > 1 ? "bad" : "accent"} fraction=${score} />${decimal(score, 3)}`;
-    return [name, bar, figure(node.assumed[index] ?? 0)];
+    const load = node.loads.find((one) => one.resource === name);
+    if (!load) return [name, node.scores[index] ?? "missing", UNKNOWN];
+    const tone = load.score > overloadedAbove(policy) + TOLERANCE ? "bad" : "accent";
+    return [name, html`<${Bar} tone=${tone} fraction=${load.use} />${usageText(load)}`, share(load.assumed)];
   });
+  const newPods = byWebhook(policy) ? "other new pods may land here" : "new pods go elsewhere if they can";
   const facts = {
+    [node.overloaded ? "Overloaded" : "Avoided"]: node.avoided && `takes no moved pods; ${newPods}`,
     Headroom: against(node.headroom, policy.descheduleBelow, "descheduleBelow"),
     Buoyancy: !byWebhook(policy) && against(node.buoyancy, policy.filterBelow, "filterBelow"),
-    Congested: byWebhook(policy) && node.congested && "takes no moved pods; other new pods may land here",
-    Contested: node.contested,
     "Least slack": node.slack != null && signed(node.slack),
     Signals: !node.leftOut && node.signals,
     "Left out": node.leftOut,
     Unusable: node.unusable,
     ...consolidationFacts(id, view),
   };
-  return html`<${Facts} facts=${facts} />
-    <${Section} title="Resources" head=${["Resource", "Score (1 is saturated)", "Assumed part"]} rows=${rows} />
+  return html`<div class="wrap"><${Section} title="Resources" head=${["Resource", "Load", "Assumed on top"]} rows=${rows} /></div>
+    <${Facts} facts=${facts} />
     <${PodTable} by="node" value=${id} />${related}`;
 }
 
@@ -97,7 +98,7 @@ function PodDetails({ id }) {
     Unscheduled: pod.unscheduled,
     Node: link("node", pod.node),
     Workload: link("workload", pod.workload),
-    Slack: signed(podSlack(workloads, pod)),
+    Slack: workloads.length > 0 && signed(podSlack(workloads, pod)),
     Requests: Object.entries(pod.requests).map(([name, amount]) => `${name} ${quantity(name, amount)}`).join(", "),
     Priority: pod.priority,
     Scheduler: pod.scheduler,
@@ -157,8 +158,8 @@ function DecisionDetails({ id }) {
 
 function SearchResults({ id }) {
   const nodes = useContext(View).nodes.filter((node) => node.name.includes(id));
-  const rows = nodes.map((node) => [link("node", node.name), decimal(node.headroom), nodeGroup(node)]);
-  return html`<${Section} title="Nodes" head=${["Node", "Headroom", "Contested"]} rows=${rows} />
+  const rows = nodes.map((node) => [link("node", node.name), loadText(node)]);
+  return html`<div class="wrap"><${Section} title="Nodes" head=${["Node", "Load"]} rows=${rows} /></div>
     <${PodTable} by="search" value=${id} />`;
 }
 

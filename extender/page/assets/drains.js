@@ -1,8 +1,10 @@
 // The panel on drains: whose evictions are held, what they wait for, and how earlier ones ended.
 
+const showsDrains = (drains) => Boolean(drains?.unreadable || drains?.open.length || drains?.ended);
+
 function DrainsPanel() {
   const { drains } = useContext(View);
-  if (!drains) return null;
+  if (!showsDrains(drains)) return null;
   const { unreadable, open, openCount, ended } = drains;
   const rows = open.map((one) => [
     html`${nodeLink(one.node)}<small class="muted">by ${one.caller}</small>`,

@@ -2,32 +2,58 @@
 
 const MAX_TILES = 48; // more nodes are drawn as small cells
 const MAX_LARGE_CELLS = 1000;
-const LOWEST_TILES = 6;
-const HEAT_BOUNDS = [0, 0.1, 0.25, 0.5]; // headroom bounds between the classes heat-0 to heat-4
+const BUSIEST_TILES = 6;
+const TOLERANCE = 1e-9; // a node that is exactly at a threshold is not above it
 const NO_DATA = { stale: "stale", missing: "no data", "left out": "left out" };
 
-/** The order is that of `_NodeRow` in frames.py. */
-function decodeNode(row, closedNodes) {
-  const [name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut] = row;
-  const closed = closedNodes.has(name);
-  return { name, unusable, signals, headroom, contested, slack, buoyancy, congested, scores, assumed, leftOut, closed };
+const overloadedAbove = (policy) => 1 - policy.filterBelow;
+
+/** The colours of the map, each with the score above which it applies, the highest first. */
+function heatBands(policy) {
+  const limit = overloadedAbove(policy);
+  const beyond = limit < 1 ? [[1, "heat-0"]] : [];
+  const within = [[0.75, "heat-2"], [0.5, "heat-3"], [-Infinity, "heat-4"]].filter(([bound]) => bound < limit);
+  return [...beyond, [limit, "heat-1"], ...within];
 }
 
-const byHeadroom = (a, b) => (a.headroom ?? 2) - (b.headroom ?? 2);
-const heat = (room) => `heat-${room == null ? "none" : HEAT_BOUNDS.filter((bound) => room >= bound).length}`;
-const nodeGroup = (node) => node.contested ?? NO_DATA[node.signals];
+/** A node's measured resources as `bayplan status` shows them, the busiest first. Load assumed for new pods is apart. */
+function measuredLoads(scores, assumed, policy) {
+  const loads = policy.resources.flatMap((resource, at) => {
+    if (typeof scores[at] !== "number") return [];
+    const [added, full] = [assumed[at] ?? 0, policy.fullAt[resource] ?? 1];
+    const score = scores[at] - added;
+    return { resource, score, full, use: score * full, assumed: added * full };
+  });
+  return loads.sort((a, b) => b.score - a.score);
+}
+
+/** The order of a row is that of `_NodeRow` in frames.py. */
+function decodeNodes({ nodes, policy, consolidation }) {
+  const closedNodes = new Set(consolidation.closed.map((one) => one.name));
+  const bands = heatBands(policy);
+  return nodes.map(([name, unusable, signals, headroom, , slack, buoyancy, avoided, scores, assumed, leftOut]) => {
+    const loads = measuredLoads(scores, assumed, policy);
+    const above = (bound) => loads.length > 0 && loads[0].score > bound + TOLERANCE;
+    const heat = bands.find(([bound]) => above(bound))?.[1] ?? "heat-none";
+    const [overloaded, closed] = [above(overloadedAbove(policy)), closedNodes.has(name)];
+    return { name, unusable, signals, headroom, slack, buoyancy, avoided, scores, leftOut, loads, heat, overloaded, closed };
+  });
+}
+
+const byLoad = (a, b) => (b.loads[0]?.score ?? -1) - (a.loads[0]?.score ?? -1);
+const nodeGroup = (node) => node.loads[0]?.resource ?? NO_DATA[node.signals];
+const usageText = ({ use, full }) => share(use) + (full === 1 ? "" : ` (limit ${share(full)})`);
+const loadText = (node) => node.loads.map((one) => `${one.resource} ${usageText(one)}`).join(", ") || nodeGroup(node);
 const nodeRemark = (node) =>
-  node.unusable ?? (node.closed ? "closed" : node.congested ? "congested" : node.signals === "partial" && "partial");
-
-function nodeLabel(node) {
-  const room = node.headroom != null && `headroom ${decimal(node.headroom)}`;
-  return [node.name, room, nodeGroup(node), node.leftOut, nodeRemark(node)].filter(Boolean).join(", ");
-}
+  node.unusable ?? ["closed", "overloaded", "avoided"].find((state) => node[state]) ?? (node.signals === "partial" && "partial data");
+const nodeLabel = (node) => [node.name, loadText(node), node.leftOut, nodeRemark(node)].filter(Boolean).join(", ");
 
 function tileContent(node) {
+  const [first, second] = node.loads;
   return html`<span class="name"><bdi>${hostName(node.name)}</bdi></span>
-    <b>${decimal(node.headroom)}</b>
-    <span>${[nodeGroup(node), nodeRemark(node)].filter(Boolean).join(" · ")}</span>`;
+    <span><b>${share(first?.use)}</b> ${nodeGroup(node)}</span>
+    ${first && html`<${Bar} tone="gauge" fraction=${first.use} />`}
+    <span>${nodeRemark(node) || (second && `${share(second.use)} ${second.resource}`)}</span>`;
 }
 
 /** Nodes as buttons. The grid is a single tab stop, and arrow keys move within it. */
@@ -61,7 +87,7 @@ function NodeGrid({ nodes, size, label }) {
     const text = nodeLabel(node);
     // Thousands of cells are recoloured in place: matching them by key after a sort takes quadratic time.
     const key = nodes.length <= MAX_LARGE_CELLS ? node.name : undefined;
-    return html`<button key=${key} value=${node.name} class=${heat(node.headroom) + (node.closed ? " closed" : "")} tabindex="-1"
+    return html`<button key=${key} value=${node.name} class=${node.heat + (node.closed ? " closed" : "")} tabindex="-1"
       title=${text} aria-label=${text}>${size === "tiles" && tileContent(node)}</button>`;
   };
   const cells = useMemo(() => nodes.map(cell), [nodes, size]);
@@ -69,12 +95,15 @@ function NodeGrid({ nodes, size, label }) {
     onKeyDown=${onKeyDown} onFocusIn=${(event) => moveTabStop(event.target)} onClick=${onClick}>${cells}</div>`;
 }
 
-function HeatLegend({ closed }) {
-  const classes = [-1, ...HEAT_BOUNDS, null];
-  const text = (bound) => (bound == null ? "unknown" : bound < 0 ? "below 0" : `from ${bound}`);
+function HeatLegend() {
+  const { nodes, policy } = useContext(View);
+  const bands = heatBands(policy).reverse();
+  const text = (bound, at) => (at ? `above ${share(bound)}` : `up to ${share(bands[1][0])}`);
   return html`<p class="legend">
-    ${classes.map((bound) => html`<span><i class=${heat(bound)} />${text(bound)}</span>`)}
-    ${closed && html`<span><i class="closed" />closed</span>`}
+    ${nodes.some((node) => node.loads.length) &&
+    bands.map(([bound, heat], at) => html`<span><i class=${heat} />${text(bound, at)}${heat === "heat-1" && ": overloaded"}</span>`)}
+    ${nodes.some((node) => !node.loads.length) && html`<span><i class="heat-none" />unknown</span>`}
+    ${nodes.some((node) => node.closed) && html`<span><i class="closed" />closed</span>`}
   </p>`;
 }
 
@@ -85,25 +114,25 @@ function Nodes() {
   const groups = useMemo(() => Map.groupBy(nodes, nodeGroup), [nodes]);
   const group = groups.has(wanted) ? wanted : null;
   const named = groups.get(group) ?? nodes;
-  const lowest = useMemo(() => named.toSorted(byHeadroom), [named]);
+  const busiest = useMemo(() => named.toSorted(byLoad), [named]);
   if (!nodes.length) return html`<${Panel} title="Nodes"><${Empty}>No nodes are known.<//><//>`;
 
   const size = named.length <= MAX_TILES ? "tiles" : named.length <= MAX_LARGE_CELLS ? "cells" : "cells small";
-  const orders = [["name", "By name"], ["headroom", "By headroom"]];
+  const orders = [["name", "By name"], ["load", "By load"]];
   const filters = [...groups.keys()].sort().map((name) => [name, `${name} (${count(groups.get(name).length)})`]);
-  return html`<${Panel} title="Nodes" hint="headroom and contested resource"
+  return html`<${Panel} title="Nodes" hint="load of the busiest resource"
     tools=${html`<${Switch} label="Order of nodes" options=${orders} value=${order} onChange=${setOrder} />`}>
     ${size !== "tiles" &&
-    html`<small class="muted">Least headroom</small>
-      <${NodeGrid} label="Least headroom" size="tiles" nodes=${lowest.slice(0, LOWEST_TILES)} />
+    html`<small class="muted">Busiest</small>
+      <${NodeGrid} label="Busiest" size="tiles" nodes=${busiest.slice(0, BUSIEST_TILES)} />
       <small class="muted">${plural(named.length, "node")}</small>`}
-    <${NodeGrid} label="Heat map" size=${size} nodes=${order === "name" ? named : lowest} />
+    <${NodeGrid} label="Heat map" size=${size} nodes=${order === "name" ? named : busiest} />
     <div class="panel-foot">
-      <${HeatLegend} closed=${nodes.some((node) => node.closed)} />
+      <${HeatLegend} />
       ${groups.size > 1 &&
-      html`<${Switch} label="Contested resource" options=${[[null, "All"], ...filters]} value=${group} onChange=${setGroup} />`}
+      html`<${Switch} label="Busiest resource" options=${[[null, "All"], ...filters]} value=${group} onChange=${setGroup} />`}
     </div>
     ${installed && byWebhook(policy) &&
-    html`<small class="muted">Headroom guides only Bayplan's moves. The scheduler still places other new pods on congested nodes.</small>`}
+    html`<small class="muted">Load guides only Bayplan's moves. The scheduler still places other new pods on overloaded nodes.</small>`}
   <//>`;
 }

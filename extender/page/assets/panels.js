@@ -1,4 +1,5 @@
-// The panels beside the heat map: key figures, workloads, decisions, rails, budgets and the plan.
+// The panels beside the heat map: key figures, workloads, moves, refusals, budgets and the plan.
+// A panel that has nothing to say is not drawn.
 
 // ---------------------------------------------------------------- key figures
 
@@ -22,7 +23,8 @@ function Trend({ field }) {
 function KeyFigures() {
   const { summary, other, nodes, policy, workloads, benefits } = useContext(View);
   const observing = policy.mode === "observe";
-  const congested = nodes.filter((node) => node.congested).length;
+  const measured = nodes.filter((node) => node.loads.length);
+  const overloaded = measured.filter((node) => node.overloaded).length;
   const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
   const total = (verdict) => count(benefits.reduce((sum, one) => sum + one[verdict], 0));
   const card = (label, field, format, bad, note) => html`<div class="panel key-figure">
@@ -36,13 +38,15 @@ function KeyFigures() {
     </p>
   </div>`;
   const pending = html`<${Link} kind="pending" id="Pending pods" />`;
+  const verdicts = benefits.length ? `${total("Helped")} helped, ${total("InVain")} in vain` : "on record";
   const [label, field] = observing ? ["Would evict", "observed"] : ["Evictions", "evicted"];
   return html`<section class="key-figures" aria-label="Key figures">
-    ${card("Least headroom", "headroom", decimal, summary.headroom < policy.descheduleBelow && summary.headroom != null,
-      `${count(congested)} of ${plural(nodes.length, "node")} congested`)}
-    ${card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
+    ${policy.resources.length > 0 &&
+    card("Busiest node", "load", share, overloaded > 0, `${count(overloaded)} of ${plural(measured.length, "node")} overloaded`)}
+    ${policy.slos.length > 0 &&
+    card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
     ${card(pending, "pending", count, summary.pending > 0, `of ${plural(summary.pending + summary.pods, "pod")} in all`)}
-    ${card(label, field, count, false, observing ? "observe mode evicts nothing" : `${total("Helped")} helped, ${total("InVain")} in vain`)}
+    ${card(label, field, count, false, observing ? "observe mode evicts nothing" : verdicts)}
   </section>`;
 }
 
@@ -74,13 +78,9 @@ function WorkloadRow({ workload }) {
 }
 
 function Workloads() {
-  const { workloads, policy } = useContext(View);
-  const [shown, more] = useFirst(workloads, 4);
-  const why = policy.slos.length ? "No slack is known for any objective." : "The policy has no objectives (slos).";
-  return html`<${Panel} title="Workloads" hint="by slack; dots are pods, the line is the threshold">
-    ${shown.length
-      ? html`<ul>${shown.map((one) => html`<${WorkloadRow} key="${one.slo}/${one.name}" workload=${one} />`)}</ul>`
-      : html`<${Empty}>${why}<//>`}
+  const [shown, more] = useFirst(useContext(View).workloads, 4);
+  return shown.length > 0 && html`<${Panel} title="Workloads" hint="by slack; dots are pods, the line is the threshold">
+    <ul>${shown.map((one) => html`<${WorkloadRow} key="${one.slo}/${one.name}" workload=${one} />`)}</ul>
     ${more}
   <//>`;
 }
@@ -88,13 +88,13 @@ function Workloads() {
 // ---------------------------------------------------------------- decisions
 
 const KINDS = {
-  evicted: { label: "Evicted", tone: "accent", filter: "Evictions" },
-  observed: { label: "Would evict", tone: "accent", filter: "Evictions" },
-  surging: { label: "Surging", tone: "good", filter: "Evictions" },
-  undone: { label: "Surge undone", tone: "warn", filter: "Evictions" },
-  unconfirmed: { label: "Unconfirmed", tone: "warn", filter: "Evictions" },
-  refused: { label: "Refused", tone: "warn", filter: "Refusals" },
-  plan: { label: "Plan", tone: "plan", filter: "Plans" },
+  evicted: { label: "Evicted", tone: "accent" },
+  observed: { label: "Would evict", tone: "accent" },
+  surging: { label: "Surging", tone: "good" },
+  undone: { label: "Surge undone", tone: "warn" },
+  unconfirmed: { label: "Unconfirmed", tone: "warn" },
+  refused: { label: "Refused", tone: "warn" },
+  plan: { label: "Plan", tone: "plan" },
   event: { label: "Event", tone: "neutral" },
 };
 
@@ -105,7 +105,7 @@ function decisionText(one) {
   const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
   if (one.kind === "surging" || one.kind === "undone") return [subject, one.surge];
   if (one.kind !== "refused") return [subject, `${one.rule}: ${one.reason}`];
-  return [subject, one.rail ? `${one.rail}: ${one.message}` : one.answer];
+  return [subject, one.rail ? `${one.rail}: ${one.message?.replace(`${one.pod}: `, "")}` : one.answer];
 }
 
 function DecisionList({ decisions, step = 6 }) {
@@ -128,31 +128,31 @@ function DecisionList({ decisions, step = 6 }) {
       </button>
     </li>`;
   };
-  return shown.length ? html`<ol>${shown.map(row)}</ol>${more}` : html`<${Empty}>No decisions so far.<//>`;
+  return shown.length > 0 && html`<ol>${shown.map(row)}</ol>${more}`;
 }
 
-function Decisions() {
-  const { decisions } = useContext(View);
-  const [filter, setFilter] = useState("All");
-  const chosen = decisions.filter((one) => filter === "All" || KINDS[one.kind].filter === filter);
-  const options = ["All", "Evictions", "Refusals", "Plans"].map((name) => [name, name]);
-  return html`<${Panel} title="Decisions" hint="newest first"
-    tools=${html`<${Switch} label="Kind of decision" options=${options} value=${filter} onChange=${setFilter} />`}>
-    <div class="scroll"><${DecisionList} step=${30} decisions=${chosen} /></div>
+const isRefusal = (decision) => decision.kind === "refused";
+const isMove = (decision) => !isRefusal(decision) && decision.kind !== "event";
+
+/** Evictions, surges and plans, between the events of a simulation. Refusals are far more, so they have their own panel. */
+function Moves() {
+  const shown = useContext(View).decisions.filter((one) => !isRefusal(one));
+  return shown.length > 0 && html`<${Panel} title=${shown.some(isMove) ? "Moves" : "Events"} hint="newest first">
+    <${DecisionList} step=${7} decisions=${shown} />
   <//>`;
 }
 
-function Rails() {
-  const { rails } = useContext(View);
+function Refusals() {
+  const { rails, decisions } = useContext(View);
+  const refusals = decisions.filter(isRefusal);
   const rows = rails.map((one) => [
     link("rail", one.rail),
     html`<${Bar} tone="warn" fraction=${one.total / rails[0].total} />${count(one.total)}`,
     count(one.last),
   ]);
-  return html`<${Panel} title="Refusals by rail">
-    ${rows.length
-      ? html`<${Table} head=${["Rail", "All cycles", "Last"]} rows=${rows} step=${7} />`
-      : html`<${Empty}>No refusals are reported.<//>`}
+  return rows.length + refusals.length > 0 && html`<${Panel} title="Refusals" hint="why pods stay">
+    ${rows.length > 0 && html`<${Table} head=${["Rail", "All cycles", "Last cycle"]} rows=${rows} step=${5} />`}
+    <${DecisionList} step=${3} decisions=${refusals} />
   <//>`;
 }
 
@@ -163,18 +163,20 @@ function Benefits() {
     count(one.Helped),
     html`<span class=${one.InVain > 0 && "warn"}>${count(one.InVain)}</span>`,
     count(one.Unknown),
-    `${decimal(one.removed / 60, 1)} node-min`,
+    one.removed ? `${figure(+(one.removed / 60).toPrecision(3))} node-min` : UNKNOWN,
   ]);
   return rows.length > 0 && html`<${Panel} title="Moves for load" hint="compared with leaving each pod where it was">
     <div class="wrap"><${Table} head=${["Rule", "Helped", "In vain", "Not known", "Overload removed"]} rows=${rows} /></div>
   <//>`;
 }
 
+const isInUse = (budget) => budget.left < budget.max || !budget.max;
+
 function Budgets() {
   const { budgets, at } = useContext(View);
   const [wanted, setSection] = useState("eviction");
-  const sections = Map.groupBy(budgets, (one) => one.section);
-  const section = sections.has(wanted) ? wanted : budgets[0]?.section;
+  const sections = Map.groupBy(budgets.filter(isInUse), (one) => one.section);
+  const section = sections.has(wanted) ? wanted : [...sections.keys()][0];
   const options = [["eviction", "Evictions"], ["plan.eviction", "Plans"], ["plan.consolidation", "Consolidation"]]
     .filter(([name]) => sections.has(name));
   const row = (one) => [
@@ -184,11 +186,9 @@ function Budgets() {
       <span class=${!one.left && "bad"}>${one.left} of ${one.max}</span>
       <small class="muted">${one.freesAt && `one more in ${duration(one.freesAt - at)}`}</small>`,
   ];
-  return html`<${Panel} title="Budgets left"
+  return section && html`<${Panel} title="Budgets in use"
     tools=${sections.size > 1 && html`<${Switch} label="Limits of" options=${options} value=${section} onChange=${setSection} />`}>
-    ${section
-      ? html`<${Table} head=${["Limit (highest usage)", "Left"]} rows=${sections.get(section).map(row)} />`
-      : html`<${Empty}>The policy has no limits.<//>`}
+    <${Table} head=${["Limit (highest usage)", "Left"]} rows=${sections.get(section).map(row)} />
   <//>`;
 }
 
@@ -242,7 +242,7 @@ function PlanPanel() {
   const { plans, noPlan, time } = useContext(View);
   const plan = plans.find((one) => one.active) ?? plans.at(-1);
   const why = noPlan && html`<p class="notice">No plan for the pending pods: ${noPlan}</p>`;
-  if (!plan) return html`<${Panel} title="Plan">${why || html`<${Empty}>No plan so far.<//>`}<//>`;
+  if (!plan) return why && html`<${Panel} title="Plan">${why}<//>`;
   const tone = plan.active || plan.observing ? "plan" : plan.phase === "Completed" ? "good" : "warn";
   return html`<${Panel} title=${plan.active ? "Active plan" : "Last plan"}
     hint="${time(plan.at)} · ${plan.trigger} · ${planProgress(plan)}"
