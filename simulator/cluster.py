@@ -131,19 +131,19 @@ class SimulatedCluster:
         self._by_webhook = False
         self._renewal_due = math.inf
 
-    def install(self, policy: str) -> None:
+    def install(self, policy: str, *, page: bool = False) -> None:
         """Start the extender and descheduler with `policy` (YAML text), and make kube-scheduler call the extender.
 
         If the policy sets `scope.enrolment`, the same kube-scheduler also acts as bayplan-scheduler. If it enables
-        drains, two replicas of the admission webhook start too.
+        drains, two replicas of the admission webhook start too. With `page`, the extender reads what the page shows.
         """
         known = policy_file(policy)
-        self.install_extender(known)
+        self.install_extender(known, page=page)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
         if known.current.policy.drains.enabled:
             self.admission = [SimulatedWebhook(self.server, known, name=f"webhook-{index}") for index in range(2)]
 
-    def install_extender(self, policy: PolicyFile) -> None:
+    def install_extender(self, policy: PolicyFile, *, page: bool = False) -> None:
         """Start only the extender, and restart kube-scheduler so that it calls the extender.
 
         With `steering.by: webhook`, two replicas of that webhook take its place, here and in the faults.
@@ -153,7 +153,7 @@ class SimulatedCluster:
         if self._by_webhook:
             self.restart_extender()
             return
-        self.extender = SimulatedExtender(self.server, self.scraper, policy)
+        self.extender = SimulatedExtender(self.server, self.scraper, policy, page=page)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.set_second_scheduler(running=policy.current.policy.enrols)
 

@@ -89,7 +89,9 @@ class WatchPollTrigger:
 class SimulatedExtender:
     """One replica of the extender. kube-scheduler calls its `service.app`."""
 
-    def __init__(self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, name: str = "extender-0") -> None:
+    def __init__(
+        self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, name: str = "extender-0", page: bool = False
+    ) -> None:
         self._scraper, self._trigger = scraper, WatchPollTrigger(server)
         server.put(own_pod(name))
         self.service = ExtenderService(
@@ -101,6 +103,7 @@ class SimulatedExtender:
                 identity=name,
                 close=lambda: None,
                 admin_port=None,
+                page=page,
                 clock=server.clock,
             )
         )

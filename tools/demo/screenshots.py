@@ -59,7 +59,7 @@ def _busy_cluster() -> SimulatedCluster:
     cluster.run(360)
     policy = yaml.safe_load(scenario.policy(preset_text(scenario.PRESET)))
     policy["slos"][0] |= {"name": "p99", "selector": {}, "namespaces": ["shop"]}
-    cluster.install(yaml.safe_dump(policy))
+    cluster.install(yaml.safe_dump(policy), page=True)
     return cluster
 
 

@@ -73,7 +73,7 @@ function Quiet() {
 function Footer({ notes }) {
   const { policy, cycle, consolidation, installed, time } = useContext(View);
   const terms = [
-    policy.resources.length > 0 && "A load above 100% means that demand exceeds capacity.",
+    policy.resources.length > 0 && "Load is use plus any pressure (time that tasks spend waiting), so it can exceed 100%.",
     ...Object.entries(policy.fullAt).map(([name, full]) => `For the colours, ${name} is full at ${share(full)}.`),
     policy.slos.length > 0 && "Slack is the margin to an objective, as a fraction of it.",
   ];
@@ -111,9 +111,9 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <div class="columns">
         <div>
           <${Nodes} /><${Workloads} />
-          ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Benefits} /><${Budgets} />`}
+          ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Budgets} />`}
         </div>
-        <div><${Moves} /><${Refusals} /></div>
+        <div><${Moves} /><${Benefits} /><${Refusals} /></div>
       </div>
       ${installed && html`<${Quiet} />`}
     </main>
