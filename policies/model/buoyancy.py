@@ -31,8 +31,8 @@ class Buoyancy(Section):
     )
     deschedule_after: Seconds = Field(
         default=180.0,
-        description="How long a node must stay below `descheduleBelow` on the same resource. Default 3m, so that short "
-        "peaks are ignored.",
+        description="How long a node's headroom in one resource must stay below `descheduleBelow` before a pod moves. "
+        "Default 3m, so that short peaks are ignored.",
     )
     clear_above: Number = Field(
         default_factory=_above_threshold,
@@ -43,8 +43,9 @@ class Buoyancy(Section):
     )
     include_slack: Literal["off", "score", "filter"] = Field(
         default="score",
-        description="Whether pods' SLO slack counts in their node's buoyancy: never, for scores, or for scores and "
-        "refusals. Default `score`, so that a bad release cannot make a node refuse pods.",
+        description="Whether a node's pods' slack (their margin to an objective) counts beside its headroom: never, "
+        "in ranking nodes, or also in refusing them. The result is the node's buoyancy. Default `score`, so that a "
+        "bad release cannot make a node refuse pods.",
     )
     max_refused_nodes: Share = Field(
         default=0.5,

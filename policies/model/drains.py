@@ -11,8 +11,9 @@ class Drains(Section):
 
     enabled: Flag = Field(
         default=False,
-        description="Whether such evictions are held, or recorded while `eviction.mode` is `observe`. It does not "
-        "depend on `eviction.surge.enabled`. Default: false, since it needs the component `drains`.",
+        description="Whether a drain's evictions wait for their replacements; while `eviction.mode` is `observe`, "
+        "they are only recorded. It does not depend on `eviction.surge.enabled`. Default: false, since it needs the "
+        "component `drains`.",
     )
     namespace_selector: Selector = Field(
         default_factory=Selector,
@@ -23,8 +24,8 @@ class Drains(Section):
         default=90.0,
         gt=0,
         le=3600,
-        description="How long an eviction is held at most, from its first refusal. Default 90s, because Cluster "
-        "Autoscaler gives up, and a spot node is gone, after two minutes.",
+        description="How long a drain's eviction is held at most, from its first refusal. Default 90s, because "
+        "Cluster Autoscaler gives up, and a spot node is gone, after two minutes.",
     )
     long_deadline: Seconds = Field(
         default=300.0,

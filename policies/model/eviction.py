@@ -143,8 +143,8 @@ class EmptyDirs(Section):
     )
     matching: tuple[MountMatch, ...] = Field(
         default=(),
-        description="Volumes whose mounts all match an entry, in every container and init container. Default none; "
-        "the preset `recommended` has a list.",
+        description="An emptyDir volume may be discarded if its mounts, in every container and init container, all "
+        "match an entry. Default none; the preset `recommended` has a list.",
     )
 
     def cover(self, volume: NodeVolume, *, owner_kind: str = "") -> bool:
@@ -209,8 +209,8 @@ class Surging(Section):
 
     enabled: Flag = Field(
         default=False,
-        description="Whether to surge wherever possible, even for single replicas. Needs permission to patch pods. "
-        "Default: false, since a program may assume that it runs alone.",
+        description="Whether a move starts the replacement first (a surge) wherever possible, even for single "
+        "replicas. Needs permission to patch pods. Default: false, since a program may assume that it runs alone.",
     )
     without_probe: Flag = Field(
         default=False,
@@ -219,8 +219,9 @@ class Surging(Section):
     )
     argo_rollouts: Flag = Field(
         default=False,
-        description="Whether Argo Rollouts with a plain canary strategy surge too. Needs the extended fence. "
-        "Default: false, since their single replicas would begin to move.",
+        description="Whether Argo Rollouts with a plain canary strategy surge too. Needs `surge.fence=extended` in "
+        "the chart, or the component `surge-extended`. Default: false, since their single replicas would begin to "
+        "move.",
     )
 
     def covers(self, kind: WorkloadKind) -> bool:
@@ -277,8 +278,8 @@ class Eviction(Section):
     )
     min_ready_replicas: Count = Field(
         default=2,
-        description="Ready replicas that a workload must keep; 0 allows evicting single replicas. Default 2: one may "
-        "fail while another moves.",
+        description="How many Ready replicas an eviction must leave; 0 allows evicting single replicas. Default 2: "
+        "one may fail while another moves.",
     )
     min_pod_age: Seconds = Field(
         default=300.0,
@@ -308,7 +309,8 @@ class Eviction(Section):
     )
     rest_after: Count = Field(
         default=0,
-        description="How many of a rule's moves in a row may be in vain before the rule rests. Default 0: never.",
+        description="How many of a rule's moves in a row may fail to help before the rule stops for 30 minutes. "
+        "Default 0: never.",
     )
     only_if_node_below: ThresholdOrOff = Field(
         default=0.3,
@@ -386,7 +388,9 @@ class Eviction(Section):
         "volumes.",
     )
     descheduler_annotations: DeschedulerAnnotations = Field(
-        default=DeschedulerAnnotations(), description="Set by `bayplan policy import`. Default: they only protect."
+        default=DeschedulerAnnotations(),
+        description="How the annotations of kubernetes-sigs/descheduler are read; `bayplan policy import` sets this. "
+        "Default: they can only protect a pod.",
     )
     surge: Surging = Field(
         default=Surging(), description="Whether the replacement starts before a pod is evicted. Default: no."

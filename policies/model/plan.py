@@ -192,7 +192,8 @@ class ConsolidationSettings(Section):
     )
     requested_below: dict[LabelKey, Share] = Field(
         default={},
-        description="Pods leave only nodes that have these resources, with at most so much requested. Default: any.",
+        description="A node is emptied only if it has each of these resources, and at most this share of it is "
+        "requested. Default: any.",
         examples=[{"cpu": "50%"}],
     )
     margin: Share = Field(
@@ -206,11 +207,14 @@ class ConsolidationSettings(Section):
         description="A node's price by instance type. Unlisted types count as the cheapest. Default: none, and nodes "
         "are weighed by their size and accelerators.",
     )
-    keep_zones: Flag = Field(default=True, description="Whether each workload stays in as many zones. Default true.")
+    keep_zones: Flag = Field(
+        default=True,
+        description="Whether each workload must stay spread over as many zones as it is now. Default true.",
+    )
     last_pods: Literal["pin", "leave"] = Field(
         default="pin",
-        description="Whether pods that are critical, protected, out of scope or slow to end pin their node, or are "
-        "left to the autoscaler's drain where that causes no gap. Default `pin`.",
+        description="What becomes of pods that are critical, protected, out of scope or slow to end. With `pin` their "
+        "node stays; with `leave` the autoscaler drains them, if that causes no gap. Default `pin`.",
     )
     pack: Flag = Field(
         default=False,
@@ -219,10 +223,13 @@ class ConsolidationSettings(Section):
     )
     quiet_for: Seconds = Field(
         default=600.0,
-        description="The wait after a node was opened. Only nodes that could help wait after a pod was unschedulable, "
-        "drained or stranded on an overloaded node, or a node was added. Default 10m.",
+        description="How long to wait before closing a node after another was opened again. The wait also follows an "
+        "added node, and a pod that was unschedulable, drained or stuck on an overloaded node, but then only for "
+        "nodes that could take the pods concerned. Default 10m.",
     )
-    max_nodes: Count = Field(default=2, gt=0, description="Nodes closed at once. Default 2.")
+    max_nodes: Count = Field(
+        default=2, gt=0, description="How many nodes may be closed (tainted, to be emptied) at once. Default 2."
+    )
     limits: tuple[Limit, ...] = Field(
         default=_DEFAULT_LIMITS,
         description="Replaces `plan.eviction.limits` for these moves. Default: enough for a node of 60 pods.",
@@ -262,7 +269,8 @@ class Plan(Section):
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
         description="Whether plans are only shown and recorded, or carried out, which also needs `eviction.mode: "
-        "enforce`. Default `observe`, so that you can review plans while enforcing single evictions.",
+        "enforce`. Swaps obey `eviction.mode` alone, and consolidation has its own `mode`. Default `observe`, so that "
+        "you can review plans while enforcing single evictions.",
     )
     relief: Flag = Field(
         default=False,

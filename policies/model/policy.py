@@ -60,13 +60,14 @@ class Policy(Section):
     signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")
     slos: tuple[Slo, ...] = Field(
         default=(),
-        description="Objectives whose sustained breach makes a pod a candidate. Default none; buoyancy needs no SLO.",
+        description="Objectives, such as a latency, that make a pod move if it keeps missing them on a busy node. "
+        "Default none; moves for load need no objective.",
     )
     buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
     rules: Rules = Field(
         default_factory=dict,
-        description="The rules that propose evictions, by name. Default: only `soft-slo` and `buoyancy`, "
-        "which run unless disabled here.",
+        description="The [rules](rules.md) that propose moves, by name; `soft-slo` and `buoyancy` run "
+        "unless disabled here. Default: only those two.",
     )
     eviction: Eviction = Field(default_factory=Eviction, description="Safeguards for every eviction.")
     steering: Steering = Field(

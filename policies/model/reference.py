@@ -2,17 +2,21 @@
 
 import json
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
+from functools import reduce
+from operator import getitem
 from typing import Any, Final
 
 from policies.model.fields import duration_text
+from policies.model.loading import load_preset, policy_to_dict
 from policies.model.merging import PRESET
 from policies.model.policy import Policy
 from policies.model.presets import preset_names
 from policies.model.queries import PLACEHOLDERS
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.catalog import RULE_TYPES
+from policies.values.formatting import format_alternatives, format_share
 
 
 def json_schema() -> dict[str, Any]:
@@ -67,19 +71,31 @@ signals:
 eviction: {{mode: enforce}}
 ```
 
-Mappings merge. `null` drops an entry, or restores the default given below, which need not be the preset's value.
-Further documents of `kind: PolicyPatch` merge in the same way; the chart passes its values so, but refuses `null` for a
-whole top-level section. Another `signals.source` replaces the preset's resources and objectives.
+## The fields that people set
+
+Most policies need only a few of these. Each links to its section, which has the details.
+*Headroom* is the free share of a node's busiest resource: 0.1 means a load of 90%.
+
+{common}
+
+## Changing a preset
+
+Your mappings are merged into the preset's. `null` drops an entry, or restores the default given below, which need not
+be the preset's value. Further documents of `kind: PolicyPatch` are merged in the same way. The chart passes its values
+as such a patch, but refuses `null` for a top-level section such as `eviction`. If you change `signals.source`, the
+preset's resources and objectives are replaced.
 
 A list replaces the preset's, or the default. To keep that and add to it, write `exclude: {{add: [payments]}}`.
 `policy check` warns of a list that drops a preset's scratch space, excluded or protected namespaces, or limits;
-`{{replace: [...]}}` says that you mean it. `add` cannot change a limit that the list has: write the whole list.
+`{{replace: [...]}}` silences the warning. `add` cannot change a limit that the list has: write the whole list.
 
 An upgrade does not let a preset, or a saved copy of one, evict a pod that it protected. The changelog names the
 exceptions under "Upgrading": they are corrections, such as reading `safe-to-evict: "true"` as a permission.
 
 `bayplan policy check FILE` validates a policy and shows the differences; `--effective` prints the whole result.
-`bayplan policy preset NAME` prints a preset, and `bayplan policy schema` the JSON schema.
+`bayplan policy preset` lists the presets or prints one, and `bayplan policy schema` prints the JSON schema.
+
+## Syntax
 
 * **duration**: a number with `ms`, `s`, `m`, `h` or `d`, or several (`1h30m`), up to `36500d`. Only 0 needs no unit.
 * **share**: `80%`, or a number from 0.0 to 1.0.
@@ -89,6 +105,29 @@ exceptions under "Upgrading": they are corrections, such as reading `safe-to-evi
 * Valid changes apply without a restart. An invalid one is logged, counted and shown in `/readyz`.
   All evictions stop until it is mended; the extender keeps the old policy.
 """
+# What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
+COMMON_FIELDS: Final = (
+    "eviction.mode",
+    "scope.namespaces.include",
+    "scope.namespaces.exclude",
+    "scope.schedulerNames",
+    "signals.source",
+    "signals.prometheus.url",
+    "rules",
+    "slos",
+    "buoyancy.filterBelow",
+    "buoyancy.descheduleBelow",
+    "buoyancy.descheduleAfter",
+    "eviction.limits",
+    "eviction.minReadyReplicas",
+    "eviction.surge.enabled",
+    "eviction.surge.withoutProbe",
+    "eviction.discardEmptyDirs.matching",
+    "drains.enabled",
+    "plan.trigger",
+    "plan.mode",
+    "plan.consolidation.mode",
+)
 _ANY_RULE: Final = {"$ref": "#/$defs/RuleSettings"}
 _RULES_HEAD: Final = """\
 # Rules
@@ -111,7 +150,7 @@ rules:
 [Some settings](policy.md#rulesname) are common to all rules. Unless noted, a rule serves every scheduler's pods,
 without the extender or Prometheus, as in the preset `standalone`.
 """
-_WORDS: Final = {"string": "text", "integer": "whole number", "number": "number", "boolean": "true or false"}
+_WORDS: Final = {"string": "text", "integer": "whole number", "number": "number", "boolean": "boolean"}
 
 
 def render() -> str:
@@ -119,7 +158,7 @@ def render() -> str:
     schema = json_schema()
     parts = list(_parts("", schema, schema["$defs"]))
     placeholders = "\n".join(f"  * `${name}`: {text}" for name, text in PLACEHOLDERS.items())
-    head = _HEAD.format(placeholders=placeholders)
+    head = _HEAD.format(placeholders=placeholders, common="\n".join(_common_fields(parts)))
     return "\n".join([head, *(line for part in parts for line in _prose(part, parts))])
 
 
@@ -163,6 +202,34 @@ def _parts(path: str, schema: dict[str, Any], definitions: dict[str, Any]) -> It
             yield from _parts(part.place(key) + suffix, definitions[name], definitions)
 
 
+def _common_fields(parts: list[_Part]) -> Iterator[str]:
+    """Yield the table of `COMMON_FIELDS`, each with the first sentence of its description."""
+    recommended, sections = policy_to_dict(load_preset("recommended").policy), {part.path: part for part in parts}
+    yield "| field | meaning | in `recommended` |\n|---|---|---|"
+    for path in COMMON_FIELDS:
+        section, _, key = path.rpartition(".")
+        meaning = sections[section].fields[key]["description"].partition(". ")[0]
+        anchor = section.replace(".", "").lower() or "the-document"
+        yield f"| [`{path}`](#{anchor}) | {meaning}. | {_brief(reduce(getitem, path.split('.'), recommended))} |"
+
+
+def _brief(value: object) -> str:
+    """Return a value as it fits a table's cell: a mapping by its names, limits in words, other sections counted."""
+    match value:
+        case dict():
+            return ", ".join(f"`{name}`" for name in value)
+        case [{"window": _}, *_]:
+            return ", ".join(map(_limit_text, value))
+        case [dict(), *_]:
+            return f"{len(value)} entries"
+    return f"`{default_text(value)}`"
+
+
+def _limit_text(limit: Mapping[str, Any]) -> str:
+    share = f" or {format_share(limit['orShare'])}" if "orShare" in limit else ""
+    return f"{limit['max']}{share} per {limit['scope']} in {limit['window']}"
+
+
 def _inner(field: dict[str, Any]) -> Iterator[tuple[str, str]]:
     """Yield (path suffix, section name) for each section nested in a field. The suffix is `[]` for a list."""
     if "$ref" in field:
@@ -180,8 +247,8 @@ def _kind(field: dict[str, Any]) -> str:
     if "format" in field:
         return str(field["format"])
     if "enum" in field or "const" in field:
-        return " or ".join(
-            f"`{value}`" if value != "" else "empty" for value in field.get("enum", [field.get("const")])
+        return format_alternatives(
+            [f"`{value}`" if value != "" else "empty" for value in field.get("enum", [field.get("const")])]
         )
     if "anyOf" in field:
         return " or ".join(dict.fromkeys(_kind(member) for member in field["anyOf"] if member.get("type") != "null"))
@@ -210,6 +277,11 @@ def _prose(part: _Part, parts: list[_Part]) -> Iterator[str]:
     first, *others = (each for each in parts if each.schema is part.schema)
     if first is not part:
         return
+    # The places of a repeated parent are listed there, and imply those of its sections.
+    schemas = {each.path: each.schema for each in parts}
+    parent, _, key = part.path.rpartition(".")
+    implied = {f"{path}.{key}" for path, schema in schemas.items() if schema is schemas.get(parent)}
+    others = [each for each in others if each.path not in implied]
     title = f"`{part.path}`" if part.path else "The document"
     also = f" Also used at {', '.join(f'`{each.path}`' for each in others)}." if others else ""
     yield f"## {title}\n\n{part.schema['description']}{also}\n"

@@ -27,7 +27,7 @@ class Namespaces(Section):
 
     include: tuple[Namespace, ...] = Field(
         default=(),
-        description="Only these namespaces are in scope. Default empty: all that are not excluded.",
+        description="The namespaces in scope; an empty list means all that are not excluded. Default empty.",
     )
     exclude: tuple[Namespace, ...] = Field(
         default=("kube-system", "bayplan-system", "monitoring"),

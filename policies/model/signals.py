@@ -49,8 +49,8 @@ class Prometheus(Section):
 
     url: Url = Field(
         default="http://prometheus:9090",
-        description="An http or https URL; `host:port` means http. Default: the Service `prometheus` in Bayplan's "
-        "namespace.",
+        description="The http or https URL of Prometheus; `host:port` means http. Default: the Service `prometheus` "
+        "in Bayplan's namespace.",
     )
     selector: Matchers | None = Field(
         default=None,
@@ -158,7 +158,7 @@ class ResourceSignal(Section):
     cache: Query | None = Field(
         default=None,
         description="For memory with `nodePer: allocatable`, the bytes of page cache in the pods' working set. The "
-        "rule `memory` leaves a node that has room without them. Default none.",
+        "rule `memory` moves no pod off a node that is full only of this cache. Default none.",
     )
     pressure: Query | None = Field(
         default=None,
@@ -262,16 +262,16 @@ class Signals(Section):
 
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
-        description="`kubelet` measures usage and pressure, and `metrics-server` only usage. `none` measures nothing "
-        "and ignores `resources`. Default `prometheus`, the only source of SLOs.",
+        description="Where load is read: `prometheus` and `kubelet` give usage and pressure, `metrics-server` only "
+        "usage. `none` measures nothing and ignores `resources`. Default `prometheus`, the only source of SLOs.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")
     step: Seconds = Field(
         default=15.0,
         gt=0,
-        description="The time between evaluations and extender polls; averages and debounce periods are measured in "
-        "these steps. Scrapes may be less frequent. Default 15s, about the kubelet's collection interval.",
+        description="The time between evaluations and extender polls; averages and waits are measured in these steps. "
+        "Scrapes may be less frequent. Default 15s, about the kubelet's collection interval.",
     )
     stale_after: Seconds = Field(
         default=60.0,
@@ -288,8 +288,8 @@ class Signals(Section):
     )
     min_coverage: Share = Field(
         default=0.8,
-        description="The share of nodes in scope that need fresh signals before any pod is evicted for contention. "
-        "Default 80%.",
+        description="The share of nodes in scope that need fresh signals before any pod is evicted for load. Default "
+        "80%.",
     )
     estimate_pressure: Flag = Field(
         default=False,
@@ -300,7 +300,7 @@ class Signals(Section):
     count_unmeasurable_nodes: Flag = Field(
         default=True,
         description="Whether Fargate, virtual-kubelet and Windows nodes without series count against `minCoverage`. "
-        "They are neither source nor destination of a move. Default true: many of them stop evictions for contention.",
+        "They are neither source nor destination of a move. Default true: many of them stop evictions for load.",
     )
     node_label: tuple[SeriesLabel, ...] = Field(
         default=("node", "instance", "kubernetes_node"),
@@ -326,8 +326,8 @@ class Signals(Section):
     )
     resources: dict[Name, ResourceSignal] = Field(
         default_factory=dict,
-        description="The resources to watch for contention. You choose the names; cpu, memory and ephemeral-storage "
-        "mean the Kubernetes resources. Default none: name a `preset` that suits your exporters.",
+        description="The resources to measure. You choose the names; cpu, memory and ephemeral-storage mean the "
+        "Kubernetes resources. Default none: name a `preset` that suits your exporters.",
     )
 
     @field_validator("resources")

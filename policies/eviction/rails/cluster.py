@@ -93,10 +93,10 @@ LEDGER: Final = "ledger"
 
 
 def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """No pod is evicted while the ledger holds `eviction.maxRecords` records.
+    """No pod is evicted while there are `eviction.maxRecords` EvictionRecords, which make up the ledger.
 
-    Records are kept while a limit or cool-down needs them. Observations of out-of-scope pods block only further such
-    observations. Clean-ups take at most half.
+    Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block
+    a pod in scope. Clean-ups may fill at most half of the ledger.
     """
     most = context.policy.eviction.max_records
     if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:

@@ -192,9 +192,10 @@ def check_pods_not_starting(candidate: Candidate, context: EvictionContext) -> R
     The cause is probably shared, such as a registry or webhook. Evictions resume when those workloads recover or are
     deleted, or when more workloads have new Ready pods than new stuck pods (ignoring Job, DaemonSet and bare
     pods). In a quiet cluster, restart any healthy Deployment.
-    A surge whose replacement did not start counts while its workload is in cool-down. After that, repairs and optional
-    moves may try another surge, but evict no pod outright until pods start again. Only the latter holds, for an
-    hour, after a single replica that [seems to be Ready only as the leader](../surge.md#workloads-that-need-care).
+
+    A surge whose replacement did not start counts as a failure while its workload is in cool-down. After that, repairs
+    and optional moves may only surge until pods start again. The failed surge of a single replica that [seems to be
+    Ready only as the leader](../surge.md#workloads-that-need-care) only restricts them in that way, for an hour.
     """
     most, times = context.policy.eviction.max_failed_workloads, LandingTimes.of(context.policy)
 

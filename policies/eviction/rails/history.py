@@ -304,7 +304,7 @@ _REST: Final = 1800.0  # seconds; arbitrary: with the hour that a verdict takes,
 def check_resting(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A rule rests for 30 minutes once `eviction.restAfter` of its moves in a row were in vain within a day.
 
-    It then tries again, and rests anew unless that move helps.
+    It then tries again, and rests again unless that move helps.
     """
     return _rest(candidate.rule, context)
 

@@ -226,16 +226,15 @@ class Allowance(NamedTuple):
 def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """`eviction.limits` caps evictions per rolling window for each workload, namespace, node and the cluster.
 
-    Repairs and optional moves leave a fifth of each limit to urgent moves: at least 2 places, and at most half.
-    From a limit of 4, single moves for load leave one place to the rule `memory`.
-    A node's only place is kept while the node is overloaded and `buoyancy.descheduleAfter` has yet to pass.
-    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart.
-    Consolidation's moves count only against its own limits. A surge that has begun keeps its place.
-    Under a limit of 1, a more urgent move overtakes a surge that has waited a whole window, which then waits its turn.
-    If that surge would relieve the node too, the first of the two to land evicts, and the other waits.
-    All limits apply at once, and 0 forbids all evictions. Counts come from the ledger, so they survive restarts.
-    Evictions with an unknown outcome count; observed ones count only while observing.
-    The refusal names the exhausted limit and when it allows the next eviction.
+    All limits apply at once, and 0 forbids all evictions. The refusal names the limit and when it allows the next
+    eviction. Counts come from the ledger, so they survive restarts. Begun surges and evictions with an unknown outcome
+    count; observed ones count only while observing.
+
+    A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and
+    consolidation's moves count only against its own limits.
+
+    Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half), so that an
+    overloaded node can still be relieved. [Urgency](../design/moves.md#urgency) decides who gets the last ones.
     """
     for one in sorted(allowances(candidate, context), key=lambda one: _WIDTH[one.limit.scope]):
         begun = candidate.replacement is not None and one.limit.max > 0
@@ -357,7 +356,7 @@ WINDOW: Final = "window"
 
 
 def check_window(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """A rule with `windows` evicts only while one is open. A surge that has started may finish."""
+    """A rule with `windows` evicts only while one of them is open; at other times its pods stay."""
     settings = context.policy.rules.get(candidate.rule)
     if settings is None or not (wait := seconds_until_open(settings.windows, context.now)):
         return None

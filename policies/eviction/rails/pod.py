@@ -182,7 +182,7 @@ PENDING: Final = "pending"
 
 
 def check_pending(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods that are not Running are not moved, even on an unready node: they cause no contention."""
+    """Pods that are not Running are not moved, even on an unready node: they cause no load."""
     if candidate.pod.node is None:
         return Refusal(PENDING, f"{candidate.pod} is not bound to a node")
     if candidate.pod.phase is not Phase.RUNNING:
@@ -209,7 +209,7 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     | `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes` | | volume names, separated by commas |
 
     Any other value protects, including an empty one or `"False"`. `eviction.deschedulerAnnotations` can weaken
-    `prefer-no-eviction`, and let `evict` lift three rails.
+    `prefer-no-eviction`, and let `evict` lift `local-storage`, `claims` and `ready-floor`.
     Cluster Autoscaler's two annotations can lift only [`local-storage`](#local-storage). Workloads other
     than Deployments, StatefulSets and ReplicaSets are not read; annotate their pod template.
     """

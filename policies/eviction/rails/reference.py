@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from policies.eviction.rails.order import RAILS, Trait
+from policies.values.formatting import format_alternatives
 
 _HEAD: Final = """\
 # Rails
@@ -12,7 +13,9 @@ _HEAD: Final = """\
 
 A rail protects a pod, workload, node or the cluster from an eviction. Candidates are checked in this page's order, also
 under `eviction.mode: observe`. Logs, events, metrics (label `rail`), records and reports show the first refusal.
-`tests/cases/rails/` has examples of every rail.
+
+A *surge* [starts the replacement first](../surge.md). A *restart* evicts a pod whose replacement may return to the same
+node. A *clean-up* removes a pod that has ended. A *victim* is a pod that has been chosen for eviction.
 """
 _AFTERWARDS: Final = """\
 ## After the rails
@@ -42,7 +45,7 @@ destinations, and only the node limit caps victims per node. These rails are add
 | name | meaning |
 |---|---|
 | `max-grace` | the pod's grace period exceeds `plan.maxGrace`, which would delay the whole plan |
-| `needs-surge` | `steering.by` is `webhook`, and the pod cannot surge, so a wrong landing could not be given back |
+| `needs-surge` | `steering.by` is `webhook`, and the pod cannot surge, so a move to a wrong node could not be undone |
 | `failed-plan` | a plan that moved this workload off this node failed after validation, within \
 `plan.eviction.coolDown` |
 | `other-size` | the replacement could take the place of a pending sibling of another size |
@@ -80,12 +83,12 @@ _NOT_FOR: Final = {
     Trait.NOT_FOR_RESTARTS: "restarts",
     Trait.NOT_FOR_UNREADY_RESTARTS: "restarts of unready pods",
     Trait.NOT_FOR_CLEAN_UPS: "clean-ups",
+    Trait.ONLY_AT_START: "surges under way",
 }
 _NOTES: Final = {
-    Trait.LIFTED_BY_SURGE: "A surge lifts it.",
-    Trait.ONLY_AT_START: "It does not stop a surge that has begun.",
-    Trait.SURGE_WAITS: "If it refuses a begun surge, that waits until its deadline.",
-    Trait.PLAN_WAITS: "A plan waits a few seconds for it.",
+    Trait.LIFTED_BY_SURGE: "A surge may start despite it.",
+    Trait.SURGE_WAITS: "A surge under way waits for it to clear, until the surge's deadline.",
+    Trait.PLAN_WAITS: "A plan retries for a few seconds.",
     Trait.OUTAGE: "After a minute, it also undoes surges.",
 }
 
@@ -97,8 +100,8 @@ def render() -> str:
 
 def _sections() -> Iterator[str]:
     for rail in RAILS:
-        waived = " or ".join(words for trait, words in _NOT_FOR.items() if trait in rail.traits)
-        notes = [f"Not for {waived}."] if waived else []
+        waived = format_alternatives([words for trait, words in _NOT_FOR.items() if trait in rail.traits])
+        notes = [f"It does not stop {waived}."] if waived else []
         notes += [words for trait, words in _NOTES.items() if trait in rail.traits]
-        notes += [f"If it lasts, {rail.remedy.format(section='eviction')}."] if rail.remedy else []
+        notes += [f"To let such pods move, {rail.remedy.format(section='eviction')}."] if rail.remedy else []
         yield "\n\n".join(filter(None, (f"## `{rail.name}`", rail.prose.strip(), " ".join(notes)))) + "\n"

@@ -15,7 +15,7 @@ DATA_STORE: Final = "data-store"
 def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """The only replica of a [well-known data store](../state.md#data-stores) is moved only to repair it.
 
-    It stays for load, memory and objectives, for optional rules, and in every plan, consolidation included. The
+    It is not moved for load, memory or objectives, by optional rules, or by any plan, consolidation included. The
     annotation `bayplan.dev/move-for-load: "true"` on the workload or its pod opts in; the pod's takes precedence.
     """
     pod = candidate.pod

@@ -50,10 +50,13 @@ class RuleScope(Section):
     owner_kinds: OwnerKinds = Field(default_factory=OwnerKinds, description="Its owners.")
     priority_below: Priority | None = Field(
         default=None,
-        description="Only lower priorities. A PriorityClass's name matches no pod while no pod has it. Default: all.",
+        description="Only pods of a priority below this number or PriorityClass. If no pod has that class, the rule "
+        "matches nothing. Default: all.",
     )
-    min_replicas: Count = Field(default=0, description="Only workloads with this many pods, Ready or not. Default 0.")
-    min_pod_age: Seconds = Field(default=0.0, description="Only pods that started this long ago. Default 0s.")
+    min_replicas: Count = Field(
+        default=0, description="Only workloads with at least this many pods, Ready or not. Default 0."
+    )
+    min_pod_age: Seconds = Field(default=0.0, description="Only pods that started at least this long ago. Default 0s.")
     only_with_pdb: Flag = Field(default=False, description="Only pods with a PodDisruptionBudget. Default false.")
 
 

@@ -24,7 +24,8 @@ class ExpectedOverloadRule(RuleSettings):
     price: Number = Field(
         default=DEFAULT_PRICE,
         gt=0,
-        description=f"The least that a move must gain. Raise it for fewer moves. Default {DEFAULT_PRICE}.",
+        description="The least fall in expected overload that is worth a move. Raise it for fewer moves. "
+        f"Default {DEFAULT_PRICE}.",
     )
     swaps: Flag = Field(
         default=True,

@@ -18,7 +18,7 @@ _STANDARD: Final = (CPU, MEMORY, PODS, "ephemeral-storage")
 class LowNodeUtilizationRule(RuleSettings):
     """Moves the fewest pods from nodes above a target to underused nodes, by requests.
 
-    Like the five rules for soft placement, it makes [optional moves](../design/optional-moves.md).
+    This rule and the next five make [optional moves](../design/optional-moves.md).
     """
 
     needs_destination: ClassVar[bool] = True
@@ -36,9 +36,11 @@ class LowNodeUtilizationRule(RuleSettings):
         description="Pods leave a node above any of these. No move exceeds them. Default 50%.",
     )
     use_deviation_thresholds: Flag = Field(
-        default=False, description="Read both as distances from the cluster's average. Default false."
+        default=False, description="Whether both thresholds are distances from the cluster's average. Default false."
     )
-    number_of_nodes: Count = Field(default=0, description="Act only if more nodes are underused. Default 0.")
+    number_of_nodes: Count = Field(
+        default=0, description="The rule acts only if more nodes than this are underused. Default 0."
+    )
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject unknown resources, and thresholds that do not match their targets."""

@@ -43,12 +43,16 @@ class TooManyRestarts(RuleSettings):
 
     type: Literal["tooManyRestarts"] = "tooManyRestarts"
     threshold: Annotated[int, Strict()] = Field(
-        default=100, ge=1, description="Restarts of all containers in the pod's life. Default 100."
+        default=100,
+        ge=1,
+        description="How many restarts are too many, summed over the pod's containers and its whole life. Default 100.",
     )
     states: tuple[Literal["Running", "CrashLoopBackOff"], ...] = Field(
         default=(), description="Only pods in one of these states. Default: any."
     )
-    include_init_containers: Flag = Field(default=False, description="Default false.")
+    include_init_containers: Flag = Field(
+        default=False, description="Whether init containers count too. Default false."
+    )
 
 
 class FailedPods(RuleSettings):
@@ -57,23 +61,27 @@ class FailedPods(RuleSettings):
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["failedPods"] = "failedPods"
-    older_than: Seconds = Field(default=3600.0, description="The time since the pod's creation. Default 1h.")
+    older_than: Seconds = Field(default=3600.0, description="The pod's minimum age. Default 1h.")
     reasons: tuple[str, ...] = Field(
         default=(), description="Reasons of the pod or a container, such as `Evicted`. Default: any."
     )
-    exit_codes: tuple[ExitCode, ...] = Field(default=(), description="Default: any.")
-    include_init_containers: Flag = Field(default=False, description="Default false.")
+    exit_codes: tuple[ExitCode, ...] = Field(
+        default=(), description="A container must have ended with one of these. Default: any."
+    )
+    include_init_containers: Flag = Field(
+        default=False, description="Whether init containers count too. Default false."
+    )
 
 
 class PodConditionMatch(Section):
-    """Matches a condition of a pod. Of a Ready pod, only the condition `Ready` is known."""
+    """Matches a condition of a pod. For a Ready pod, Bayplan keeps only the condition `Ready`."""
 
     type: str = Field(default="", description="Default: any.")
     status: Annotated[Literal["", "True", "False", "Unknown"], BeforeValidator(condition_status)] = Field(
         default="", description="Default: any."
     )
     reason: str = Field(default="", description="Default: any.")
-    lasting: Seconds = Field(default=0.0, description="The time since its last transition. Default 0s.")
+    lasting: Seconds = Field(default=0.0, description="How long it must have been unchanged. Default 0s.")
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject an entry that matches every condition."""
@@ -87,12 +95,22 @@ class PodLifetime(RuleSettings):
     urgency: ClassVar[Urgency] = Urgency.OPTIONAL
 
     type: Literal["podLifetime"] = "podLifetime"
-    older_than: Seconds | None = Field(default=None, description="The time since the pod's creation. Default: any.")
-    states: tuple[State, ...] = Field(default=(), description="Default: any.")
-    conditions: tuple[PodConditionMatch, ...] = Field(default=(), description="One must match. Default: any.")
-    exit_codes: tuple[ExitCode, ...] = Field(default=(), description="Default: any.")
-    include_init_containers: Flag = Field(default=False, description="Default false.")
-    include_ephemeral_containers: Flag = Field(default=False, description="For `states`. Default false.")
+    older_than: Seconds | None = Field(default=None, description="The pod's minimum age. Default: any.")
+    states: tuple[State, ...] = Field(
+        default=(), description="The pod or a container must be in one of these. Default: any."
+    )
+    conditions: tuple[PodConditionMatch, ...] = Field(
+        default=(), description="The pod must have one of these conditions. Default: any."
+    )
+    exit_codes: tuple[ExitCode, ...] = Field(
+        default=(), description="A container must have ended with one of these. Default: any."
+    )
+    include_init_containers: Flag = Field(
+        default=False, description="Whether init containers count too. Default false."
+    )
+    include_ephemeral_containers: Flag = Field(
+        default=False, description="Whether their states count too. Default false."
+    )
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject a rule without a filter, which would restart every pod."""

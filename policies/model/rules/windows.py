@@ -39,8 +39,8 @@ class TimeWindow(Section):
     """A weekly time window. It runs into the next day unless `end` is after `start`."""
 
     days: tuple[Day, ...] = Field(default=(), description="The days on which it starts. Default: all.")
-    start: TimeOfDay = Field(default="00:00", description="Default 00:00.")
-    end: TimeOfDay = Field(default="00:00", description="Default 00:00.")
+    start: TimeOfDay = Field(default="00:00", description="The time of day at which it opens. Default 00:00.")
+    end: TimeOfDay = Field(default="00:00", description="The time of day at which it closes. Default 00:00.")
     time_zone: Annotated[str, AfterValidator(_zone_name)] = Field(
         default="UTC", description="An IANA name, such as `Europe/Berlin`. Default UTC."
     )

@@ -46,6 +46,16 @@ def test_every_setting_stands_on_the_page(kind: type[Section], page: str) -> Non
     assert all(f"* **`{key}`** (" in page for key in fields_by_yaml_key(kind))
 
 
+def test_the_page_begins_with_twenty_fields_and_their_values_in_the_recommended_preset(page: str) -> None:
+    rows = [line.strip("| ").split(" | ") for line in page.split("\n## ")[1].splitlines() if line.startswith("| [")]
+    values = {link: value for link, _, value in rows}
+
+    assert len(values) == 20
+    assert values["[`eviction.surge.enabled`](#evictionsurge)"] == "`true`"  # false without a preset
+    assert values["[`buoyancy.descheduleAfter`](#buoyancy)"] == "`3m`"
+    assert values["[`eviction.limits`](#eviction)"].endswith("1 per node in 3m, 10 or 1% per cluster in 10m")
+
+
 def test_schema_knows_every_key_and_refuses_others() -> None:
     schema = json_schema()
 

@@ -30,6 +30,6 @@ def test_a_section_ends_with_the_traits_of_its_rail() -> None:
     section = render().partition("## `ready-floor`")[2].partition("\n## ")[0]
 
     assert section.splitlines()[-1] == (
-        "Not for clean-ups. A surge lifts it. It does not stop a surge that has begun. "
-        "If it lasts, run more replicas, or lower `eviction.minReadyReplicas`."
+        "It does not stop clean-ups or surges under way. A surge may start despite it. "
+        "To let such pods move, run more replicas, or lower `eviction.minReadyReplicas`."
     )
