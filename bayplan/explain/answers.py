@@ -24,6 +24,7 @@ from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import nearest_changes
 from policies.scope import PodScope
+from policies.scoring.resource_scores import above
 from policies.scoring.slack import slacks_of
 from policies.values.cluster import RECORDS
 from policies.values.evictions import Action, Candidate, EvictionRecord, Verdict
@@ -113,6 +114,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         answer["consolidation"] = explain_emptying(inputs, case.context, name)
     return answer | {
         "load": load,
+        "overloaded": above(load[resource], 1 - policy.buoyancy.filter_below) if load else None,
         "fullAt": full_shares(policy),
         "loadWithoutEvicted": _scores_without_evicted(case, name),
         "topUsers": users,

@@ -149,7 +149,8 @@ def _node_state(answer: _Json) -> str | None:
     if why := answer.get("leftOut"):
         return f"left out ({why}); Bayplan does not move pods to or from it"
     if row := answer.get("standing"):
-        cool, hot = "open to new pods", "overloaded (below buoyancy.filterBelow)"
+        state = "overloaded" if answer.get("overloaded") else "avoided"  # for slack, or the load assumed for new pods
+        cool, hot = "open to new pods", f"{state} (below buoyancy.filterBelow)"
         if answer.get("steeredBy") == "webhook":
             cool, hot = "open to moved pods", f"{hot}; Bayplan moves no pod here, but the scheduler may place new ones"
         usual = "not measured" if row["confidence"] == "unknown" else cool

@@ -410,3 +410,13 @@ def test_a_live_node_is_left_out_only_if_it_is_known_to_have_no_series(api, monk
     monkeypatch.setattr(command.LiveInputs, "placement", lambda *_: {"nodes": rows} if why else None)
 
     assert json.loads(explain("node", "n1", "-ojson"))["leftOut"] == why
+
+
+@pytest.mark.usefixtures("api")
+@pytest.mark.parametrize(("assumed", "state"), [(0.0, "overloaded"), (0.5, "avoided")])
+def test_only_measured_load_makes_a_node_overloaded(monkeypatch, assumed, state):
+    cpu = {"score": 0.95, "assumed": assumed, "state": "fresh"}
+    row = {"node": "n1", "unusable": None, "congested": True, "confidence": "full", "resources": {"cpu": cpu}}
+    monkeypatch.setattr(command.LiveInputs, "placement", lambda *_: {"nodes": [row]})
+
+    assert explain("node", "n1").startswith(f"node n1: {state} (below buoyancy.filterBelow)")
