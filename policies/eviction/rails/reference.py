@@ -87,7 +87,7 @@ _NOT_FOR: Final = {
 }
 _NOTES: Final = {
     Trait.LIFTED_BY_SURGE: "A surge may start despite it.",
-    Trait.SURGE_WAITS: "A surge under way waits for it to clear, until the surge's deadline.",
+    Trait.SURGE_WAITS: "A surge under way retries until its deadline.",
     Trait.PLAN_WAITS: "A plan retries for a few seconds.",
     Trait.OUTAGE: "After a minute, it also undoes surges.",
 }
@@ -103,5 +103,5 @@ def _sections() -> Iterator[str]:
         waived = format_alternatives([words for trait, words in _NOT_FOR.items() if trait in rail.traits])
         notes = [f"It does not stop {waived}."] if waived else []
         notes += [words for trait, words in _NOTES.items() if trait in rail.traits]
-        notes += [f"To let such pods move, {rail.remedy.format(section='eviction')}."] if rail.remedy else []
+        notes += [f"To lift it, {rail.remedy.format(section='eviction')}."] if rail.remedy else []
         yield "\n\n".join(filter(None, (f"## `{rail.name}`", rail.prose.strip(), " ".join(notes)))) + "\n"
