@@ -191,7 +191,7 @@ def _metrics_server_use(api: KubeApi, cluster: Cluster) -> Iterator[tuple[str, s
 def open_prometheus(
     settings: Prometheus, api: KubeApi, *, at: float, namespace: str, direct: bool
 ) -> tuple[QuerySource, str]:
-    """Connect to Prometheus through the API server's Service proxy, or else directly.
+    """Connect to Prometheus through the API server, by its proxy or a forwarded port, or else directly.
 
     Return the connection and the reason why the proxy could not be used, if any. A user who may not use the proxy can
     sometimes still reach Prometheus directly, for example over a VPN.
@@ -202,7 +202,7 @@ def open_prometheus(
         if proxied and (settings.bearer_token_file or settings.basic_auth or settings.headers):
             why = "the policy's credentials and headers are not sent through the API server"
         elif proxied:
-            proxied.instant("vector(1)", at)
+            proxied.connect(at)
             return proxied, ""
     except (ApiError, QueryError) as problem:
         why = str(problem)

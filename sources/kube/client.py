@@ -95,7 +95,7 @@ def exchange(
     response, payload = _read_whole(pool, call, timeout)
     if response.status not in _OK:
         raise _refusal(response, payload)
-    return ApiResponse(response.status, _json_object(payload, trim=trim), _http_date(response.headers.get("Date")))
+    return ApiResponse(response.status, json_object(payload, trim=trim), http_date(response.headers.get("Date")))
 
 
 def _read_whole(
@@ -225,13 +225,14 @@ def _describe_interruption(call: PreparedApiRequest, problem: Exception) -> str:
 
 
 def _refusal(response: urllib3.BaseHTTPResponse, payload: bytes) -> StatusError:
-    body = _json_object(payload)
+    body = json_object(payload)
     if not body:
         body = {"message": payload[:200].decode(errors="replace").strip()}  # a proxy's page: enough to recognise it
     return status_error(response.status, body, retry_after=_delay(response.headers.get("Retry-After")))
 
 
-def _json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
+def json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
+    """Decode a JSON object. Anything else gives an empty one."""
     try:
         with COLLECTOR.paused():  # a page of a list is 3 MB
             if trim and (page := trimmed_list(payload)) is not None:
@@ -255,7 +256,8 @@ def _parse_list(payload: bytes) -> object:
         return orjson.loads(payload)
 
 
-def _http_date(text: str | None) -> float | None:
+def http_date(text: str | None) -> float | None:
+    """Return a Date header in Unix seconds, or None if it is missing or malformed."""
     try:
         return parsedate_to_datetime(text).timestamp() if text else None
     except ValueError:

@@ -4,29 +4,24 @@
 served only on loopback, or is behind a firewall, is reached by `pods/portforward` through the kubelet.
 """
 
-import re
-import threading
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
 from itertools import pairwise
-from queue import Empty, SimpleQueue
 from typing import Any, Final
 from urllib.parse import urlencode
 
 import orjson
 
-from sources.kube.api import ApiError, Forbidden, Interrupted, KubeApi, TimedOut, Unreachable, status_error
-from sources.kube.client import KubeClient, PreparedApiRequest
+from sources.kube.api import ApiError, Forbidden, KubeApi, Unreachable, status_error
+from sources.kube.client import KubeClient
 from sources.kube.listing import raw_pages
+from sources.kube.port_forward import PodPort, forward_get
 
 SELECTOR: Final = "app.kubernetes.io/component in (extender,scheduler)"
 _CONTAINER: Final = "extender"
 _PORT: Final = "admin"
 _LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "localhost"})
-_RESPONSE_HEAD: Final = re.compile(rb"(?is)HTTP/\S+ (?P<status>\d+).*?\r\ncontent-length: *(?P<length>\d+).*?\r\n\r\n")
-_DATA: Final = 0  # the first channel of a forwarded port; the second carries errors
-_PORT_PREFIX: Final = 2  # each channel begins with the port's number, in this many bytes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -147,54 +142,5 @@ def _proxied(client: KubeClient, replica: ExtenderPod, target: str, timeout: flo
 
 
 def _forwarded(client: KubeClient, replica: ExtenderPod, target: str, timeout: float) -> AdminPage:
-    call = client.prepare(f"{_pod_path(replica)}/portforward?ports={replica.port}")
-    result: SimpleQueue[AdminPage | ApiError] = SimpleQueue()
-    # In a thread, because a socket's timeout bounds only the wait for the next byte.
-    threading.Thread(target=lambda: result.put(_tunnel(client, call, target, timeout)), daemon=True).start()
-    try:
-        found = result.get(timeout=timeout)
-    except Empty:
-        raise TimedOut(f"no answer within {timeout:g} s") from None
-    if isinstance(found, ApiError):
-        raise found
-    return found
-
-
-def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: float) -> AdminPage | ApiError:
-    """Send one HTTP request through a forwarded port, and return its response or the error."""
-    from websocket import WebSocketBadStatusException, WebSocketException, create_connection  # noqa: PLC0415  # seldom
-
-    try:
-        link: Any = create_connection(
-            call.url.replace("http", "ws", 1),
-            socket=client.open_socket(call, timeout=timeout),
-            header=[f"{name}: {value}".encode("latin-1").decode() for name, value in call.headers.items()],
-            subprotocols=["v4.channel.k8s.io"],
-            redirect_limit=0,
-        )
-        try:
-            link.settimeout(timeout)
-            link.send_binary(bytes([_DATA]) + f"GET {target} HTTP/1.0\r\nHost: localhost\r\n\r\n".encode())
-            return _read_response(iter(link.recv, ""))
-        finally:
-            link.shutdown()
-    except WebSocketBadStatusException as error:
-        return status_error(error.status_code, AdminPage(error.status_code, error.resp_body or b"").json())
-    except (ApiError, WebSocketException, OSError) as error:
-        return Unreachable(str(error))
-
-
-def _read_response(frames: Iterator[bytes]) -> AdminPage | ApiError:
-    """Read an HTTP response from WebSocket frames.
-
-    This relies on Content-Length, which the extender's admin server always sends.
-    """
-    data, errors = bytearray(), bytearray()
-    for frame in filter(None, frames):
-        (data if frame[0] == _DATA else errors).extend(frame[1:])
-        if errors[_PORT_PREFIX:]:
-            return Unreachable(errors[_PORT_PREFIX:].decode(errors="replace"))
-        head = _RESPONSE_HEAD.match(data, _PORT_PREFIX)
-        if head is not None and len(data) - head.end() >= int(head["length"]):
-            return AdminPage(int(head["status"]), bytes(data[head.end() :]))
-    return Interrupted("the connection ended before the response was complete")
+    response = forward_get(client, PodPort(replica.namespace, replica.name, replica.port), target, timeout=timeout)
+    return AdminPage(response.status, response.body)

@@ -141,6 +141,6 @@ def test_page_of_a_proxy_is_quoted(kube: KubeClient, server: HttpFake) -> None:
 def test_answer_carries_the_servers_clock(kube: KubeClient, server: HttpFake) -> None:
     server.script(PODS, Reply())
 
-    assert client._http_date("yesterday") is None
-    assert client._http_date(None) is None
+    assert client.http_date("yesterday") is None
+    assert client.http_date(None) is None
     assert kube.request("GET", PODS).date == pytest.approx(time.time(), abs=5)

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from sources.kube import extender_proxy
+from sources.kube import port_forward
 from sources.kube.api import Interrupted, Unreachable
 from sources.kube.extender_proxy import AdminPage, ExtenderPod, find_replicas, get_page
 from tests.sources.http_fake import Reply
@@ -45,7 +45,7 @@ def test_the_error_of_each_route_is_reported(server, kube):
 
 def test_what_the_extender_refuses_to_the_proxy_is_read_through_a_forwarded_port(server, kube, monkeypatch):
     server.script(f"{PODS}/a:8889/proxy/nodes", Reply(status=403, body={"error": "only on loopback"}))
-    monkeypatch.setattr(extender_proxy, "_tunnel", lambda *_: AdminPage(200, b"{}"))
+    monkeypatch.setattr(port_forward, "_tunnel", lambda *_: AdminPage(200, b"{}"))
     assert get_page(kube, REPLICA, "/nodes") == AdminPage(200, b"{}")
 
 
@@ -58,6 +58,6 @@ def test_the_missing_right_to_forward_a_port_is_named(server, kube):
 
 def test_a_forwarded_response_is_put_together_from_its_frames():
     frames = [*OPENING, b"\x00HTTP/1.1 200 OK\r\nContent-Le", b"\x00ngth: 4\r\n\r\nab", b"\x00cd"]
-    assert extender_proxy._read_response(iter(frames)) == AdminPage(200, b"abcd")
-    assert isinstance(extender_proxy._read_response(iter(frames[:-1])), Interrupted)
-    assert str(extender_proxy._read_response(iter([*OPENING, b"\x01connection refused"]))) == "connection refused"
+    assert port_forward._read_response(iter(frames)) == port_forward.PodResponse(200, b"abcd")
+    assert isinstance(port_forward._read_response(iter(frames[:-1])), Interrupted)
+    assert str(port_forward._read_response(iter([*OPENING, b"\x01connection refused"]))) == "connection refused"
