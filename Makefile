@@ -88,7 +88,7 @@ e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run th
 	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
 	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
 
-INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py drains_as_shipped.py webhook_layout_changes.py rollback.py)
+INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')
 
 .PHONY: e2e-installations

@@ -2,21 +2,27 @@
 
 import json
 import shlex
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
 from typing import Final
-from urllib.parse import urlsplit
 
 from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.fitting.distribution import minor_of
+from bayplan.assess.fitting.series import nested, resource_lines
+from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
-from sources.loopback import is_loopback_host
+from policies.values.formatting import printable
 
 _MOST_NAMESPACES: Final = 5
+_PRESSURE_SINCE: Final = 34
+_OF_THE_PLATFORM: Final = ("kube-", "openshift-", "gke-", "gmp-", "cattle-")
+_WIDTH: Final = 114  # of a line of Helm's flags, so that it fits the screen
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -39,9 +45,10 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     if layout.name is Layout.ALONE:
         yield f"preset: standalone  # {layout.why}"
         return
-    yield f"preset: {PRESET}"
+    minor = minor_of(layout.version)
+    yield f"preset: {PRESET}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
     yield from _layout_lines(layout)
-    yield from _signal_lines(assessment.prometheus_url, prometheus)
+    yield from _kubelet_lines(layout) if layout.signals.url is None else _prometheus_lines(layout.signals, prometheus)
 
 
 def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
@@ -54,51 +61,70 @@ def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
 
 def gains_from_drains(assessment: Assessment) -> bool:
     """Return whether help with drains is advised, which takes a line in the policy and a value of the chart."""
-    return assessment.drains is not None and assessment.drains.saved > 0
+    return (
+        assessment.drains is not None
+        and assessment.drains.saved > 0
+        and not assessment.layout.autoscalers.against_drains
+    )
 
 
-def _signal_lines(url: str | None, prometheus: Prometheus | None) -> Iterator[str]:
-    if url is None:
-        yield "# No Prometheus was found. For self-signed kubelets, install with kubelets=unverified."
-        yield "# With Kustomize on Kubernetes before 1.34, add estimatePressure: true."
-        yield "signals: {source: kubelet}"
-        return
-    yield "signals:"
-    yield "  prometheus:"
-    note = "  # change this to its address within the cluster" if _is_local(url) else ""
-    yield f"    url: {json.dumps(url)}{note}"
-    if prometheus is not None and prometheus.cloud_auth is not None:
-        yield f"    cloudAuth: {prometheus.cloud_auth}"
+def _kubelet_lines(layout: LayoutChoice) -> Iterator[str]:
+    yield f"# {printable(layout.signals.why_kubelets)}, so load is read from the kubelets."
+    if layout.signals.certificates.signed is None:
+        yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."
+    if (minor_of(layout.version) or 0) < _PRESSURE_SINCE:
+        yield f"# With Kustomize on Kubernetes before 1.{_PRESSURE_SINCE}, add estimatePressure: true."
+    yield "signals: {source: kubelet}"
 
 
-def _is_local(url: str) -> bool:
-    return is_loopback_host(urlsplit(url if "://" in url else f"http://{url}").hostname or "")
+def _prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
+    note = "  # change this to its address within the cluster" if is_local(str(signals.url)) else ""
+    settings = [f"url: {json.dumps(signals.url)}{note}"]
+    if signals.selector:
+        settings.append(f"selector: {json.dumps(signals.selector)}  # it also holds other clusters' series")
+    if given is not None and given.cloud_auth is not None:
+        settings.append(f"cloudAuth: {given.cloud_auth}  # the pods need a cloud identity: see deploy/recipes")
+    resources = [*resource_lines(signals.missing, load_preset(PRESET).policy)]
+    return nested("signals", [*nested("prometheus", settings), *nested("resources", resources)])
 
 
 def next_commands(assessment: Assessment, written: Path | None, given: Invocation) -> list[str]:
     """Return the commands that install Bayplan to observe, beginning with the policy unless it has been written."""
+    if obstacle := assessment.layout.obstacle:
+        return [f"# {obstacle}", "# upgrade the cluster, then assess it again"]
     file = shlex.quote(str(written or _unused_file()))
-    cluster, helm_cluster = given.cluster_options(), given.cluster_options(context_flag="--kube-context")
-    layout = assessment.layout
-    drains = " --set drains.enabled=true" if gains_from_drains(assessment) else ""
     again = shlex.join(["bayplan", "assess", *given.arguments])
-    commands = [] if written else [f"{again}{cluster} --write-policy {file}"]
-    commands += [
-        f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{helm_cluster} \\",
+    commands = [] if written else [f"{again}{given.cluster_options()} --write-policy {file}"]
+    return [*commands, *_helm_lines(assessment, file, given), *_opting_in(assessment, given)]
+
+
+def _helm_lines(assessment: Assessment, file: str, given: Invocation) -> list[str]:
+    layout, cluster = assessment.layout, given.cluster_options(context_flag="--kube-context")
+    drains = " --set drains.enabled=true" if gains_from_drains(assessment) else ""
+    # A label that came before the second scheduler runs would leave new pods Pending.
+    wait = " --wait" if layout.name is Layout.BASE else ""
+    lines = [
+        f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{cluster}{wait}",
         f"  --set image.registry=REGISTRY --set layout={layout.name}{drains} --set-file policyText={file}",
     ]
-    if layout.name is Layout.ALONE:
-        return commands
-    commands[-1] += " \\"
-    kubelets = " --set kubelets=verified" * (assessment.prometheus_url is None)
-    commands.append(f"  --set surge.fence=extended{kubelets}")
-    if layout.by_label:
-        last = f"kubectl{cluster} label namespace {' '.join(_namespaces(assessment))} bayplan.dev/enroll=true"
+    for at, flag in enumerate(map(shlex.join, layout.values)):
+        if at and len(lines[-1]) + len(flag) < _WIDTH:
+            lines[-1] += f" {flag}"
+        else:
+            lines.append(f"  {flag}")
+    return [*(f"{line} \\" for line in lines[:-1]), lines[-1]]
+
+
+def _opting_in(assessment: Assessment, given: Invocation) -> Iterator[str]:
+    layout = assessment.layout
+    if layout.by_label and (names := _namespaces(assessment)):
+        yield f"kubectl{given.cluster_options()} label namespace {shlex.join(names)} bayplan.dev/enroll=true"
+    elif layout.by_label:
+        yield "# then give your workloads' namespaces the label bayplan.dev/enroll=true"
     elif layout.name is Layout.HOST:
-        last = "# then let kube-scheduler call the extender: docs/reference/deployment.md#the-clusters-own-scheduler"
-    else:
-        last = "# then set `schedulerName: bayplan-scheduler` in the pod templates"
-    return [*commands, last]
+        yield "# then let kube-scheduler call the extender: docs/reference/deployment.md#the-clusters-own-scheduler"
+    elif layout.name is Layout.BASE:
+        yield "# then set `schedulerName: bayplan-scheduler` in the pod templates"
 
 
 def _unused_file() -> Path:
@@ -107,8 +133,29 @@ def _unused_file() -> Path:
 
 
 def _namespaces(assessment: Assessment) -> list[str]:
-    """Return the namespaces whose pods caused overload or wait, the most important first."""
+    """Return the namespaces whose pods caused overload or wait, or else those with the most pods that may move."""
+    pods, held = assessment.layout.pods, {name for one in assessment.mobility.holds for name in one.names}
+    served = _by_namespace(pods)
     causes = (cause.workload for one in assessment.overloads for cause in one.causes)
-    names = dict.fromkeys(name.partition("/")[0] for name in (*causes, *(one.pod for one in assessment.waiting)))
-    scope = load_preset(PRESET).policy.scope.namespaces
-    return [shlex.quote(name) for name in names if scope.cover(name)][:_MOST_NAMESPACES] or ["NAMESPACE"]
+    troubled = _by_namespace((*causes, *(one.pod for one in assessment.waiting)))
+    movable = _by_namespace(pod for pod in pods if pod not in held)
+    enrollable = _enrollable(served, assessment.layout.signals)  # Prometheus also remembers namespaces that are gone
+    choices = ([*troubled], _largest_first(movable), _largest_first(served))
+    allowed = ([name for name in names if name in enrollable] for names in choices)
+    return next(filter(None, allowed), [])[:_MOST_NAMESPACES]
+
+
+def _enrollable(names: Iterable[str], signals: SignalsChoice) -> set[str]:
+    scope, protected = (
+        load_preset(PRESET).policy.scope.namespaces,
+        signals.url and Prometheus(url=signals.url).namespace,
+    )
+    return {name for name in names if scope.cover(name) and name != protected and not name.startswith(_OF_THE_PLATFORM)}
+
+
+def _by_namespace(names: Iterable[str]) -> Counter[str]:
+    return Counter(name.partition("/")[0] for name in names)
+
+
+def _largest_first(counts: Counter[str]) -> list[str]:
+    return sorted(counts, key=lambda name: (-counts[name], name))

@@ -1,21 +1,34 @@
 """Chooses the layout in which to install Bayplan on an assessed cluster."""
 
-import re
+import json
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Final
 
+from bayplan.assess.fitting.autoscalers import AutoscalerAdvice, advise_on_autoscalers
+from bayplan.assess.fitting.distribution import (
+    OPENSHIFT_DNS_PORT,
+    chart_values,
+    find_version,
+    is_openshift,
+    minor_of,
+    why_not_installable,
+)
+from bayplan.assess.fitting.signals import SignalsChoice, choose_signals
 from bayplan.assess.inputs import AssessInputs
+from bayplan.doctor.versions import SUPPORTED
 from bayplan.providers import find_provider, runs_own_scheduler
 from bayplan.schedulers import ALWAYS_SEARCHED, GKE_SCHEDULER, FoundScheduler, describe_admission, find_schedulers
 from policies.model.kubelet import MAX_NODES
+from policies.model.loading import load_preset
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.enrolment import ENROLLED_KINDS, SECOND_SCHEDULER
-from policies.values.pods import DEFAULT_SCHEDULER
+from policies.values.pods import DEFAULT_SCHEDULER, live_pods
 
 STEERED_BY_DEFAULT: Final = (DEFAULT_SCHEDULER, GKE_SCHEDULER)
-_ENROLS_SINCE: Final = (1, 36)
+_ENROLS_SINCE: Final = 36
+_MOST_ON_AUTOSCALERS: Final = 2  # remarks on the screen; JSON has all
 
 
 class Layout(StrEnum):
@@ -37,6 +50,7 @@ class LayoutChoice:
     """A layout, why it was chosen, and what speaks against it.
 
     `served` names the schedulers whose pods it would move for load. `by_label` is whether a label opts namespaces in.
+    `pods` are those that it would serve. `values` are further flags of Helm, and `obstacle` is why Helm would refuse.
     """
 
     name: Layout = Layout.BASE
@@ -47,35 +61,67 @@ class LayoutChoice:
     served: Sequence[str] = ()
     by_label: bool = True
     warnings: Sequence[str] = ()
+    signals: SignalsChoice = field(default_factory=SignalsChoice)
+    autoscalers: AutoscalerAdvice = field(default_factory=AutoscalerAdvice)
+    pods: Sequence[str] = ()
+    values: Sequence[tuple[str, str]] = ()
+    obstacle: str | None = None
 
     def as_json(self) -> dict[str, Any]:
         """Return the choice as a JSON object."""
         facts = {"kubernetes": self.version or None, "managedBy": self.managed_by}
-        return {"name": self.name.value, "why": self.why, **facts, "warnings": [*self.warnings]}
+        remarks = {"warnings": [*self.warnings], "autoscalers": [*self.autoscalers.settings]}
+        return {"name": self.name.value, "why": self.why, **facts, **remarks}
 
 
 def choose_layout(inputs: AssessInputs, *, pods_wait: bool, asked: Layout | None = None) -> LayoutChoice:
     """Choose a layout, unless the user has `asked` for one. `pods_wait` says that plans would have work."""
-    cluster, version = inputs.cluster, inputs.server_version
+    cluster, version = inputs.cluster, find_version(inputs)
+    obstacle = why_not_installable(version, of_kubelets=not inputs.server_version)
+    inputs = replace(inputs, server_version=version)
+    api, preset = inputs.surroundings.api(cluster.now), load_preset("recommended").policy
+    signals = choose_signals(inputs, api, preset)
     # Jobs' pods never move for load, nor do those of the system.
-    ordinary = (pod for pod in cluster.pods.values() if pod.priority < SYSTEM_PRIORITY)
-    moving = find_schedulers(cluster, (pod for pod in ordinary if pod.owner and pod.owner.kind in ENROLLED_KINDS))
-    name, why = (asked, "you asked for it") if asked else _choose(inputs, moving, pods_wait=pods_wait)
-    by_label = name is Layout.WEBHOOK or (name is Layout.BASE and _can_enrol(version) is not False)
-    served = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
-    return LayoutChoice(
+    ordinary = (pod for pod in live_pods(cluster.pods.values()) if pod.priority < SYSTEM_PRIORITY)
+    pods = [pod for pod in ordinary if pod.owner and pod.owner.kind in ENROLLED_KINDS]
+    moving = find_schedulers(cluster, pods)
+    name, why = (asked, "you asked for it") if asked else _choose(inputs, moving, signals, pods_wait=pods_wait)
+    fixed = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
+    served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(one.name for one in moving)))]
+    choice = LayoutChoice(
         name=name,
         why=why,
         version=version,
-        managed_by=find_provider(inputs.cluster, inputs.server_version),
+        managed_by=find_provider(cluster, version),
         schedulers=find_schedulers(cluster),
-        served=served.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(one.name for one in moving)))],
-        by_label=by_label,
-        warnings=[*_warnings(name, inputs, moving)],
+        served=served,
+        by_label=name is Layout.WEBHOOK or (name is Layout.BASE and _can_enrol(version) is not False),
+        signals=signals,
+        autoscalers=advise_on_autoscalers(inputs, api, preset),
+        pods=[str(pod) for pod in pods if pod.scheduler_name in served],
+        values=[*_values(name, inputs, signals)],
+        obstacle=obstacle,
     )
+    warnings = [obstacle] if obstacle else [*_warnings(choice, inputs, moving), *_surrounding_warnings(choice)]
+    return replace(choice, warnings=warnings)
 
 
-def _choose(inputs: AssessInputs, moving: Sequence[FoundScheduler], *, pods_wait: bool) -> tuple[Layout, str]:
+def _values(name: Layout, inputs: AssessInputs, signals: SignalsChoice) -> Iterator[tuple[str, str]]:
+    ports = [(OPENSHIFT_DNS_PORT, "UDP"), (OPENSHIFT_DNS_PORT, "TCP")] if is_openshift(inputs.cluster) else []
+    if name is not Layout.ALONE:
+        ports += [(port, "TCP") for port in signals.ports]
+        yield "--set", "surge.fence=extended"
+        if signals.url is None:
+            yield "--set", f"kubelets={'unverified' if signals.certificates.signed is False else 'verified'}"
+    yield from chart_values(inputs.cluster, inputs.server_version, on_hosts=name is Layout.HOST)
+    if ports:
+        listed = json.dumps([{"port": port, "protocol": protocol} for port, protocol in ports], separators=(",", ":"))
+        yield "--set-json", f"networkPolicy.extraEgressPorts={listed}"
+
+
+def _choose(
+    inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: SignalsChoice, *, pods_wait: bool
+) -> tuple[Layout, str]:
     """Prefer the extender where it needs no second scheduler, or where only it helps."""
     busiest, provider = (
         moving[0].name if moving else DEFAULT_SCHEDULER,
@@ -83,7 +129,7 @@ def _choose(inputs: AssessInputs, moving: Sequence[FoundScheduler], *, pods_wait
     )
     evaded = any(one.at_admission for one in moving)
     choices = (
-        (_lacks_signals(inputs), Layout.ALONE, f"above {MAX_NODES} nodes, moves for load need a Prometheus"),
+        (_lacks_signals(inputs, signals), Layout.ALONE, f"above {MAX_NODES} nodes, moves for load need a Prometheus"),
         (busiest == SECOND_SCHEDULER, Layout.BASE, f"most pods already use {SECOND_SCHEDULER}"),
         (provider, Layout.WEBHOOK, f"{provider} manages the scheduler, so it cannot be given the extender"),
         (busiest != DEFAULT_SCHEDULER, Layout.WEBHOOK, f"most pods use {busiest}, and can keep it"),
@@ -102,10 +148,11 @@ def _choose(inputs: AssessInputs, moving: Sequence[FoundScheduler], *, pods_wait
     return next(((name, why) for applies, name, why in choices if applies), otherwise)
 
 
-def _warnings(name: Layout, inputs: AssessInputs, moving: Sequence[FoundScheduler]) -> Iterator[str]:
+def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[FoundScheduler]) -> Iterator[str]:
+    name = choice.name
     if name is Layout.ALONE:
         yield "it only repairs and cleans up: moves for load and emptying nodes need another layout"
-    elif _lacks_signals(inputs):
+    elif _lacks_signals(inputs, choice.signals):
         yield f"above {MAX_NODES} nodes, moves for load need a Prometheus: pass --prometheus-url"
     if name is Layout.HOST and (provider := find_provider(inputs.cluster, inputs.server_version)):
         yield f"{provider} does not let you configure its kube-scheduler"
@@ -123,19 +170,34 @@ def _warnings(name: Layout, inputs: AssessInputs, moving: Sequence[FoundSchedule
         yield from _base_warnings(inputs.server_version)
 
 
+def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:
+    autoscalers = choice.autoscalers
+    if (minor_of(choice.version) or 0) > SUPPORTED[-1]:
+        yield f"Bayplan is tested only up to Kubernetes 1.{SUPPORTED[-1]}"
+    if choice.name is Layout.HOST:
+        yield "observing evicts nothing, but the extender does take part in placing new pods"
+    if choice.name is Layout.WEBHOOK:
+        yield from autoscalers.against_steering
+    yield from autoscalers.against_drains
+    if choice.name is not Layout.ALONE:
+        yield from choice.signals.warnings
+        yield from autoscalers.settings[:_MOST_ON_AUTOSCALERS]
+        if more := autoscalers.settings[_MOST_ON_AUTOSCALERS:]:
+            yield f"-o json has {len(more)} more on autoscalers"
+
+
 def _base_warnings(version: str) -> Iterator[str]:
     if (can_enrol := _can_enrol(version)) is None:
         yield f"the version is unknown: the label needs Kubernetes 1.36, or else workloads must name {SECOND_SCHEDULER}"
     elif not can_enrol:
         yield f"enrolling by a label needs Kubernetes 1.36, so workloads must name {SECOND_SCHEDULER}"
-    yield "two schedulers can give away the same room, and a kubelet then fails the surplus pods"
+    yield "even while Bayplan observes, two schedulers can give away the same room, and a kubelet then fails the surplus pods"
 
 
-def _lacks_signals(inputs: AssessInputs) -> bool:
-    return inputs.prometheus_url is None and len(inputs.cluster.nodes) > MAX_NODES
+def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:
+    return signals.url is None and len(inputs.cluster.nodes) > MAX_NODES
 
 
 def _can_enrol(version: str) -> bool | None:
     """Return whether a version serves MutatingAdmissionPolicy, or None if it is not known."""
-    found = re.match(r"v?(\d+)\.(\d+)", version)
-    return None if found is None else (int(found[1]), int(found[2])) >= _ENROLS_SINCE
+    return None if (minor := minor_of(version)) is None else minor >= _ENROLS_SINCE

@@ -1,10 +1,13 @@
 """Gathers what an assessment needs from a live cluster, with the best source of use there is."""
 
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from dataclasses import replace
 from typing import Final
 
 from bayplan.assess.inputs import MALFORMED, QUERY_TIMEOUT, AssessInputs, prometheus_inputs, with_snapshot
+from bayplan.assess.surroundings import Surroundings
 from bayplan.exits import require_listed
 from bayplan.live_signals import connect_prometheus, open_prometheus
 from bayplan.options import DEFAULT_NAMESPACE, in_pod
@@ -16,8 +19,10 @@ from sources.prometheus.client import PrometheusSource
 from sources.prometheus.discovery import find_prometheus_urls
 from sources.prometheus.proxied import ProxiedPrometheus
 from sources.prometheus.responses import QueryError
+from sources.runtime import SystemClock
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.past_use import PresentUse, PrometheusUse
+from sources.signals.prometheus_reader import QuerySource
 from sources.snapshots.snapshot import Snapshot
 
 _MOST_TRIED: Final = 6  # Services that look like a Prometheus
@@ -52,6 +57,7 @@ def read_live(
     inputs = _find_live_use(
         api, snapshot.cluster, stack, prometheus=prometheus, installed=installed, namespace=namespace
     )
+    inputs = replace(inputs, surroundings=Surroundings(live=api))
     return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
 
 
@@ -66,10 +72,7 @@ def _find_live_use(
 ) -> AssessInputs:
     unknown = [f"{kind} cannot be listed: {why}" for kind, why in cluster.unreadable.items()]
     if prometheus is not None:
-        settings = prometheus.model_copy(update={"timeout": QUERY_TIMEOUT})
-        source, _ = open_prometheus(settings, api, at=cluster.now, namespace=DEFAULT_NAMESPACE, direct=False)
-        stack.callback(source.close)
-        return prometheus_inputs(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+        return prometheus_inputs(cluster, _read_given(api, cluster, prometheus, stack), prometheus.url, unknown)
     passed_over = []
     if installed is not None and installed.source == "prometheus":
         settings = installed.prometheus.model_copy(update={"timeout": QUERY_TIMEOUT})
@@ -77,7 +80,8 @@ def _find_live_use(
             source = stack.enter_context(
                 closing(connect_prometheus(api, settings, namespace=namespace, installed=True))
             )
-            return prometheus_inputs(cluster, PrometheusUse(source, cluster), settings.url, unknown)
+            measured = PrometheusUse(source, cluster, selector=settings.selector)
+            return prometheus_inputs(cluster, measured, settings.url, unknown)
         except (QueryError, ApiError) as error:
             passed_over.append(f"the installed policy's Prometheus was passed over: {error}")
     try:
@@ -87,12 +91,26 @@ def _find_live_use(
             [],
             [*passed_over, f"no Prometheus was looked for, because Services cannot be listed: {error}"],
         )
-    for url in urls:
+    for url, opened in _open_services(api, urls, stack):
         try:
-            return prometheus_inputs(cluster, PrometheusUse(_open_service(api, url, stack), cluster), url, unknown)
+            source = stack.enter_context(closing(opened.result()))
+            return prometheus_inputs(cluster, PrometheusUse(source, cluster), url, unknown)
         except (QueryError, ApiError) as error:
             passed_over.append(f"{url} was passed over: {error}")
-    unknown += passed_over
+    return _read_present(api, cluster, [*unknown, *passed_over])
+
+
+def _read_given(api: KubeApi, cluster: Cluster, given: Prometheus, stack: ExitStack) -> PrometheusUse:
+    settings = given.model_copy(update={"timeout": QUERY_TIMEOUT})
+    source, why = open_prometheus(settings, api, at=cluster.now, namespace=DEFAULT_NAMESPACE, direct=False)
+    stack.callback(source.close)
+    try:
+        return PrometheusUse(source, cluster)
+    except QueryError as error:
+        raise QueryError(f"{why}; directly: {error}" if why else str(error)) from error
+
+
+def _read_present(api: KubeApi, cluster: Cluster, unknown: list[str]) -> AssessInputs:
     try:
         use = PresentUse.from_metrics(
             cluster, nodes=list_raw(api, NODES_PATH).items, pods=list_raw(api, PODS_PATH).items
@@ -104,12 +122,22 @@ def _find_live_use(
     return AssessInputs(cluster=cluster, source=use, basis="metrics-server", unknown=unknown)
 
 
-def _open_service(api: KubeApi, url: str, stack: ExitStack) -> PrometheusSource | ProxiedPrometheus:
+def _open_services(api: KubeApi, urls: Sequence[str], stack: ExitStack) -> Iterator[tuple[str, Future[QuerySource]]]:
+    """Open the likeliest Service. If more are asked for, open them all at once, so that their timeouts overlap."""
+    pool = stack.enter_context(ThreadPoolExecutor(_MOST_TRIED))
+    for some in (urls[:1], urls[1:]):
+        yield from [(url, pool.submit(_open_service, api, url)) for url in some]
+
+
+def _open_service(api: KubeApi, url: str) -> QuerySource:
     """Reach a Service. From outside a pod its name is never resolved, because it would mean another host there."""
     settings = Prometheus(url=url, timeout=QUERY_TIMEOUT)
     if in_pod():
-        return stack.enter_context(closing(PrometheusSource(settings)))
+        with closing(PrometheusSource(Prometheus(url=url))) as impatient:
+            impatient.instant("vector(1)", SystemClock().now())
+        return PrometheusSource(settings)
     proxied = ProxiedPrometheus.find(api, settings, own_namespace=DEFAULT_NAMESPACE)
     if proxied is None:
         raise QueryError("the Service is gone")
+    proxied.connect(SystemClock().now())
     return proxied

@@ -17,7 +17,8 @@ from policies.values.signals import Floats
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span
 from sources.signals.grids import NodeNameResolver, align_to_step
 from sources.signals.narrowing import narrow, node_pattern
-from sources.signals.queries import SampleSource
+from sources.signals.own_series import OwnSeries, find_own_series
+from sources.signals.queries import SampleSource, with_matcher
 
 RESOURCES: Final = (CPU, MEMORY)
 FINEST_STEP: Final = 300.0
@@ -48,24 +49,26 @@ class _NodeQuery(NamedTuple):
     is_share: bool = False  # otherwise cores or bytes, which are divided by the node's allocatable
 
 
-# For each resource, the cheapest query comes first.
-_NODE_QUERIES: Final = {
-    CPU: (
-        _NodeQuery(
-            f'1 - avg by ({_NODE}) (sum without (mode) (rate(node_cpu_seconds_total{{mode=~"idle|iowait"}}[5m])))',
-            is_share=True,
-        ),
-        _NodeQuery(f'max by ({_NODE}) (rate(container_cpu_usage_seconds_total{{id="/"}}[5m]))'),
-        _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[CPU]})"),
+# In each group the cheapest query comes first, and one is chosen. A node counts at the highest of its groups.
+_CPU_QUERIES: Final = (
+    _NodeQuery(
+        f'1 - avg by ({_NODE}) (sum without (mode) (rate(node_cpu_seconds_total{{mode=~"idle|iowait"}}[5m])))',
+        is_share=True,
     ),
-    MEMORY: (
-        _NodeQuery(f'max by ({_NODE}) (container_memory_working_set_bytes{{id=~".*/kubepods(.slice)?"}})'),
-        _NodeQuery(
-            f"1 - min by ({_NODE}) (node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes)", is_share=True
-        ),
-        _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[MEMORY]})"),
-    ),
-}
+    _NodeQuery(f'max by ({_NODE}) (rate(container_cpu_usage_seconds_total{{id="/"}}[5m]))'),
+    _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[CPU]})"),
+)
+# The kubelet evicts once the pods use all that is allocatable, however much the machine has left.
+_PODS_MEMORY_QUERIES: Final = (
+    _NodeQuery(f'max by ({_NODE}) (container_memory_working_set_bytes{{id=~".*/kubepods(.slice)?"}})'),
+    # Without a range, a deleted pod counts beside its successor for five minutes. Only slow scrapes need that.
+    _NodeQuery(f"sum by ({_NODE}) ({_pod_query('last_over_time(container_memory_working_set_bytes{{{}}}[90s])')})"),
+    _NodeQuery(f"sum by ({_NODE}) ({_POD_QUERIES[MEMORY]})"),
+)
+_MACHINE_MEMORY_QUERIES: Final = (
+    _NodeQuery(f"1 - min by ({_NODE}) (node_memory_MemAvailable_bytes / node_memory_MemTotal_bytes)", is_share=True),
+)
+_NODE_QUERIES: Final = {CPU: (_CPU_QUERIES,), MEMORY: (_PODS_MEMORY_QUERIES, _MACHINE_MEMORY_QUERIES)}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -117,25 +120,43 @@ def in_base_units(resource: str, amount: int) -> float:
 
 
 class PrometheusUse:
-    """Use from the series of node_exporter and cAdvisor.
+    """Use from the series of node_exporter and cAdvisor. Without a `selector`, one is found if any is needed.
 
     Raises:
         QueryError: Prometheus does not answer, or has no CPU use of this cluster's nodes.
     """
 
-    def __init__(self, source: SampleSource, cluster: Cluster) -> None:
+    def __init__(self, source: SampleSource, cluster: Cluster, *, selector: str | None = None) -> None:
         self._source, self._cluster = source, cluster
         self._resolver = NodeNameResolver(cluster.nodes, _NODE_LABELS)
-        self._queries = {name: query for name in RESOURCES if (query := self._best_query(name)) is not None}
+        self.selector, self._doubt = (
+            OwnSeries(selector) if selector else find_own_series(source, cluster, self._resolver)
+        )
+        chosen = {name: [*filter(None, map(self._best_query, _NODE_QUERIES[name]))] for name in RESOURCES}
+        self._queries = {name: queries for name, queries in chosen.items() if queries}
         if CPU not in self._queries:
             raise QueryError("it has no CPU use of this cluster's nodes, from node_exporter or cAdvisor")
 
-    def _best_query(self, resource: str) -> _NodeQuery | None:
+    def nodes_with(self, series: str) -> set[str]:
+        """Return the nodes that have some series now, by the labels that the presets keep.
+
+        Raises:
+            QueryError: Prometheus does not answer.
+        """
+        return self._measured_by(f"count by (node, instance) ({series})")
+
+    def _measured_by(self, query: str) -> set[str]:
+        series = self._source.instant(self._selected(query), self._cluster.now)
+        return self._cluster.nodes.keys() & {self._resolver.known(one.labels) for one in series}
+
+    def _selected(self, query: str) -> str:
+        return with_matcher(query, self.selector) if self.selector else query
+
+    def _best_query(self, queries: Sequence[_NodeQuery]) -> _NodeQuery | None:
         """Return the first query that measures most nodes, or else the one that measures the most."""
         best, most = None, 0
-        for query in _NODE_QUERIES[resource]:
-            series = self._source.instant(query.text, self._cluster.now)
-            count = len({self._resolver.known(one.labels) for one in series} & self._cluster.nodes.keys())
+        for query in queries:
+            count = len(self._measured_by(query.text))
             best, most = (query, count) if count > most else (best, most)
             if 2 * most > len(self._cluster.nodes):
                 break
@@ -169,6 +190,8 @@ class PrometheusUse:
         if MEMORY not in shares:
             problems.append("Prometheus has no memory use of the nodes")
         told = [*filter(None, problems)][:1]
+        if self._doubt:
+            told.append(self._doubt)
         if strangers:
             told.append(
                 f"left out: {format_count(len(strangers), 'node')} that Prometheus knows but the cluster does not"
@@ -179,9 +202,10 @@ class PrometheusUse:
         self, resource: str, nodes: Sequence[str], times: Floats, strangers: set[frozenset[tuple[str, str]]]
     ) -> Floats:
         """Return the nodes' shares, and add the labels of CPU series that name none of them to `strangers`."""
-        query, column = self._queries[resource], {name: at for at, name in enumerate(nodes)}
+        column = {name: at for at, name in enumerate(nodes)}
         shares = np.full((len(times), len(nodes)), np.nan)
-        for labels, values in self._sample(query.text, times):
+        answers = ((query, one) for query in self._queries[resource] for one in self._sample(query.text, times))
+        for query, (labels, values) in answers:
             if (node := self._resolver.known(labels)) in column:
                 full = 1.0 if query.is_share else capacity(self._cluster.nodes[str(node)], resource)
                 shares[:, column[str(node)]] = np.fmax(shares[:, column[str(node)]], values / full)
@@ -206,7 +230,8 @@ class PrometheusUse:
         """Evaluate a query at evenly spaced times. If that is too much for the server, each half is asked alone."""
         step = float(times[1] - times[0]) if len(times) > 1 else FINEST_STEP
         try:
-            series = self._source.range(query, Span(start=float(times[0]), end=float(times[-1]), step=step))
+            span = Span(start=float(times[0]), end=float(times[-1]), step=step)
+            series = self._source.range(self._selected(query), span)
         except (QueryRefused, SourceTimedOut) as error:
             too_much = isinstance(error, SourceTimedOut) or error.status in {422, 503}
             if not too_much or len(times) <= _FEWEST_STEPS:

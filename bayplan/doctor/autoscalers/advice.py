@@ -1,6 +1,6 @@
 """Advises on what all autoscalers have: drains of their own, and a wait before they remove a node."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final
 
@@ -28,6 +28,11 @@ class OwnDrains:
     seen: str
     switch: str | None
     restore: str | None = None
+
+
+def as_findings(found: Iterable[Finding | OwnDrains], installation: InstallationReader) -> Iterator[Finding]:
+    """Turn what is known of autoscalers' own drains into advice, and pass the other findings on."""
+    return (advise_on_drains(one, installation) if isinstance(one, OwnDrains) else one for one in found)
 
 
 def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Finding:

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from typing import Final
 
-from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, advise_on_drains, check_wait
+from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, as_findings, check_wait
 from bayplan.doctor.autoscalers.finding import DeployedAutoscaler, find_deployed, has_live_status
 from bayplan.doctor.closable import about_hand_over, closable_nodes
 from bayplan.doctor.findings import Finding, note, warning
@@ -35,16 +35,13 @@ _SWITCHES: Final = {
 @about_hand_over
 def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Finding]:
     """Report how Cluster Autoscaler's settings suit the policy, or that there is no autoscaler."""
-    nodes = [node for node in closable_nodes(installation) if NODE_POOL not in node.labels]
-    deployed = find_deployed(installation)
-    for one in deployed:
-        yield from _check_deployed(one, nodes, installation)
-    if deployed or not nodes:
+    found = False
+    for finding in as_findings(inspect_cluster_autoscaler(installation), installation):
+        found = True
+        yield finding
+    if found or not (nodes := _its_nodes(installation)):
         return
-    provider = find_provider(installation.cluster(), installation.server_version) or ""
-    if has_live_status(installation):
-        yield from _check_managed(provider, installation)
-        return
+    provider = _provider(installation)
     start = f"turn on {provider}'s autoscaling for their pools" if provider in _SWITCHES else "install an autoscaler"
     yield warning(
         f"no autoscaler was found for {first_and_count([node.name for node in nodes])}; "
@@ -53,21 +50,36 @@ def check_cluster_autoscaler(installation: InstallationReader) -> Iterator[Findi
     )
 
 
-def _check_managed(provider: str, installation: InstallationReader) -> Iterator[Finding]:
+def inspect_cluster_autoscaler(installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
+    """Yield what would keep it from removing a node in time, and whether it drains nodes by itself."""
+    nodes, deployed = _its_nodes(installation), find_deployed(installation)
+    for one in deployed:
+        yield from _check_deployed(one, nodes, installation)
+    if nodes and not deployed and has_live_status(installation):
+        yield from _check_managed(_provider(installation), installation)
+
+
+def _its_nodes(installation: InstallationReader) -> list[Node]:
+    return [node for node in closable_nodes(installation) if NODE_POOL not in node.labels]
+
+
+def _provider(installation: InstallationReader) -> str:
+    return find_provider(installation.cluster(), installation.server_version) or ""
+
+
+def _check_managed(provider: str, installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
     who = f"{provider}'s managed Cluster Autoscaler" if provider in _SWITCHES else "a managed Cluster Autoscaler"
     switch = _SWITCHES.get(provider, f"if your provider allows it, lower {_THRESHOLD} {_LOW}")
     caveat = (
         "and has no setting against that" if switch is None else "unless you changed its settings, which cannot be read"
     )
     yield from check_wait(f"at its defaults, {who}", _DEFAULT_WAIT, installation.policy, setting=None)
-    yield advise_on_drains(
-        OwnDrains(enabled=True, seen=f"{who} drains nodes by itself, {caveat}", switch=switch), installation
-    )
+    yield OwnDrains(enabled=True, seen=f"{who} drains nodes by itself, {caveat}", switch=switch)
 
 
 def _check_deployed(
     found: DeployedAutoscaler, nodes: Sequence[Node], installation: InstallationReader
-) -> Iterator[Finding]:
+) -> Iterator[Finding | OwnDrains]:
     name, flags = found.name, found.flags
     if flags.get("scale-down-enabled", "").lower() in _FALSE:
         if nodes:
@@ -96,7 +108,7 @@ def _check_deployed(
     lowered = threshold <= _NEARLY_EMPTY or (threshold < DEFAULT_THRESHOLD and bool(agents_near))
     if installation.policy.plan.consolidation.last_pods == "leave" and nodes and not lowered:
         yield from _check_last_pods(found, threshold)
-    yield advise_on_drains(_own_drains(name, threshold, lowered=lowered), installation)
+    yield _own_drains(name, threshold, lowered=lowered)
 
 
 def _check_last_pods(found: DeployedAutoscaler, threshold: float) -> Iterator[Finding]:

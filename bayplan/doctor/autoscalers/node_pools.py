@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, advise_on_drains, check_wait
+from bayplan.doctor.autoscalers.advice import LEAVE_OUT, OwnDrains, as_findings, check_wait
 from bayplan.doctor.autoscalers.budgets import Blocked, find_blocked
 from bayplan.doctor.closable import about_hand_over, closable_nodes
 from bayplan.doctor.findings import Finding, note, warning
@@ -21,6 +21,11 @@ _BUILT_INTO_EKS: Final = frozenset({"general-purpose", "system"})
 @about_hand_over
 def check_karpenter(installation: InstallationReader) -> Iterator[Finding]:
     """Report NodePools that would not remove a node in time, and how their own drains suit the policy."""
+    return as_findings(inspect_node_pools(installation), installation)
+
+
+def inspect_node_pools(installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
+    """Yield what would keep each NodePool from removing a node in time, and whether it drains nodes by itself."""
     covered = {node.labels[NODE_POOL] for node in closable_nodes(installation) if NODE_POOL in node.labels}
     listed = (installation.find(_NODE_POOLS) or {}).get("items", ()) if covered else ()
     pools = {raw["metadata"]["name"]: raw["spec"] for raw in listed}
@@ -34,7 +39,7 @@ def check_karpenter(installation: InstallationReader) -> Iterator[Finding]:
             )
 
 
-def _check_pool(name: str, spec: Raw, installation: InstallationReader) -> Iterator[Finding]:
+def _check_pool(name: str, spec: Raw, installation: InstallationReader) -> Iterator[Finding | OwnDrains]:
     disruption, policy, now = spec.get("disruption") or {}, installation.policy, installation.clock.now()
     try:
         blocked = {
@@ -59,7 +64,7 @@ def _check_pool(name: str, spec: Raw, installation: InstallationReader) -> Itera
         yield from _check_schedules(name, "Underutilized", blocked["Underutilized"], policy)
     if drains.enabled and _is_built_in(name, spec):
         drains = replace(drains, seen=f"{drains.seen}, and EKS Auto Mode lets nobody change it", switch=None)
-    yield advise_on_drains(drains, installation)
+    yield drains
 
 
 def _why_never_removed(spec: Raw, empty: Blocked) -> str | None:

@@ -1,0 +1,105 @@
+"""The cluster's version, and what its distribution means for the chart's values and the kubelets' certificates."""
+
+import re
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from bayplan.assess.inputs import AssessInputs
+from bayplan.assess.surroundings import UNREADABLE
+from bayplan.doctor.versions import SUPPORTED
+from bayplan.providers import find_provider
+from policies.values.cluster import Cluster
+from sources.kube.api import KubeApi
+
+OPENSHIFT_DNS_PORT: Final = 5353
+_CONTROL_PLANE: Final = "node-role.kubernetes.io/control-plane"
+_AKS_CA: Final = "kubernetes.azure.com/kubelet-serving-ca"
+_KUBEADM: Final = "/api/v1/namespaces/kube-system/configmaps/kubelet-config"
+_METRICS_SERVER: Final = "/apis/apps/v1/namespaces/kube-system/deployments/metrics-server"
+
+
+def minor_of(version: str) -> int | None:
+    """Return the minor number of a version of Kubernetes, or None if the text is not one."""
+    found = re.match(r"v?1\.([0-9]{1,3})\b", version)
+    return None if found is None else int(found[1])
+
+
+def find_version(inputs: AssessInputs) -> str:
+    """Return the API server's version, or else the newest saved kubelet's, since none is newer than its API server."""
+    versions = []
+    for raw in inputs.surroundings.saved.get("Node", ()):
+        with suppress(*UNREADABLE):
+            if minor := minor_of(version := raw["status"]["nodeInfo"]["kubeletVersion"]):
+                versions.append((minor, version))
+    return inputs.server_version or max(versions, default=(0, ""))[1]
+
+
+def why_not_installable(version: str, *, of_kubelets: bool) -> str | None:
+    """Say so if the chart refuses this version."""
+    if (minor := minor_of(version)) is None or minor >= SUPPORTED[0]:
+        return None
+    whose = ", which the kubelets run" * of_kubelets
+    return f"the chart does not install on Kubernetes 1.{minor}{whose}: it needs 1.{SUPPORTED[0]} or newer"
+
+
+def is_openshift(cluster: Cluster) -> bool:
+    """Return whether the nodes are OpenShift's."""
+    return any("node.openshift.io/os_id" in node.labels for node in cluster.nodes.values())
+
+
+def chart_values(cluster: Cluster, version: str, *, on_hosts: bool) -> Iterator[tuple[str, str]]:
+    """Yield the flags of Helm without which pods would not start. `on_hosts` is for the layout control-plane-host."""
+    if find_provider(cluster, version) == "GKE":
+        yield "--set", "criticalPodsQuota=true"
+    if is_openshift(cluster):
+        yield "--set", "fixedUser=false"
+    roles = {node.labels[_CONTROL_PLANE] for node in cluster.nodes.values() if _CONTROL_PLANE in node.labels}
+    if on_hosts and roles == {"true"}:  # k3s and RKE2
+        yield "--set-string", "extender.nodeSelector." + _CONTROL_PLANE.replace(".", r"\.") + "=true"
+
+
+class KubeletCertificates(NamedTuple):
+    """Whether the cluster's CA signs the kubelets' serving certificates, or None if nothing shows it."""
+
+    signed: bool | None = None
+    evidence: str = ""
+
+
+def find_kubelet_certificates(api: KubeApi, cluster: Cluster, version: str) -> KubeletCertificates:
+    """Judge the certificates without asking a kubelet. Where the signs disagree, they count as signed."""
+    signs = [*_by_distribution(cluster, version)]
+    for read in (_by_kubeadm, _by_metrics_server):
+        with suppress(*UNREADABLE):
+            signs += read(api)
+    return max(signs, key=lambda one: bool(one.signed), default=KubeletCertificates())
+
+
+def _by_distribution(cluster: Cluster, version: str) -> Iterator[KubeletCertificates]:
+    provider = find_provider(cluster, version)
+    if provider == "AKS":
+        signed = any(node.labels.get(_AKS_CA) == "cluster" for node in cluster.nodes.values())
+        yield KubeletCertificates(signed, "the nodes' labels")
+    elif provider in {"EKS", "GKE"} or re.search(r"\+(k3s|rke2)", version):
+        yield KubeletCertificates(signed=True, evidence="the distribution")
+
+
+def _by_kubeadm(api: KubeApi) -> Iterator[KubeletCertificates]:
+    text = api.request("GET", _KUBEADM).body["data"]["kubelet"]
+    if not re.search(r"(?m)^tlsCertFile:", text):  # anybody may have signed that file
+        yield KubeletCertificates(bool(re.search(r"(?m)^serverTLSBootstrap: *true", text)), "kubeadm's configuration")
+
+
+def _by_metrics_server(api: KubeApi) -> Iterator[KubeletCertificates]:
+    """It reads the same port, and is Ready only while that works."""
+    raw = api.request("GET", _METRICS_SERVER).body
+    containers = raw["spec"]["template"]["spec"]["containers"]
+    flags = " ".join(word for one in containers for key in ("command", "args") for word in one.get(key) or ())
+    if re.search(r"--kubelet-insecure-tls(?!=false)", flags):
+        yield KubeletCertificates(signed=False, evidence="metrics-server's flags")
+    elif (
+        flags
+        and raw["status"].get("readyReplicas")
+        and not re.search("kubelet-certificate-auth|insecure-kubelet", flags)
+    ):
+        yield KubeletCertificates(signed=True, evidence="metrics-server's flags")

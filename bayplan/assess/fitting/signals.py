@@ -1,0 +1,150 @@
+"""Chooses where an installation reads its signals, and finds what stands between its pods and that source."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import Any, Final
+from urllib.parse import SplitResult, urlsplit
+
+from bayplan.assess.fitting.distribution import KubeletCertificates, find_kubelet_certificates
+from bayplan.assess.fitting.series import Needed, describe_missing, find_missing
+from bayplan.assess.inputs import AssessInputs
+from bayplan.assess.surroundings import UNREADABLE
+from bayplan.options import DEFAULT_NAMESPACE
+from policies.model.policy import Policy
+from policies.model.signals import Prometheus
+from sources.kube.api import KubeApi
+from sources.kube.decode_fields import label_selector
+from sources.kube.listing import list_raw
+from sources.loopback import is_loopback_host
+from sources.prometheus.discovery import find_prometheus_urls
+from sources.prometheus.responses import QueryError
+from sources.prometheus.service import Backend, PrometheusService, find_service
+from sources.signals.past_use import PrometheusUse
+
+_ALWAYS_OPEN: Final = frozenset({443, 6443, 9090})  # in the chart's NetworkPolicy
+_OWN_LABELS: Final = {
+    "namespaceSelector": {"kubernetes.io/metadata.name": DEFAULT_NAMESPACE},
+    "podSelector": {"app.kubernetes.io/name": "bayplan"},
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class SignalsChoice:
+    """The Prometheus at `url`, or else the kubelets, for the reason in `why_kubelets`.
+
+    `ports` are those of Prometheus' pods that the chart's NetworkPolicy would not open by itself.
+    """
+
+    url: str | None = None
+    selector: str | None = None
+    missing: frozenset[Needed] = frozenset()
+    ports: Sequence[int] = ()
+    why_kubelets: str = "No Prometheus was queried"
+    certificates: KubeletCertificates = field(default_factory=KubeletCertificates)
+    warnings: Sequence[str] = ()
+
+
+def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy) -> SignalsChoice:
+    """Choose the Prometheus that was read if it measures pods, and the kubelets otherwise."""
+    url, use = inputs.prometheus_url, inputs.source
+    if url is None or not isinstance(use, PrometheusUse):
+        return _kubelets(inputs, api, _why_no_prometheus(api, live=inputs.surroundings.live is not None))
+    try:
+        missing = find_missing(use, inputs.cluster, preset)
+        warnings = [*describe_missing(missing)]
+    except QueryError as error:
+        missing, warnings = frozenset(), [f"the policy's series were not checked: {error}"]
+    if Needed.POD_CPU in missing:
+        return _kubelets(inputs, api, f"The Prometheus at {url} lacks cAdvisor's series of this cluster's pods")
+    if is_local(url):
+        url, warning = _within_cluster(api, url)
+        warnings.append(warning)
+    return _with_network(SignalsChoice(url=url, selector=use.selector, missing=missing, warnings=warnings), api, url)
+
+
+def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
+    found = find_kubelet_certificates(api, inputs.cluster, inputs.server_version)
+    risk = (
+        f"going by {found.evidence}, the kubelets' certificates are self-signed; "
+        "with kubelets=unverified, whoever impersonates a kubelet gets Bayplan's token"
+    )
+    return SignalsChoice(why_kubelets=why, certificates=found, warnings=[risk] if found.signed is False else [])
+
+
+def _why_no_prometheus(api: KubeApi, *, live: bool) -> str:
+    try:
+        urls = find_prometheus_urls(api)
+    except UNREADABLE:
+        return "The Services could not be searched for a Prometheus"
+    if urls:
+        return f"The Prometheus at {urls[0]} {'could not be used' if live else 'was not queried'}"
+    return "No Prometheus was found" if live else "No Prometheus was queried"
+
+
+def _split(url: str) -> SplitResult:
+    return urlsplit(url if "://" in url else f"http://{url}")
+
+
+def is_local(url: str) -> bool:
+    """Return whether an address means this machine, as that of a forwarded port does."""
+    return is_loopback_host(_split(url).hostname or "")
+
+
+def _within_cluster(api: KubeApi, local: str) -> tuple[str, str]:
+    """Return the likeliest Service behind a forwarded port, and what the user has to check."""
+    with suppress(*UNREADABLE):
+        for url in find_prometheus_urls(api):
+            if _split(url).path == _split(local).path.rstrip("/"):
+                return url, f"pods cannot reach {local}, so the policy names {url}: check that it is the same server"
+    return local, f"pods cannot reach {local}: put Prometheus' address within the cluster into the policy"
+
+
+def _with_network(choice: SignalsChoice, api: KubeApi, url: str) -> SignalsChoice:
+    """Add the pods' ports, since a NetworkPolicy sees a connection after the Service has mapped its port."""
+    service, backends, ports, warnings = None, [], set(), [*choice.warnings]
+    with suppress(*UNREADABLE):
+        if service := find_service(api, Prometheus(url=url), own_namespace=DEFAULT_NAMESPACE):
+            ports = {service.target_port} if isinstance(service.target_port, int) else set()
+            backends = service.backends(api)
+            ports |= {one.port for one in backends}
+            warnings += _check_ingress(api, service, backends[0]) if backends else ()
+    if service is None:
+        return choice
+    if not ports:
+        warnings.append(
+            f"if the Service {service} maps its port to another, add that to networkPolicy.extraEgressPorts"
+        )
+    return replace(choice, ports=sorted(ports - _ALWAYS_OPEN - {service.port}), warnings=warnings)
+
+
+def _check_ingress(api: KubeApi, service: PrometheusService, backend: Backend) -> Iterator[str]:
+    listed = list_raw(api, f"/apis/networking.k8s.io/v1/namespaces/{service.namespace}/networkpolicies").items
+    guarding = {
+        raw["metadata"]["name"]: raw["spec"].get("ingress") or ()
+        for raw in listed
+        if "Ingress" in raw["spec"].get("policyTypes", ["Ingress"])
+        and _selects(raw["spec"].get("podSelector"), backend.labels)
+    }
+    if guarding and not any(_admits(rule, backend.port) for rules in guarding.values() for rule in rules):
+        yield (
+            f"the NetworkPolicy {service.namespace}/{min(guarding)} keeps Bayplan from Prometheus: "
+            f"admit the namespace {DEFAULT_NAMESPACE} to port {backend.port}"
+        )
+
+
+def _admits(rule: Mapping[str, Any], port: int) -> bool:
+    """Return whether an ingress rule may admit Bayplan's pods. Named ports and address blocks are taken to."""
+    spans = [(one.get("port"), one.get("endPort")) for one in rule.get("ports") or [{}]]
+    if not any(not isinstance(first, int) or first <= port <= (last or first) for first, last in spans):
+        return False
+    return not rule.get("from") or any(
+        "ipBlock" in peer
+        or ("namespaceSelector" in peer and all(_selects(peer.get(key), own) for key, own in _OWN_LABELS.items()))
+        for peer in rule["from"]
+    )
+
+
+def _selects(raw: Mapping[str, Any] | None, labels: Mapping[str, str]) -> bool:
+    selector = label_selector(raw)
+    return selector is None or selector.matches(labels)

@@ -1,0 +1,190 @@
+"""The policy and the commands of `bayplan assess` fit the cluster's version, distribution, signals and autoscalers."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from policies.model.loading import load
+from sources.prometheus.responses import Series
+from tests.builders import NOW
+from tests.raw import raw_node, raw_object, raw_pod, raw_workload
+from tests.sources.http_fake import HttpFake, Reply, serve
+from tests.sources.kube.connections import kubeconfig
+
+NAMES = ("n1", "n2", "n3")
+WEB = raw_workload("web", nodes=NAMES, scheduler_name="default-scheduler")
+URL = "http://prometheus.m.svc:80"
+IN_POOL = {"karpenter.sh/nodepool": "spot"}
+
+
+def nodes(version="v1.36.0", labels=None):
+    patch = {"status": {"nodeInfo": {"kubeletVersion": version}}}
+    return [raw_node(name, labels=labels or {}, patch=patch) for name in NAMES]
+
+
+def deployment(name, *args, labels=None):
+    spec = {"selector": {}, "template": {"spec": {"containers": [{"name": name, "image": name, "args": args}]}}}
+    made = raw_object("apps/v1", "Deployment", name, namespace="kube-system", labels=labels or {}, spec=spec)
+    return made | {"status": {"readyReplicas": 1}}
+
+
+def single_replica():
+    """Return a workload that a held drain would save from a gap."""
+    single = raw_workload("single", scheduler_name="default-scheduler")
+    for one in single[1:]:
+        one["metadata"]["labels"]["pod-template-hash"] = "rs"
+    single[1]["spec"]["selector"]["matchLabels"]["pod-template-hash"] = "rs"
+    single[1]["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = {"tcpSocket": {"port": 80}}
+    return single
+
+
+def config_map(name, **data):
+    return raw_object("v1", "ConfigMap", name, namespace="kube-system") | {"data": data}
+
+
+def node_pool(**disruption):
+    return raw_object("karpenter.sh/v1", "NodePool", "spot", spec={"disruption": disruption})
+
+
+def prometheus(target=9090):
+    spec = {"selector": {"app": "p"}, "ports": [{"port": 80, "targetPort": target}]}
+    pod = raw_pod("p", namespace="m", labels={"app": "p"}, owner=None)
+    pod["spec"]["containers"][0]["ports"] = [{"name": "web", "containerPort": 10902}]
+    return [raw_object("v1", "Service", "prometheus", namespace="m", spec=spec), pod]
+
+
+@pytest.fixture
+def assess(tmp_path, monkeypatch):
+    """Assess files. Any Prometheus has every series of every node, and is never connected to."""
+    monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
+    monkeypatch.chdir(tmp_path)
+    answer = [Series({"node": name}) for name in NAMES]
+    for method in ("instant", "range"):
+        monkeypatch.setattr(f"sources.prometheus.client.PrometheusSource.{method}", lambda *_: answer)
+
+    def run(objects, *options):
+        (file := tmp_path / "saved.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+        words = ["assess", str(file), "-ojson", "--past=1h", *options]
+        found = json.loads(CliRunner().invoke(main, words, catch_exceptions=False).stdout)
+        assert load(found["policy"], file="p").policy.eviction.mode == "observe"
+        return found | {"next": "\n".join(found["next"]), "warnings": "\n".join(found["layout"]["warnings"])}
+
+    return run
+
+
+@pytest.mark.parametrize(("newest", "installs"), [("v1.31.9-eks-1", False), ("v1.32.0", True)])
+def test_files_have_the_version_of_their_newest_kubelet(assess, newest, installs):
+    found = assess([*nodes("v1.9.3")[:2], nodes(newest)[2]])
+
+    assert (found["layout"]["kubernetes"], "helm" in found["next"]) == (newest, installs)
+    assert ("does not install on Kubernetes 1.31, which the kubelets run" in found["next"]) != installs
+
+
+@pytest.mark.parametrize(
+    ("objects", "flag"),
+    [
+        (nodes("v1.35.1-gke.1"), "criticalPodsQuota=true"),
+        (nodes(labels={"node.openshift.io/os_id": "rhcos"}), "fixedUser=false"),
+        (nodes(labels={"node-role.kubernetes.io/control-plane": "true"}), r"kubernetes\.io/control-plane=true'"),
+        (nodes(), "kubelets=verified"),
+        ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "kubelets=unverified"),
+        ([*nodes(), config_map("kubelet-config", kubelet="serverTLSBootstrap: true")], "kubelets=verified"),
+        ([*nodes(), config_map("kubelet-config", kubelet=None)], "kubelets=verified"),
+        ([*nodes(), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets=unverified"),
+        ([*nodes("v1.35.1-eks-1"), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets=verified"),
+        (nodes(labels={"kubernetes.azure.com/role": "agent"}), "kubelets=unverified"),
+        (nodes(labels={"kubernetes.azure.com/kubelet-serving-ca": "cluster"}), "kubelets=verified"),
+    ],
+)
+def test_helms_values_suit_the_distribution(assess, objects, flag):
+    found = assess(objects, "--layout=control-plane-host")
+
+    assert flag in found["next"]
+    assert ("gets Bayplan's token" in found["warnings"]) == ("unverified" in flag)
+
+
+@pytest.mark.parametrize(("target", "opened"), [(9090, None), (80, None), (8080, 8080), ("web", 10902)])
+def test_the_port_of_prometheus_pods_is_opened(assess, target, opened):
+    commands = assess([*nodes(), *prometheus(target)], f"--prometheus-url={URL}")["next"]
+
+    assert f'extraEgressPorts=[{{"port":{opened},' in commands if opened else "extraEgressPorts" not in commands
+
+
+@pytest.mark.parametrize(
+    ("rule", "closed"),
+    [
+        ({"from": [{"podSelector": {}}]}, True),
+        ({"from": [{"namespaceSelector": {"matchLabels": {"team": "a"}}}]}, True),
+        ({"ports": [{"port": 80}]}, True),
+        ({"from": [{"namespaceSelector": {}}], "ports": [{"port": 9090}]}, False),
+    ],
+)
+def test_a_network_policy_that_shuts_bayplan_out_is_named(assess, rule, closed):
+    spec = {"podSelector": {"matchLabels": {"app": "p"}}, "ingress": [rule]}
+    guard = raw_object("networking.k8s.io/v1", "NetworkPolicy", "guard", namespace="m", spec=spec)
+
+    assert (
+        "m/guard keeps" in assess([*nodes(), *prometheus(), guard], f"--prometheus-url={URL}")["warnings"]
+    ) == closed
+
+
+def test_a_forwarded_address_gives_way_to_the_service(assess):
+    found = assess([*nodes(), *prometheus()], "--prometheus-url=http://localhost:1")
+
+    assert load(found["policy"], file="p").policy.signals.prometheus.url == URL
+    assert "check that it is the same server" in found["warnings"]
+
+
+def test_a_prometheus_that_was_not_reached_is_not_said_to_be_missing(tmp_path):
+    service, _ = prometheus()
+    with serve(HttpFake()) as server:
+        for resource, items in {"nodes": nodes(), "pods": [], "services": [service]}.items():
+            server.script(f"/api/v1/{resource}", Reply(body={"metadata": {}, "items": items}))
+        server.script("/api/v1/namespaces/m/services/prometheus", Reply(body=service))
+        text = CliRunner().invoke(main, ["assess", "-ojson", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]).stdout
+
+    assert f"The Prometheus at {URL} could not be used" in text
+    assert "through a forwarded port: 404" in text
+
+
+@pytest.mark.parametrize(
+    ("objects", "said"),
+    [
+        ([*nodes(), deployment("cluster-autoscaler")], "or else lower its --scale-down-utilization-threshold"),
+        ([*nodes(), deployment("cluster-autoscaler", "--scale-down-enabled=false")], "never removes a node"),
+        ([*nodes("v1.35.1-gke.1"), config_map("cluster-autoscaler-status")], "has no setting against that"),
+        ([*nodes(labels=IN_POOL), node_pool()], "or else set its `consolidationPolicy: WhenEmpty`"),
+        ([*nodes(labels=IN_POOL), node_pool(consolidateAfter="Never")], "its consolidateAfter is Never"),
+        (nodes(labels=IN_POOL), "NodePools were not read"),
+    ],
+)
+def test_what_to_set_beside_an_autoscaler_is_said(assess, objects, said):
+    found = assess(objects)
+
+    (advice,) = found["layout"]["autoscalers"]
+    assert said in advice
+    assert advice in found["warnings"]
+
+
+@pytest.mark.parametrize(("version", "advised"), [("1.11.0", False), ("1.12.0", True)])
+def test_drains_are_not_advised_beside_a_karpenter_that_would_buy_nodes_for_them(assess, version, advised):
+    labels = {"app.kubernetes.io/name": "karpenter", "app.kubernetes.io/version": version}
+
+    found = assess([*nodes(), *single_replica(), deployment("karpenter", labels=labels)])
+
+    assert ("drains.enabled=true" in found["next"]) == advised
+    assert load(found["policy"], file="p").policy.drains.enabled == advised
+
+
+def test_the_label_goes_to_namespaces_whose_pods_may_move(assess):
+    def workload(namespace, **fields):
+        return raw_workload(
+            namespace, namespace=namespace, nodes=NAMES * 2, scheduler_name="default-scheduler", **fields
+        )
+
+    others = [*workload("shop"), *workload("db", local_storage=("data",)), *workload("gke-managed"), *workload("m")]
+
+    assert "namespace shop default bayplan.dev" in assess([*nodes(), *WEB, *others], f"--prometheus-url={URL}")["next"]
+    assert "kubectl" not in assess(nodes())["next"]
