@@ -191,7 +191,7 @@ def _base_warnings(version: str) -> Iterator[str]:
         yield f"the version is unknown: the label needs Kubernetes 1.36, or else workloads must name {SECOND_SCHEDULER}"
     elif not can_enrol:
         yield f"enrolling by a label needs Kubernetes 1.36, so workloads must name {SECOND_SCHEDULER}"
-    yield "even while Bayplan observes, two schedulers can give away the same room, and a kubelet then fails the surplus pods"
+    yield "even when observing, two schedulers can give away the same room, and a kubelet then fails the surplus pods"
 
 
 def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:
