@@ -16,6 +16,7 @@ from launching.cluster_objects import OWN
 from tests.e2e.hosting import kubelets
 from tests.e2e.hosting.cluster import CPU_HOT, MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.ways import OwnScheduler
 from tests.e2e.test_as_shipped import observed, pod_on
 from tests.e2e.versions import ENROLMENT
 from tests.nodes.guide import REGISTRY, Checkout
@@ -84,6 +85,7 @@ def behind_firewall(cluster, monkeypatch):
     params=[
         pytest.param(Variant(node_exporter=False, firewall=True), id="cadvisor-behind-firewall-on-mapped-port"),
         pytest.param(Variant(prometheus=False), id="no-prometheus", marks=LONG),
+        pytest.param(Variant(options=" --layout control-plane-host"), id="own-scheduler", marks=LONG),
         pytest.param(Variant(), id="all-series", marks=LONG),
         pytest.param(Variant(options=" --layout base"), id="base", marks=[LONG, pytest.mark.needs(ENROLMENT)]),
     ]
@@ -115,9 +117,11 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
     screen = checkout.run(f"bayplan assess --past 1h{variant.options}")
     checkout.run(*printed_commands(screen))
     installation.wait_ready()
+    if by_hand := "let kube-scheduler call the extender" in screen:
+        OwnScheduler(cluster, checkout).take_shop()
     with installation.descheduling():
         installation.wait(lambda: observed(installation) >= causes, "the moves to be observed")
-    code, result = installation.ask("doctor")
+    code, result = installation.ask("doctor", *(OwnScheduler.doctor_options if by_hand else ()))
 
     assert (code, [one for one in result["findings"] if one["severity"] != "note"]) == (0, [])
     assert ("kubelets=" not in screen) == variant.prometheus
