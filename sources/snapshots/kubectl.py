@@ -7,7 +7,7 @@ from typing import Any, Final, TypeAlias
 
 from policies.values.workload_kinds import WATCHED
 from sources.input_files import InputError
-from sources.snapshots.printed import Printed, separate
+from sources.snapshots.printed import EXPECTED, Printed, separate
 
 Raw: TypeAlias = dict[str, Any]
 ObjectsByKind: TypeAlias = dict[str, list[Raw]]
@@ -33,7 +33,6 @@ _BY_PATH: Final = {
     **dict.fromkeys(("pdbs", "pod-disruption-budgets"), "PodDisruptionBudget.policy"),
     "storage-classes": "StorageClass.storage.k8s.io",
 }
-_EXPECTED: Final = "expected Kubernetes objects, as from `kubectl get -o json` or `-o yaml`"
 
 
 def is_kubectl_output(content: bytes) -> bool:
@@ -132,7 +131,7 @@ def _add_items(items: list[object], found: ObjectsByKind, *, kind: str, is_page:
 
 def _add_object(raw: object, found: ObjectsByKind, *, default_kind: str) -> None:
     if not isinstance(raw, dict):
-        raise InputError(_EXPECTED)
+        raise InputError(EXPECTED)
     kind = _qualified(text_at(raw, "kind"), raw) or (default_kind if "metadata" in raw else "")
     if kind == ERRORS:
         raise InputError(f"expected objects, got an error of the API server: {raw.get('message')}")

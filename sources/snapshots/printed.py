@@ -13,11 +13,12 @@ import orjson
 
 from sources.input_files import InputError, line_at, parse_foreign_yaml
 
+EXPECTED: Final = "expected Kubernetes objects, as from `kubectl get -o json` or `-o yaml`"
 _LOG_START: Final = b"\n==== START logs for "
 _LOG_END: Final = re.compile(rb"==== END logs for [^\n]{1,1000}====(?=\r*\n|\r*\Z)")
-# An unindented line of words: a message, a shell's prompt or a Markdown fence. Objects' own keys begin in lower case.
+# An unindented message, comment, shell's prompt or Markdown fence. Objects' own keys begin in lower case.
 _MESSAGE: Final = re.compile(
-    rb"\n((?:[A-Z$+`\x1b]|error: |warning: |\[\w+@|[a-z][\w.-]*(?:@| +[^:\s])|kubectl(?:\.exe)? : )[^\n]*)"
+    rb"\n((?:[A-Z$+`#\x1b]|//|error: |warning: |\[\w+@|[a-z][\w.-]*(?:@| +[^:\s])|kubectl(?:\.exe)? : )[^\n]*)"
 )
 _ERROR: Final = re.compile(rb"Error from server|error: |Unable to connect")
 _JSON: Final = re.compile(rb"\s*[{\[]")
@@ -56,7 +57,7 @@ def separate(content: bytes) -> Printed:
     """Take logs and messages out of kubectl's output.
 
     Raises:
-        InputError: the file ends within a log, so that more lists may have followed.
+        InputError: the file holds only words, as a table does; or it ends within a log, before other lists.
     """
     content = b"".join((b"\n", *_outside_logs(content)))
     if not content.isascii():
@@ -64,7 +65,11 @@ def separate(content: bytes) -> Printed:
         content = b"".join(_as_utf8(content)).replace(b"\n" + _BOM, b"\n")
     messages = _MESSAGE.findall(content)
     errors = tuple(one.decode().strip() for one in messages if _ERROR.match(one))
-    return Printed((_MESSAGE.sub(b"\n", content) if messages else content)[1:], errors)
+    if messages:
+        content = _MESSAGE.sub(b"\n", content)
+        if content.isspace() and not errors and not messages[-1].startswith((b"No resources found", b"#")):
+            raise InputError(EXPECTED)
+    return Printed(content[1:], errors)
 
 
 def _as_utf8(content: bytes) -> Iterator[bytes]:

@@ -21,6 +21,7 @@ _TYPES: Final[Mapping[str | int, type]] = {
     **dict.fromkeys(("name", "namespace", "nodeName", "image", "phase"), str),
 }
 _WORDS: Final[Mapping[type, str]] = {dict: "a mapping", list: "a list", int: "a whole number", str: "a string"}
+_NEVER_NULL: Final = ("spec", "containers", "namespace", "generation", "observedGeneration")
 _DEEPEST: Final = 12
 
 
@@ -40,7 +41,8 @@ def locate_fault(raw: Raw, kind: str, fault: BaseException) -> str:
     """Say where and why an object is malformed, given what its decoder raised."""
     fields = [*_fields(raw, ())]
     for at, value in fields:
-        if (wanted := _type_at(at)) and not isinstance(value, wanted) and (value is not None or at[-1] not in _TYPES):
+        is_optional = value is None and at[-1] in _TYPES and at[-1] not in _NEVER_NULL
+        if (wanted := _type_at(at)) and not isinstance(value, wanted) and not is_optional:
             return f"{path_text(at)}: expected {_WORDS[wanted]}, got {shown(value)}"
     if kind in {"Node", "Pod"} and not raw.get("status"):
         return "it has no status; expected the object as the API server returns it, not a manifest"

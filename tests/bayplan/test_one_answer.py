@@ -122,9 +122,9 @@ def test_a_snapshot_whose_signals_failed_goes_by_requests(agreed, cluster):
 
 @pytest.mark.usefixtures("cluster")
 def test_nodes_that_are_only_inferred_cannot_go():
-    dump("pods.json", *raw_workload(nodes=NODES))
+    dump("pods.json", *raw_workload(nodes=NODES), *raw_workload("dns", namespace="kube-system"))
 
-    assert "No node is judged" in bayplan("plan solve --consolidate pods.json").stdout
+    assert "The input has no nodes" in bayplan("plan solve --consolidate pods.json").stdout
     assert answer("assess pods.json")["consolidation"] is None
 
 

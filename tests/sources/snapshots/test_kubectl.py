@@ -58,7 +58,7 @@ def timeless(snapshot):
         ),
         json.dumps(listed(OBJECTS)) + "\n" + json.dumps(listed(PODS)),
         f"\n{LOGS}".join(json.dumps(one, indent=4) for one in typed_lists().values()),
-        f"{WARNINGS}{json.dumps(listed(NODES), indent=4)}\n{WARNINGS}{json.dumps(listed(OBJECTS))}\n{CLOSING}",
+        f"# prod\n{WARNINGS}{json.dumps(listed(NODES), indent=4)}\n{WARNINGS}{json.dumps(listed(OBJECTS))}\n{CLOSING}",
         f"$ kubectl get all\n{WARNINGS}{yaml.safe_dump(listed(NODES))}{WARNINGS}{yaml.safe_dump(listed(OBJECTS))}",
         LOGS.join(map(yaml.safe_dump, typed_lists().values())) + CLOSING,
         "".join(map(yaml.safe_dump, OBJECTS)),
@@ -93,6 +93,14 @@ def test_a_dumps_folder_and_several_files_give_the_same_cluster(tmp_path):
 
     assert timeless(read_snapshot(folder)) == timeless(clean)
     assert timeless(read_kubectl_files([*folder.glob("default/*.json"), tmp_path / "saved"])[0]) == timeless(clean)
+
+
+def test_a_table_beside_other_files_is_refused(tmp_path):
+    (tmp_path / "pods").write_text(json.dumps(listed(OBJECTS)))
+    (tmp_path / "budgets").write_text("NAME   MIN AVAILABLE\nweb    1\n")
+
+    with pytest.raises(SnapshotErrors, match="budgets: expected Kubernetes objects, as from"):
+        read_kubectl_files([*tmp_path.iterdir()])
 
 
 def test_from_pods_alone_the_rest_is_inferred_and_named(tmp_path):
