@@ -160,10 +160,18 @@ def _taken_at(objects: ObjectsByKind, saved_at: float) -> float:
         for raw in objects.get(kind, ())
         for one in mappings_at(raw, "status", "conditions")
     ]
-    heartbeat = _newest(one.get("lastHeartbeatTime") for one in conditions)
+    heartbeat = _newest(one.get("lastHeartbeatTime") for one in conditions) or _newest(_last_crashes(objects))
     created = _newest(field_at(raw, "metadata", "creationTimestamp") for raw in objects.get("Pod", ()))
     changed = max(created, _newest(one.get("lastTransitionTime") for one in conditions))
     return max(changed, heartbeat, min(saved_at, max(changed, heartbeat) + _HEARTBEAT) if heartbeat else saved_at)
+
+
+def _last_crashes(objects: ObjectsByKind) -> Iterator[object]:
+    """Yield when containers in a crash loop last ended. They do so every few minutes, so that serves as a heartbeat."""
+    for raw in objects.get("Pod", ()):
+        for one in mappings_at(raw, "status", "containerStatuses"):
+            if text_at(one, "state", "waiting", "reason") == "CrashLoopBackOff":
+                yield field_at(one, "lastState", "terminated", "finishedAt")
 
 
 def _newest(times: Iterable[object]) -> float:

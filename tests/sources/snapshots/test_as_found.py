@@ -9,9 +9,12 @@ from itertools import count
 import pytest
 import yaml
 
+from sources.kube.decode_fields import rfc3339
+from sources.snapshots.from_objects import snapshot_from_objects
 from sources.snapshots.kubectl import parse_objects
 from sources.snapshots.reading import SnapshotErrors, read_snapshot
-from tests.raw import raw_claim, raw_node, raw_volume, raw_workload
+from tests.builders import NOW
+from tests.raw import raw_claim, raw_node, raw_pod, raw_volume, raw_workload
 from tests.sources.snapshots.test_kubectl import NODES, OBJECTS, PODS, WORKLOAD, listed, read, timeless, typed_lists
 
 TWO_WORKLOADS = json.dumps(listed([*OBJECTS, *raw_workload("api", nodes=("n1", "n2"))]))
@@ -78,6 +81,14 @@ def test_objects_without_times_are_said_to_be_taken_for_a_day_old(time, tmp_path
 
     assert {round(snapshot.cluster.now - pod.ready_since) for pod in snapshot.cluster.pods.values()} == {86400}
     assert [*snapshot.lacks] == ["timestamps"]
+
+
+def test_without_nodes_a_crash_loop_dates_a_file_that_was_copied_later():
+    ended = {"terminated": {"finishedAt": rfc3339(NOW), "exitCode": 1}}
+    crashing = {"name": "a", "state": {"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": ended}
+    pod = raw_pod(patch={"status": {"containerStatuses": [crashing]}})
+
+    assert snapshot_from_objects({"Pod": [pod]}, saved_at=NOW + 1e7).cluster.now == NOW + 300
 
 
 def test_a_redacted_address_is_no_address(tmp_path):
