@@ -96,10 +96,14 @@ def why_budget_is_short(pod: Pod, context: EvictionContext) -> str | None:
 
 def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
     """Name a PDB that would let another workload's pod go for this pod's replacement. It needs all of the replicas."""
-    for pdb in context.view.pdbs_of(pod):
-        own = context.view.pods_in(context.cluster.workload_of.get(pod.uid))
+    view, ref = context.view, context.cluster.workload_of.get(pod.uid)
+
+    def count_serving() -> int:
+        return sum(one.ready and not one.terminating for one in view.pods_in(ref))
+
+    for pdb in view.pdbs_of(pod):
         # A workload that meets the budget alone leaves the others unprotected anyway.
-        if sum(one.ready and not one.terminating for one in own) < min(pdb.healthy, pdb.desired_healthy):
+        if view.memo((why_budget_is_shared, ref), count_serving) < min(pdb.healthy, pdb.desired_healthy):
             return f"PDB {pdb} also protects other workloads, and one more pod would let one of theirs go"
     return None
 

@@ -6,7 +6,7 @@ from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from itertools import chain
-from typing import Any, Final, TypeAlias
+from typing import Any, Final, NamedTuple, TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
@@ -364,6 +364,15 @@ class AttachedVolumes:
         self._used.setdefault(volume.driver, np.zeros(len(self._nodes.nodes), np.int64))[row] += 1
 
 
+class _StayingPods(NamedTuple):
+    """The UIDs and node rows of those `matches` that stayed while so many pods were `leaving`."""
+
+    matches: tuple[Pod, ...]
+    leaving: int
+    uids: NDArray[np.object_]
+    rows: NDArray[np.intp]
+
+
 class Occupancy:
     """The pods and free resources of each node, planned moves included; computed lazily.
 
@@ -381,6 +390,7 @@ class Occupancy:
         self._free: dict[str, Amounts] = {}
         self._sums: dict[Hashable, tuple[Callable[[Pod], int], Amounts]] = {}
         self._masks: dict[Hashable, Mask] = {}
+        self._staying: dict[PodTerm, _StayingPods] = {}
 
     @property
     def cluster(self) -> Cluster:
@@ -418,7 +428,12 @@ class Occupancy:
         if not uids:
             return self
         view = copy(self)
-        view.__dict__ |= {"_leaving": self._leaving.union(uids), "crowd": self.crowd, "_used": self._used}
+        view.__dict__ |= {
+            "_leaving": self._leaving.union(uids),
+            "crowd": self.crowd,
+            "_used": self._used,
+            "_staying": {},
+        }
         return view
 
     def leave(self, pod: Pod) -> None:
@@ -428,6 +443,15 @@ class Occupancy:
     def stays(self, pod: Pod) -> bool:
         """Return whether a pod is neither terminating nor marked as leaving."""
         return not pod.terminating and pod.uid not in self._leaving
+
+    def staying_rows(self, term: PodTerm, *, besides: Pod) -> NDArray[np.intp]:
+        """Return the node's row for each other pod that matches a term and stays. Replicas share the search."""
+        matches, found = self.crowd.matching(term), self._staying.get(term)
+        if found is None or found.matches is not matches or found.leaving != len(self._leaving):
+            pods = [*filter(self.stays, matches)]
+            uids, rows = np.array([pod.uid for pod in pods], object), np.fromiter(map(self.row_of, pods), np.intp)
+            found = self._staying[term] = _StayingPods(matches, len(self._leaving), uids, rows)
+        return found.rows[np.flatnonzero(found.uids != besides.uid)]
 
     def on(self, node: str) -> Iterator[Pod]:
         """Return the pods that take room on a node, the planned ones included."""

@@ -250,8 +250,7 @@ def _spread_counts(
 ) -> np.ndarray[tuple[int], np.dtype[np.intp]]:
     """Count the other matching pods in each topology domain, ignoring departing pods and ineligible nodes."""
     term = PodTerm(constraint.topology_key, constraint.counting, frozenset({pod.namespace}))
-    others = (other for other in occupancy.crowd.matching(term) if other.uid != pod.uid and occupancy.stays(other))
-    rows = np.fromiter((occupancy.row_of(other) for other in others), np.intp)
+    rows = occupancy.staying_rows(term, besides=pod)
     codes = occupancy.rows.codes(constraint.topology_key)
     return np.bincount(codes[rows[eligible[rows]]], minlength=len(codes) + 1)
 

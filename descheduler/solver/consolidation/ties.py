@@ -184,9 +184,18 @@ class _Spread(Tie):
             area.needed, area.name = spread.min_domains, spread.name
 
     def allows(self, pod: int, old: int, new: int) -> bool:
-        domain = self._regions.of[new]
-        few = domain >= 0 and self._counts[0][1].get(domain, 0) < self._max_skew
-        return few or super().allows(pod, old, new)
+        """Answer as `_choice` does, but stop at the first domain that has too few pods."""
+        source, target, today = self._regions.of[old], self._regions.of[new], self._area.today
+        if pod not in self._carriers or target == NO_DOMAIN:
+            return pod not in self._carriers
+        counted, counts = self._counts[0]
+        itself = int(pod in counted)
+        needed = counts.get(target, 0) + itself * (source != target) - self._max_skew
+        if needed <= 0 or len(today) < max(1, self._min_domains):
+            return needed <= 0
+        if source in today and counts.get(source, 0) - itself < needed:
+            return False
+        return all(counts.get(domain, 0) >= needed for domain in today)
 
     def holds(self) -> bool:
         return self._skew() <= self._final_skew

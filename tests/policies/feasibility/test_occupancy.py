@@ -7,6 +7,7 @@ import pytest
 from policies.feasibility.occupancy import (
     UNLIMITED,
     NodeRows,
+    Occupancy,
     PodIndex,
     attached_volumes,
     attachments,
@@ -17,6 +18,7 @@ from policies.feasibility.occupancy import (
     why_attach_limits_unknown,
 )
 from policies.values import cluster
+from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, PodTerm
 from policies.values.volumes import ATTACHMENTS, Attachment, Claim, CsiNode, StorageClass, Volume, VolumeAttachment
 from tests.builders import make_cluster, make_node, make_pod
@@ -160,3 +162,18 @@ def test_removed_pod_no_longer_opposes_others(selector) -> None:
     index.remove(pods[0])
 
     assert [group.pods for group in index.opposing(make_pod("new"))] == [[pods[1]]]
+
+
+def test_the_staying_pods_follow_every_change():
+    first, second, third = pods = [make_pod(f"p{at}", node=f"n{at}", labels={"app": "web"}) for at in range(3)]
+    occupancy = Occupancy(ClusterIndex(make_cluster([make_node(pod.node) for pod in pods], pods), ()))
+    term = PodTerm(HOST, labelled(app="web"), frozenset({first.namespace}))
+
+    def rows(view):
+        return sorted(view.staying_rows(term, besides=first).tolist())
+
+    assert [rows(occupancy), rows(occupancy.without([third.uid]))] == [[1, 2], [1]]
+    occupancy.leave(second)
+    assert rows(occupancy) == [2]
+    occupancy.place(second, "n0")
+    assert rows(occupancy) == [0, 2]
