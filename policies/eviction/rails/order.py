@@ -252,7 +252,7 @@ RAILS: Final[tuple[Rail, ...]] = (
         lasts=_has_too_few_replicas,
         reads=Reads.SIBLINGS,
         traits=_NO_CLEAN_UP | _AT_START | Trait.LIFTED_BY_SURGE | Trait.BEHIND_A_SURGE,
-        remedy="run more replicas, or lower `{section}.minReadyReplicas`",
+        remedy="run more replicas where the program supports that, or lower `{section}.minReadyReplicas`",
     ),
     Rail(
         workload.MIN_AGE,

@@ -35,14 +35,14 @@ def find_second_writer(pod: Pod, workload: Workload, cluster: Cluster) -> SurgeO
     """Return an obstacle if a surge would give a second writer to a volume of a workload that runs only one."""
     if not is_single(workload) or opts_in(SURGE, pod, workload):
         return None
-    volume = next(_written_volumes(pod, cluster), None)
+    volume = next(written_volumes(pod, cluster), None)
     if volume is None:
         return None
     message = f'the only replica of {workload.ref} can write to {volume}, and is not annotated {SURGE}: "true"'
     return SurgeObstacle(ObstacleKind.UNSUITED, message)
 
 
-def _written_volumes(pod: Pod, cluster: Cluster) -> Iterator[str]:
+def written_volumes(pod: Pod, cluster: Cluster) -> Iterator[str]:
     """Describe the volumes that both a pod and its replacement could write to."""
     for name in pod.claims:
         claim = cluster.claims.get(f"{pod.namespace}/{name}")

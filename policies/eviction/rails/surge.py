@@ -8,12 +8,12 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import find_second_writer
+from policies.eviction.rails.state import find_second_writer, is_single
 from policies.eviction.surge_history import why_never_finished, why_not_again
-from policies.values.cluster import Pdb, Workload
+from policies.values.cluster import Cluster, Pdb, Workload
 from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle, Urgency
 from policies.values.index import ClusterIndex
-from policies.values.pods import Pod
+from policies.values.pods import Pod, is_stateful
 from policies.values.resources import LabelSelector
 from policies.values.surges import SURGE, Strategy
 from policies.values.workload_kinds import HASH_LABELS, MARKS, kind_by_hash, traits_of
@@ -54,7 +54,8 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     why = next(pod_objections(pod, context), None) or next(_budget_objections(pod, context.view), None)
     if why := why or why_not_again(workload, context.view):
         return SurgeObstacle(ObstacleKind.UNSUITED, why)
-    why = next(_state_objections(workload, context.view), None)
+    view = context.view  # each replica would otherwise look at all the others
+    why = view.memo((_state_objections, workload.ref), lambda: next(_state_objections(workload, view), None))
     busy = None if why is None else SurgeObstacle(ObstacleKind.BUSY, why)
     return find_second_writer(pod, workload, context.cluster) or busy
 
@@ -103,6 +104,14 @@ def why_opted_out(pod: Pod, workload: Workload) -> str | None:
         if annotations.get(SURGE, "true") != "true":
             return f"annotation {SURGE}={annotations[SURGE]!r} on {where}"
     return None
+
+
+def runs_alone(pod: Pod, workload: Workload, cluster: Cluster) -> bool:
+    """Return whether a single replica shows, by its state or its settings, that a second copy would do harm."""
+    strategy = workload.strategy
+    forbidden = (strategy and (strategy.recreate or strategy.max_surge < 1)) or why_opted_out(pod, workload)
+    has_state = is_stateful(pod) or pod.data_store or pod.disks or find_second_writer(pod, workload, cluster)
+    return is_single(workload) and bool(forbidden or has_state)
 
 
 def why_unavailable(workload: Workload, view: ClusterIndex) -> str | None:

@@ -23,14 +23,17 @@ class _NodeCheck(EnforcedByScheduler, ABC):
     constraint: ClassVar[str]
 
     def find(self, occupancy: Occupancy) -> Iterator[Violation]:
-        """Yield a violation for each such pod on a usable node, the lowest priority first."""
+        """Yield a violation for each such pod on a usable node, the lowest priority first.
+
+        Static pods are never scheduled, so no node is wrong for them.
+        """
         view, now = occupancy.view, occupancy.cluster.now
         found = [
             (pod, reason)
             for node in occupancy.rows.nodes
             if node.name not in view.unusable and self.concerns(node)
             for pod in view.pods_on.get(node.name, ())
-            if (reason := self.why(pod, node, now)) is not None and remains(pod, occupancy)
+            if (reason := self.why(pod, node, now)) is not None and not pod.static and remains(pod, occupancy)
         ]
         for pod, reason in sorted(found, key=lambda one: (one[0].priority, one[0].namespace, one[0].name)):
             yield Violation(constraint=self.constraint, pods=(pod,), reasons={pod.uid: reason})

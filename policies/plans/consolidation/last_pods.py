@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order
 from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails.surge import runs_alone
 from policies.feasibility.preferences import ZONE, preferences_of
 from policies.values.cluster import Node, WorkloadRef, is_closed
 from policies.values.formatting import format_duration, format_share
@@ -62,8 +63,7 @@ def _find_gaps(pod: Pod, ref: WorkloadRef | None, context: EvictionContext) -> I
     """Rely only on a PDB: a held drain passes at its deadline, or if the webhook fails."""
     workload, pdbs = None if ref is None else context.cluster.workloads.get(ref), context.view.pdbs_of(pod)
     if workload is None or (workload.wanted or 0) <= 1:
-        # A workload with state, or with the strategy Recreate, may run alone by design.
-        scales = workload and workload.strategy and not (workload.strategy.recreate or pod.claims or pod.data_store)
+        scales = workload and workload.strategy and not (pod.claims or runs_alone(pod, workload, context.cluster))
         zoned = context.policy.plan.consolidation.keep_zones and ZONE in context.cluster.nodes[pod.node or ""].labels
         spread = f" with a topology spread over {ZONE}" if zoned else ""
         remedy = f"run two replicas of {ref}{spread}, if it supports that and there is room" if scales else None
