@@ -302,6 +302,8 @@ policy_option = click.option(
 
 def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path | None) -> Path | None:
     """Reject an output file that cannot be created, before any work is done."""
+    if file == Path("-"):
+        raise click.BadParameter("expected the name of a file, got -; for standard output, name /dev/stdout")
     if file is not None and not file.exists() and not (file.parent.is_dir() and os.access(file.parent, os.W_OK)):
         raise click.BadParameter(f"cannot create {file}: {file.parent} is not a writable folder")
     return file

@@ -1,38 +1,43 @@
-"""Puts an assessment together, and writes it as JSON."""
+"""Puts an assessment together."""
 
-from dataclasses import asdict, dataclass, field, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Any, Final
+from typing import Final
 
 import numpy as np
-from pydantic.alias_generators import to_camel
 
 from bayplan.assess.drains import DrainOutlook, preview_drains
 from bayplan.assess.fewer_nodes import Search, consolidate_inputs
 from bayplan.assess.gain import Gain, PresentCluster, estimate_gain
+from bayplan.assess.health import Health, check_health
 from bayplan.assess.inputs import AssessInputs, Basis, policy_of
 from bayplan.assess.layout import Layout, LayoutChoice, choose_layout
+from bayplan.assess.mobility import Mobility, PodVerdicts
 from bayplan.assess.overload import Overload, Workloads, find_causes, find_overloads
-from bayplan.assess.pods import Mobility, PodTrouble, find_misplaced, find_mobility, find_stuck, find_waiting
+from bayplan.assess.pods import PodTrouble, find_misplaced, find_stuck, find_waiting
+from bayplan.assess.proposals import Proposals, propose_settings
+from bayplan.assess.usage import NodeRequests, sample_workloads, sum_requests
+from bayplan.assess.workloads import WorkloadRow, WorkloadTable
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy_choice import ChosenPolicy, Origin
 from bayplan.terminal import Task, progress
-from descheduler.consolidation.dry_run import consolidation_as_dict
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.values.cluster import WorkloadRef
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
 from policies.values.pods import live_pods
 from policies.values.resources import CPU
-from sources.kube.decode_fields import rfc3339
 from sources.prometheus.responses import QueryError
-from sources.signals.past_use import NodeUse
+from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
 PRESET: Final = "recommended"
+_ALONE_PRESET: Final = "standalone"
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
 
 
@@ -48,8 +53,9 @@ _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan sol
 class Assessment:
     """What was found. `seconds` is how far back there are samples, and `gain` is None if nothing was estimated.
 
-    `has_nodes` is false if the nodes were only inferred from the pods. `consolidation` is then None.
-    `by_signals` says that it went by the load that a policy's own signals gave, and not by `use`.
+    `has_nodes` is false if the nodes were only inferred from the pods, and `partial` is set if some pods are missing.
+    `consolidation` is None in both cases. `price` is that of all nodes, if the policy has prices.
+    `by_signals` says that consolidation went by the load that a policy's own signals gave, and not by `use`.
     """
 
     at: float
@@ -73,6 +79,12 @@ class Assessment:
     hot_now: list[Overload] | None = None
     drains: DrainOutlook | None = None
     layout: LayoutChoice = field(default_factory=LayoutChoice)
+    partial: str | None = None
+    health: Health = field(default_factory=Health)
+    workloads: Sequence[WorkloadRow] = ()
+    requests: Mapping[str, NodeRequests] = field(default_factory=dict)
+    proposals: Proposals = field(default_factory=Proposals)
+    price: float | None = None
 
     @property
     def knows_nodes(self) -> bool:
@@ -93,72 +105,137 @@ def assess_cluster(
     The installed policy is applied to the cluster as it is, and any other as if all namespaces were enrolled,
     in the layout that suits the cluster or that is `asked` for.
     """
-    chosen = chosen or default_choice()
-    cluster, policy, enrolled = inputs.cluster, policy_of(chosen, inputs), not chosen.installed
-    with progress("reading the nodes' use") as task:
-        use = inputs.source.of_nodes(past, partial(_advance, task))
-    unknown, measured = [*inputs.unknown, *use.problems], np.isfinite(use.shares[CPU])
-    if inputs.basis != "requests" and measured.any() and (blind := int((~measured.any(axis=0)).sum())):
-        unknown.append(f"the use of {format_count(blind, 'node')} is not measured")
-    with progress("checking the pods"):
-        occupancy = Occupancy(ClusterIndex(cluster, ()))
-        # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
-        real_nodes = inputs.has_nodes
-        misplaced, waiting = (
-            ([*find_misplaced(cluster)], [*find_waiting(cluster, occupancy)]) if real_nodes else ([], [])
+    return _Assessor(inputs, chosen or default_choice(), namespace=namespace, asked=asked).assess(past)
+
+
+class _Assessor:
+    """The steps of one assessment. Those that need the nodes' free room run only if all nodes and pods were read."""
+
+    def __init__(self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None) -> None:
+        self._inputs, self._cluster, self._chosen, self._namespace = inputs, inputs.cluster, chosen, namespace
+        self._policy, self._unknown = policy_of(chosen, inputs), [*inputs.unknown]
+        self._knows_room = inputs.has_nodes and not inputs.partial
+        self._occupancy, self._workloads = Occupancy(ClusterIndex(self._cluster, ())), Workloads(self._cluster)
+        self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
+        self._layout = choose_layout(inputs, pods_wait=bool(self._waiting), asked=asked)
+        self._verdicts = self._judge_pods(chosen)
+
+    def assess(self, past: float) -> Assessment:
+        """Run all steps."""
+        inputs, cluster, has_all_pods = self._inputs, self._cluster, not self._inputs.partial
+        use = self._read_nodes(past)
+        with progress("checking the pods"):
+            # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
+            misplaced = [*find_misplaced(cluster, has_all_pods=has_all_pods)] if inputs.has_nodes else []
+            mobility, proposals = self._verdicts.count(), self._propose_settings()
+            drains = preview_drains(
+                cluster, self._policy, namespace=self._namespace, has_nodes=inputs.has_nodes, has_all_pods=has_all_pods
+            )
+        overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
+        estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
+        gain, samples = None, {}
+        try:
+            overloads = self._with_causes(overloads, use)
+            gain = self._estimate(use, estimated_for) if any(one.resource == CPU for one in overloads) else None
+            samples = self._sample_workloads(use)
+        except QueryError as error:
+            self._unknown.append(f"the pods' use cannot be read: {error}")
+        table = WorkloadTable(self._verdicts, drains, occupancy=self._occupancy if self._knows_room else None)
+        settings = self._policy.plan.consolidation
+        return Assessment(
+            at=cluster.now,
+            pods=len(live_pods(cluster.pods.values())),
+            has_nodes=inputs.has_nodes,
+            basis=inputs.basis,
+            prometheus_url=inputs.prometheus_url,
+            use=use,
+            seconds=float(np.isfinite(use.shares[CPU]).any(axis=1).sum() * use.step),
+            overloads=overloads,
+            misplaced=misplaced,
+            stuck=find_stuck(cluster),
+            waiting=self._waiting,
+            gain=gain,
+            mobility=mobility,
+            consolidation=self._find_fewer_nodes(use),
+            unknown=self._unknown,
+            by_signals=inputs.snapshot is not None and inputs.snapshot.is_measured,
+            judged_by=self._chosen,
+            estimated_for=estimated_for if gain else None,
+            hot_now=inputs.hot_now,
+            drains=drains,
+            layout=self._layout,
+            partial=inputs.partial,
+            health=check_health(cluster),
+            workloads=table.rows(self._workloads, samples),
+            requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
+            proposals=proposals,
+            price=sum(settings.price_of(one.labels) for one in cluster.nodes.values()) if settings.prices else None,
         )
-        layout = choose_layout(inputs, pods_wait=bool(waiting), asked=asked)
-        served = {*layout.served, *policy.scope.scheduler_names} if enrolled and layout.name.has_extender else None
-        mobility, movable = find_mobility(cluster, policy, namespace=namespace, enrolled=enrolled, served=served)
-        drains = preview_drains(cluster, policy, namespace=namespace, has_nodes=real_nodes)
-    present = PresentCluster(cluster=cluster, occupancy=occupancy, workloads=Workloads(cluster), movable=movable)
-    overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
-    gain, estimated_for = None, chosen if _is_modelled(policy) else default_choice()
-    try:
+
+    def _judge_pods(self, chosen: ChosenPolicy) -> PodVerdicts:
+        layout, served = self._layout, None
+        if layout.name.has_extender and not self._chosen.installed:
+            served = {*layout.served, *self._policy.scope.scheduler_names}
+        policy, enrolled = policy_of(chosen, self._inputs), not chosen.installed
+        return PodVerdicts(self._cluster, policy, namespace=self._namespace, enrolled=enrolled, served=served)
+
+    def _propose_settings(self) -> Proposals:
+        """Propose for the preset of the policy that is written, whichever policy the cluster is judged by."""
+        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else PRESET
+        if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, name):
+            return propose_settings(self._verdicts)
+        return propose_settings(self._judge_pods(ChosenPolicy(load_preset(name), Origin.PRESET, name)))
+
+    def _read_nodes(self, past: float) -> NodeUse:
+        source = self._inputs.source
+        if self._inputs.partial and isinstance(source, PresentUse):  # the sum of some pods is no node's use
+            source = PresentUse(self._cluster, {}, {}) if self._inputs.basis == "requests" else source.without_pods()
+        with progress("reading the nodes' use") as task:
+            use = source.of_nodes(past, partial(_advance, task))
+        self._unknown += use.problems
+        measured = np.isfinite(use.shares[CPU]).any(axis=0)
+        if self._inputs.basis != "requests" and measured.any() and not measured.all():
+            self._unknown.append(f"the use of {format_count(int((~measured).sum()), 'node')} is not measured")
+        return use
+
+    def _with_causes(self, overloads: Sequence[Overload], use: NodeUse) -> list[Overload]:
+        found = [*overloads]
+        if self._inputs.partial:  # the largest user may be among the missing pods
+            return found
         with progress("reading the pods' use") as task:
             for at, one in enumerate(overloads[:_EXPLAINED]):
-                overloads[at] = replace(one, causes=find_causes(one, use, inputs.source, present.workloads))
+                found[at] = replace(one, causes=find_causes(one, use, self._inputs.source, self._workloads))
                 _advance(task, (at + 1) / min(len(overloads), _EXPLAINED))
-        if inputs.basis != "requests" and any(one.resource == CPU for one in overloads):
-            with progress("estimating the gain"):
-                modelled = policy_of(estimated_for, inputs)
-                if estimated_for is not chosen:
-                    _, movable = find_mobility(cluster, modelled, namespace=namespace, served=served)
-                    present = replace(present, movable=movable)
-                extender = not policy.steers_by_webhook and (chosen.installed or layout.name.has_extender)
-                # The webhook swaps only pods that have room to surge, which the model does not play.
-                gain = estimate_gain(present, use, inputs.source, modelled, swaps=extender)
-    except QueryError as error:
-        unknown.append(f"the pods' use cannot be read: {error}")
-    with progress("looking for nodes that could go"):
-        search = Search(namespace=namespace, gains=len(inputs.cluster.pods) <= _MOST_PODS_FOR_GAINS)
-        fewer = consolidate_inputs(inputs, chosen, search, use=use) if real_nodes else None
-    if fewer is not None and fewer.failure:
-        unknown.append(f"the search for nodes that could go failed: {fewer.failure}")
-        fewer = None
-    return Assessment(
-        at=cluster.now,
-        pods=len(live_pods(cluster.pods.values())),
-        has_nodes=real_nodes,
-        basis=inputs.basis,
-        prometheus_url=inputs.prometheus_url,
-        use=use,
-        seconds=float(measured.any(axis=1).sum() * use.step),
-        overloads=overloads,
-        misplaced=misplaced,
-        stuck=find_stuck(cluster),
-        waiting=waiting,
-        gain=gain,
-        mobility=mobility,
-        unknown=unknown,
-        consolidation=fewer,
-        by_signals=inputs.snapshot is not None and inputs.snapshot.is_measured,
-        judged_by=chosen,
-        estimated_for=estimated_for if gain else None,
-        hot_now=inputs.hot_now,
-        drains=drains,
-        layout=layout,
-    )
+        return found
+
+    def _estimate(self, use: NodeUse, chosen: ChosenPolicy) -> Gain | None:
+        if self._inputs.basis == "requests" or self._inputs.partial:
+            return None
+        with progress("estimating the gain"):
+            verdicts = self._verdicts if chosen is self._chosen else self._judge_pods(chosen)
+            present = PresentCluster(
+                cluster=self._cluster, occupancy=self._occupancy, workloads=self._workloads, movable=verdicts.movable
+            )
+            # The webhook swaps only pods that have room to surge, which the model does not play.
+            swaps = not self._policy.steers_by_webhook and (self._chosen.installed or self._layout.name.has_extender)
+            return estimate_gain(present, use, self._inputs.source, verdicts.context.policy, swaps=swaps)
+
+    def _sample_workloads(self, use: NodeUse) -> dict[str, dict[WorkloadRef, list[float]]]:
+        if self._inputs.basis == "requests":
+            return {}
+        with progress("reading the workloads' use"):
+            source, pods = self._inputs.source, len(self._cluster.pods)
+            return {one: sample_workloads(source, use, self._workloads, resource=one, pods=pods) for one in RESOURCES}
+
+    def _find_fewer_nodes(self, use: NodeUse) -> Consolidation | None:
+        if not self._knows_room:
+            return None
+        with progress("looking for nodes that could go"):
+            search = Search(namespace=self._namespace, gains=len(self._cluster.pods) <= _MOST_PODS_FOR_GAINS)
+            fewer = consolidate_inputs(self._inputs, self._chosen, search, use=use)
+        if fewer.failure:
+            self._unknown.append(f"the search for nodes that could go failed: {fewer.failure}")
+        return None if fewer.failure else fewer
 
 
 def _is_modelled(policy: Policy) -> bool:
@@ -169,40 +246,3 @@ def _is_modelled(policy: Policy) -> bool:
 
 def _advance(task: Task, share: float) -> None:
     task.share = lambda: share
-
-
-def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict[str, Any]:
-    """Return an assessment as a JSON object. Use and requests are in cores or bytes, and overload in node-seconds."""
-    gain = assessment.gain
-    return {
-        "at": rfc3339(assessment.at),
-        "nodes": len(assessment.use.nodes),
-        "pods": assessment.pods,
-        "source": {
-            "kind": assessment.basis,
-            "url": assessment.prometheus_url,
-            "seconds": assessment.seconds,
-            "stepSeconds": assessment.use.step,
-        },
-        "judgedBy": assessment.judged_by.as_json(),
-        "hotNow": None
-        if assessment.hot_now is None
-        else [{"node": one.node, "resource": one.resource, "share": one.peak} for one in assessment.hot_now],
-        "overloaded": [*map(_members, assessment.overloads)],
-        "misplaced": [*map(_members, assessment.misplaced)],
-        "stuck": [*map(_members, assessment.stuck)],
-        "waiting": [*map(_members, assessment.waiting)],
-        "estimate": gain and _members(gain) | {"start": rfc3339(gain.start), "end": rfc3339(gain.end)},
-        "mobility": _members(assessment.mobility),
-        "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
-        "drains": assessment.drains and _members(assessment.drains),
-        "schedulers": [one.as_json() for one in assessment.layout.schedulers],
-        "layout": assessment.layout.as_json(),
-        "unknown": assessment.unknown,
-        "policy": policy,
-        "next": commands,
-    }
-
-
-def _members(value: Overload | PodTrouble | Gain | Mobility | DrainOutlook) -> dict[str, Any]:
-    return asdict(value, dict_factory=lambda pairs: {to_camel(name): member for name, member in pairs})

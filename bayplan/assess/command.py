@@ -13,7 +13,8 @@ import click
 from click.core import ParameterSource
 
 from bayplan.assess.advice import Invocation, next_commands
-from bayplan.assess.assessment import PRESET, Assessment, as_json, assess_cluster
+from bayplan.assess.assessment import PRESET, Assessment, assess_cluster
+from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.installation import with_installation
@@ -34,7 +35,6 @@ from bayplan.options import (
     kube_context,
     kubeconfig_unless_files_option,
     namespace_option,
-    output_option,
     refuse_overwriting,
 )
 from bayplan.policy import checked_prometheus_url
@@ -89,7 +89,14 @@ class _NoPrometheus(click.ClickException):
 @html_option
 @kubeconfig_unless_files_option
 @namespace_option
-@output_option
+@click.option(
+    "--output",
+    "-o",
+    type=click.Choice(["table", "json", "csv"], case_sensitive=False),
+    default="table",
+    show_default=True,
+    help="Output format. csv has a row for each workload.",
+)
 def assess(  # noqa: PLR0913  # one argument an option, as click has it
     files: Sequence[Path],
     *,
@@ -106,8 +113,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
-    Lists overloaded nodes and their causes, misplaced, stuck and waiting pods, an estimate of the gain, the nodes
-    that could go, and what drains would do. Use comes from Prometheus, else from metrics-server; without either,
+    Begins with what is down, and with the gain in three sentences: overload, cost and upgrades. The findings follow,
+    and --html adds a row for each workload. Use comes from Prometheus, else from metrics-server; without either,
     requests are shown. It ends with the layout that suits the cluster, and the commands that install it.
 
     Where Bayplan is installed, its policy, enrolment and measurements are used.
@@ -121,8 +128,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         )
     if cloud_auth is not None and prometheus_url is None:
         raise click.UsageError("--cloud-auth needs --prometheus-url")
-    if write_policy is not None and write_policy.is_file():
-        raise click.UsageError(f"{write_policy} exists and may hold your changes; remove it or choose another file")
+    _check_policy_file(write_policy, html)
     refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
     prometheus = None
     if prometheus_url is not None:
@@ -149,10 +155,25 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         if html is not None:
             write_whole(render_report(assessment, policy=policy, commands=commands).encode(), html)
     finally:
-        if output == "json":
-            echo_document(json.dumps(as_json(assessment, policy=policy, commands=commands), indent=2))
-        else:
-            echo(*screen_lines(assessment, commands))
+        _print(assessment, output, policy=policy, commands=commands)
+
+
+def _check_policy_file(file: Path | None, html: Path | None) -> None:
+    if file is not None and file.is_file():
+        raise click.UsageError(f"{file} exists and may hold your changes; remove it or choose another file")
+    if file is not None and html is not None and file.resolve() == html.resolve():
+        raise click.UsageError(f"expected different files for --write-policy and --html, got {file} for both")
+
+
+def _print(assessment: Assessment, output: str, *, policy: str, commands: list[str]) -> None:
+    if output == "json":
+        echo_document(json.dumps(as_json(assessment, policy=policy, commands=commands), indent=2))
+    elif output == "csv":
+        for caveat in filter(None, (assessment.partial, *assessment.unknown)):
+            echo(f"warning: {caveat}", err=True)
+        echo_document(as_csv(assessment.workloads))
+    else:
+        echo(*screen_lines(assessment, commands))
 
 
 def _read(

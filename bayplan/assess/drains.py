@@ -37,10 +37,16 @@ class DrainOutlook:
         return self.with_drains[Outcome.SURGES]
 
 
-def preview_drains(cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool) -> DrainOutlook:
-    """Preview the drain of every node. Without `has_nodes`, each replacement is taken to fit."""
+def preview_drains(
+    cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool, has_all_pods: bool = True
+) -> DrainOutlook:
+    """Preview the drain of every node. Without the nodes or some pods, each replacement is taken to fit."""
     context = EvictionContext(cluster=cluster, policy=policy, observing=True, own_namespace=namespace)
-    previewer = DrainPreviewer(context, occupancy=context.new_occupancy() if has_nodes else None)
+    previewer = DrainPreviewer(
+        context,
+        occupancy=context.new_occupancy() if has_nodes and has_all_pods else None,
+        siblings_unknown=() if has_all_pods else _with_unseen_siblings(context),
+    )
     held, plain, troubled = Counter[Outcome](), Counter[Outcome](), []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is None or pod.node not in cluster.nodes:
@@ -58,3 +64,9 @@ def preview_drains(cluster: Cluster, policy: Policy, *, namespace: str, has_node
         without_drains={one.value: plain[one] for one in Outcome},
         pods=tuple(sorted(troubled, key=lambda one: (rank(one.with_drains.outcome), one.pod))),
     )
+
+
+def _with_unseen_siblings(context: EvictionContext) -> set[str]:
+    """Return the UIDs of the pods whose workload wants more replicas than were seen."""
+    seen = ((one.wanted or 0, context.view.pods_of.get(ref, ())) for ref, one in context.cluster.workloads.items())
+    return {pod.uid for wanted, pods in seen if len(pods) < wanted for pod in pods}

@@ -27,6 +27,7 @@ _PRESENT_FOR: Final = 3600.0  # how long a single measurement is assumed to hold
 _MOST_SAMPLES: Final = 1_000_000  # pods times steps
 _FEWEST_STEPS: Final = 8
 _MOST_NODES: Final = 500
+_WORTHWHILE: Final = 0.9  # of the overload may remain
 _FITTED: Final = (CPU, MEMORY, PODS)
 
 
@@ -44,6 +45,11 @@ class Gain:
     overload_with: float
     moves: int
     cluster_full: bool
+
+    @property
+    def is_worthwhile(self) -> bool:
+        """Whether enough overload goes for the estimate to count as a gain."""
+        return self.overload_with < _WORTHWHILE * self.overload_without
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

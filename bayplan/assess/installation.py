@@ -1,4 +1,4 @@
-"""What an assessment takes from an installation: the nodes that it finds hot, and the use that it measures."""
+"""What an assessment takes from an installation: the nodes that it finds overloaded, and the use that it measures."""
 
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
@@ -25,7 +25,9 @@ def with_installation(inputs: AssessInputs, api: KubeClient, chosen: ChosenPolic
     with ThreadPoolExecutor(_PARALLEL_REQUESTS) as pool:
         load = StatusReader(api, pool, namespace=namespace).read_load()
     if load is None or not load["measured"]:
-        return replace(inputs, unknown=[*inputs.unknown, "which nodes Bayplan finds hot now; see `bayplan status`"])
+        return replace(
+            inputs, unknown=[*inputs.unknown, "which nodes Bayplan finds overloaded now; see `bayplan status`"]
+        )
     scores = ((row["node"], row["resource"], row["scores"][row["resource"]]) for row in load["hot"])
     hot = [
         Overload(node=node, resource=resource, seconds=None, peak=score * load["fullAt"].get(resource, 1))

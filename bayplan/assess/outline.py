@@ -12,12 +12,12 @@ from policies.values.formatting import format_count, format_share
 
 
 def outline(assessment: Assessment) -> list[Section]:
-    """Return the sections: overload first, then the nodes that are hot now, the rest, the policy and the layout."""
+    """Return the sections: overload first, then the nodes overloaded now, the rest, the policy and the layout."""
     chosen = assessment.judged_by
     found = [*sections(assessment)]
     if (hot := assessment.hot_now) is not None:
         count = format_count(len(hot), "node") if hot else "No node"
-        title = f"{count} {'are' if len(hot) > 1 else 'is'} hot now, as in `bayplan status`"
+        title = f"{count} {'are' if len(hot) > 1 else 'is'} overloaded now, as in `bayplan status`"
         if assessment.basis == "prometheus":
             found.insert(
                 1, Section(title, [Detail(one.node, f": {one.resource} {format_share(one.peak)}") for one in hot])
@@ -46,7 +46,7 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
     remarks = [*layout.warnings]
     if layout.name is Layout.WEBHOOK:
         plans = ", and makes no plans for waiting pods" * bool(assessment.waiting)
-        remarks.insert(0, f"it steers only the pods that it moves: it keeps no new pod off hot nodes{plans}")
+        remarks.insert(0, f"it steers only the pods that it moves: it keeps no new pod off overloaded nodes{plans}")
     yield Section(f"Layout {layout.name}: {layout.why}", [Detail("", one) for one in remarks], is_whole=True)
 
 

@@ -9,7 +9,7 @@ from typing import Final
 import numpy as np
 
 from policies.model.workload_names import measured_name_of_pod
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.signals import Floats
 from policies.values.workload_kinds import JOB
@@ -52,11 +52,9 @@ class Workloads:
 
     def __init__(self, cluster: Cluster) -> None:
         self._pods = {str(pod): pod for pod in cluster.pods.values()}
-        self._names = {
-            name: f"{ref.namespace}/{re.sub(f'{_SCHEDULED_AT}$', '', ref.name) if ref.kind == JOB.name else ref.name}"
-            for name, pod in self._pods.items()
-            if (ref := cluster.workload_of.get(pod.uid)) is not None
-        }
+        self._workload_of = cluster.workload_of
+        owned = ((name, pod) for name, pod in self._pods.items() if pod.uid in cluster.workload_of)
+        self._names = {name: f"{pod.namespace}/{self.ref_of(pod).name}" for name, pod in owned}
         self._examples = {workload: self._pods[name] for name, workload in self._names.items()}
 
     def name_of(self, pod: str) -> str:
@@ -65,6 +63,14 @@ class Workloads:
             return self._names.get(pod, pod)
         name, suffixes = _POD_SUFFIX.subn("", pod)
         return name if suffixes else measured_name_of_pod(pod)  # a long name is cut before its suffix
+
+    def ref_of(self, pod: Pod) -> WorkloadRef:
+        """Return what people take for a pod's workload: a CronJob's runs are one, as are a static pod's copies."""
+        if pod.static or pod.owner is None:
+            return WorkloadRef("Pod", pod.namespace, pod.name.removesuffix(f"-{pod.node}" if pod.static else ""))
+        ref = self._workload_of.get(pod.uid) or WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
+        name = re.sub(f"{_SCHEDULED_AT}$", "", ref.name) if ref.kind == JOB.name else ref.name
+        return ref if name == ref.name else WorkloadRef("CronJob", ref.namespace, name)
 
     def example_of(self, pod: str) -> Pod | None:
         """Return the pod itself, or else another pod of its workload."""

@@ -1,37 +1,28 @@
-"""Which pods stand wrong, are stuck or wait although there is room, and how many pods may move at all."""
+"""Which pods are misplaced, are stuck, or wait although there is room."""
 
 from collections import defaultdict
-from collections.abc import Container, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
-from bayplan.assess.releases import Release, find_releases
-from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext
-from policies.eviction.obstacles import lasting_refusals
-from policies.eviction.rails.order import RAIL_NAMED, Trait, rails_with
-from policies.eviction.rails.pod import SCOPE
-from policies.eviction.rails.state import find_second_writer, is_single
-from policies.eviction.rails.storage import LOCAL_STORAGE
-from policies.eviction.rails.surge import why_opted_out
-from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.stuck import why_stuck
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
-from policies.feasibility.violations.listing import list_violations
+from policies.feasibility.violations.anti_affinity import AntiAffinityCheck
+from policies.feasibility.violations.listing import DEFAULT_CHECKS, list_violations
+from policies.feasibility.violations.of_nodes import NodeAffinityCheck, TaintCheck
 from policies.model.loading import load
-from policies.model.policy import Policy
-from policies.scope import PodScope, opts_out, why_not_opted_in
 from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
-from policies.values.enrolment import ENROLL
-from policies.values.evictions import Candidate, ObstacleKind, Refusal, SurgeObstacle
+from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
-from policies.values.surges import SURGE
 
+# An unseen pod may satisfy an affinity or even out a spread, but cannot mend these.
+_PROVEN_BY_SOME_PODS: Final = (TaintCheck(), NodeAffinityCheck(), AntiAffinityCheck())
 _WAITED: Final = 60.0  # seconds; until then, a pod may simply be starting
 # Lower thresholds than a policy's, because these pods are only named.
 _STUCK_RULES: Final = """\
@@ -47,10 +38,6 @@ rules:
     states: [ContainerCreating, ImagePullBackOff, ErrImagePull, InvalidImageName, CreateContainerConfigError,
              CreateContainerError]
 """
-_FEW_REPLICAS: Final = "few replicas that cannot surge", "run three or more replicas"
-_ALONE: Final = "running alone by design", None
-_WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
-_NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -62,37 +49,21 @@ class PodTrouble:
     reason: str
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Hold:
-    """The pods that one rail protects for one reason, and their names. `remedy` is None if no setting lifts it."""
-
-    rail: str
-    reason: str
-    pods: int
-    example: str
-    remedy: str | None
-    names: tuple[str, ...] = ()
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Mobility:
-    """How many of the Ready pods may move. DaemonSets' and static pods are not counted."""
-
-    pods: int
-    movable: int
-    holds: tuple[Hold, ...]
-    releases: tuple[Release, ...] = ()
-
-
-def find_misplaced(cluster: Cluster) -> Iterator[PodTrouble]:
+def find_misplaced(cluster: Cluster, *, has_all_pods: bool = True) -> Iterator[PodTrouble]:
     """Yield the pods that break a hard constraint. Of pods that break one together, as few as must move are named."""
     seen = set()
-    for violation in list_violations(cluster):
-        for pod in violation.pods[: violation.moves]:
+    for violation in list_violations(cluster, DEFAULT_CHECKS if has_all_pods else _PROVEN_BY_SOME_PODS):
+        for pod in [one for one in violation.pods if _is_scheduled(one, cluster)][: violation.moves]:
             if pod.uid not in seen:
                 seen.add(pod.uid)
                 reason = violation.reasons[pod.uid].removeprefix(f"{pod} ").replace(f" {pod} ", " the pod ")
                 yield PodTrouble(pod=str(pod), kind=violation.constraint, reason=reason)
+
+
+def _is_scheduled(pod: Pod, cluster: Cluster) -> bool:
+    """Return whether a scheduler chooses a pod's node. Its constraints do not bind other pods."""
+    template = None if pod.owner is None else cluster.templates.get(pod.owner.uid)
+    return not pod.static and (template is None or template.node is None)
 
 
 def find_stuck(cluster: Cluster) -> list[PodTrouble]:
@@ -139,77 +110,3 @@ def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]
             if answers[key] if key in answers else answers.setdefault(key, has_room(pod)):
                 reason = f"Pending for {format_duration(cluster.now - since)}, although the nodes have room in total"
                 yield PodTrouble(pod=str(pod), kind="waiting", reason=reason)
-
-
-def find_mobility(
-    cluster: Cluster,
-    policy: Policy,
-    *,
-    namespace: str = DEFAULT_NAMESPACE,
-    enrolled: bool = True,
-    served: Container[str] | None = None,
-) -> tuple[Mobility, frozenset[str]]:
-    """Count the pods that a policy lets move, and return their UIDs. With `enrolled`, all namespaces count as such.
-
-    If `served` is given, the pods of all other schedulers are held.
-    """
-    context = EvictionContext(
-        cluster=cluster, policy=policy, observing=True, hypothetical=enrolled, own_namespace=namespace
-    )
-    held: dict[tuple[str, str, str | None], list[str]] = defaultdict(list)
-    movable, with_volumes = set(), []
-    for pod in live_pods(cluster.pods.values()):
-        if pod.node is not None and pod.ready and not pod.terminating:
-            refusal = next(lasting_refusals(pod, context), None)
-            if refusal is None and served is not None and pod.scheduler_name not in served:
-                held[SCOPE, "another scheduler", "pass --layout webhook, which serves any"].append(str(pod))
-            elif refusal is None:
-                movable.add(pod.uid)
-            elif refusal.rail not in rails_with(Trait.PART_OF_NODE):
-                held[refusal.rail, *_describe_hold(refusal, pod, context)].append(str(pod))
-                if refusal.rail == LOCAL_STORAGE:
-                    with_volumes.append(pod)
-    holds = [
-        Hold(rail=rail, reason=reason, pods=len(pods), example=min(pods), remedy=remedy, names=tuple(sorted(pods)))
-        for (rail, reason, remedy), pods in held.items()
-    ]
-    holds.sort(key=lambda one: (one.remedy is None, -one.pods, one.reason))  # first what the user can change
-    count = len(movable) + sum(one.pods for one in holds)
-    releases = tuple(find_releases(with_volumes, context))
-    return Mobility(pods=count, movable=len(movable), holds=tuple(holds), releases=releases), frozenset(movable)
-
-
-def _describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
-    """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
-    rail = refusal.rail
-    if rail == READY_FLOOR:
-        return _describe_few_replicas(refusal.no_surge, pod, context.cluster)
-    if rail == SCOPE and not context.hypothetical:
-        scope = context.policy.scope
-        if PodScope.under(context.policy, context.own_namespace, context.cluster).only_scheduler_differs(pod):
-            if context.policy.steers_by_webhook:
-                return _describe_unsteered(pod, context.cluster)
-            how = "enrol their namespace" if scope.enrolment else f"set schedulerName: {scope.scheduler_names[0]}"
-            return "another scheduler", how
-    known = RAIL_NAMED[rail]
-    return known.protects or f"the rail {rail}", known.remedy.format(section=context.section).replace("`", "") or None
-
-
-def _describe_unsteered(pod: Pod, cluster: Cluster) -> tuple[str, str | None]:
-    if opts_out(pod, cluster):
-        return f"the label {ENROLL}=false", None
-    if why_not_opted_in(pod, cluster):
-        return "a namespace without the label", f"label it with {ENROLL}=true"
-    return "another scheduler", "add it to scope.schedulerNames"
-
-
-def _describe_few_replicas(obstacle: SurgeObstacle | None, pod: Pod, cluster: Cluster) -> tuple[str, str | None]:
-    """Advise more replicas only where nothing shows that a second copy would do harm."""
-    workload = cluster.workloads.get(cluster.workload_of[pod.uid])
-    if workload is not None and workload.strategy is not None and is_single(workload):
-        writer = find_second_writer(pod, workload, cluster)
-        if writer is not None and obstacle == writer:
-            return _WRITER
-        if writer or pod.disks or workload.strategy.recreate or why_opted_out(pod, workload):
-            return _ALONE
-    return _NO_PROBE if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE else _FEW_REPLICAS

@@ -1,11 +1,14 @@
-"""Writes the policy for an assessed cluster."""
+"""Writes the policy for an assessed cluster, each line with what it gains there."""
 
+import json
 from collections.abc import Iterator, Sequence
 
 from bayplan.assess.advice import gains_from_drains, setup_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
-from bayplan.assess.releases import Release
+from bayplan.assess.proposals import WITHOUT_PROBE, Proposal, Proposals
+from bayplan.assess.wording import name_some
+from policies.model.scratch import MountMatch
 from policies.model.signals import Prometheus
 from policies.values.formatting import format_count
 
@@ -16,22 +19,63 @@ def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> 
 
 
 def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
-    layout = assessment.layout
     yield from setup_lines(assessment, prometheus)
-    if layout.name is not Layout.ALONE:
-        if any(one.kind == "affinity" for one in assessment.misplaced):
-            yield "rules: {podAffinity: {enabled: true}}  # some pods run apart from those that they need"
-        if assessment.waiting and layout.name.has_extender:
-            yield "plan: {trigger: scheduling-failure, mode: observe}  # some pods wait although there is room"
-    if gains_from_drains(assessment):
-        yield "drains: {enabled: true}  # replacements start first; install with drains.enabled=true"
-    yield from _eviction_lines(assessment.mobility.releases)
+    if assessment.layout.name is not Layout.ALONE:
+        if apart := sum(one.kind == "affinity" for one in assessment.misplaced):
+            yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
+        if plan := [*_plan_lines(assessment)]:
+            yield from ("plan:", *plan)
+    if assessment.drains is not None and gains_from_drains(assessment):
+        pods = format_count(assessment.drains.saved, "pod")
+        yield f"drains: {{enabled: true}}  # spares {pods} a gap or a hang; install with drains.enabled=true"
+    yield from _eviction_lines(assessment.proposals)
 
 
-def _eviction_lines(releases: Sequence[Release]) -> Iterator[str]:
-    """Releases are only comments, since only the owner knows what the volumes hold."""
-    mode = "eviction:\n  mode: observe" if releases else "eviction: {mode: observe}"
-    yield f"{mode}  # review the records, then set enforce"
-    if releases:
-        yield "  # Uncomment one line if the volumes that `bayplan assess` names may be lost."
-        yield from (f"  # {one}  # frees {format_count(one.pods, 'pod')}" for one in releases)
+def _plan_lines(assessment: Assessment) -> Iterator[str]:
+    if assessment.waiting and assessment.layout.name.has_extender:
+        yield f"  trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
+        yield "  mode: observe  # review the plans, then set enforce"
+    if (fewer := assessment.consolidation) is not None and fewer.moves:
+        gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
+        yield f"  consolidation: {{mode: observe}}  # would free {gain}"
+
+
+def _eviction_lines(proposals: Proposals) -> Iterator[str]:
+    """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
+    movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
+    yield f"eviction:  # the preset lets {movable} move" if proposals.pods else "eviction:"
+    yield "  mode: observe  # review the records, then set enforce"
+    if proposals.settings:
+        yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
+    for one in proposals.settings:
+        if one.setting == WITHOUT_PROBE:
+            yield f"  # surge: {{withoutProbe: true}}  # {_gain(one)}, but a new pod counts as Ready once it runs"
+    if releases := [one for one in proposals.settings if one.setting != WITHOUT_PROBE]:
+        yield from _release_lines(releases)
+
+
+def _release_lines(proposals: Sequence[Proposal]) -> Iterator[str]:
+    """The brackets keep the section valid whichever lines are uncommented."""
+    yield "  discardEmptyDirs:"
+    entries = []
+    for one in proposals:
+        comment = f"{_gain(one)}, and discards {_names(one.volumes)}"
+        if isinstance(one.setting, MountMatch):
+            fields = one.setting.model_dump(by_alias=True).items()
+            entry = ", ".join(f"{name}: {json.dumps(values)}" for name, values in fields)
+            entries.append(f"      # {{{entry}}},  # {comment}")
+        else:
+            yield f"    # {one.setting}: true  # {comment}"
+    yield from ("    matching: {add: [", *entries, "      ]}") if entries else ("    matching: {add: []}",)
+
+
+def _gain(proposal: Proposal) -> str:
+    pods = f"frees {format_count(proposal.alone + proposal.with_others, 'pod')} of {_names(proposal.workloads)}"
+    if not proposal.with_others:
+        return pods
+    return f"{pods} ({f'{proposal.with_others} of them ' if proposal.alone else ''}only with other lines)"
+
+
+def _names(names: Sequence[str]) -> str:
+    """Escape all but plain ASCII, so that no name can end its comment."""
+    return name_some(names).encode("unicode_escape").decode()

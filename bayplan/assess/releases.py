@@ -10,6 +10,7 @@ from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rules.registry import typical_candidate
 from policies.model.policy import Policy
+from policies.model.scratch import MountMatch
 from policies.values.pods import Pod
 
 CHOICES: Final = (("injected",), ("memory",), ("injected", "memory"))
@@ -41,7 +42,8 @@ def find_releases(held: Sequence[Pod], context: EvictionContext) -> Iterator[Rel
         most = max(most, len(freed))
 
 
-def with_released(policy: Policy, settings: Sequence[str]) -> Policy:
-    """Return a policy with these switches of `eviction.discardEmptyDirs` on."""
-    discarded = policy.eviction.discard_empty_dirs.model_copy(update=dict.fromkeys(settings, True))
+def with_released(policy: Policy, settings: Sequence[str], *, matching: Sequence[MountMatch] = ()) -> Policy:
+    """Return a policy with these switches of `eviction.discardEmptyDirs` on, and further entries in `matching`."""
+    before = policy.eviction.discard_empty_dirs
+    discarded = before.model_copy(update={**dict.fromkeys(settings, True), "matching": (*before.matching, *matching)})
     return policy.model_copy(update={"eviction": policy.eviction.model_copy(update={"discard_empty_dirs": discarded})})

@@ -6,27 +6,27 @@ from typing import Final
 
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.outline import outline, steps_title
-from bayplan.assess.wording import Detail, Section, describe_source
+from bayplan.assess.summary import summarise
+from bayplan.assess.wording import Detail, Section, alerts, describe_source
 
 _COLUMNS: Final = 120
-_ROWS: Final = 32
+_ROWS: Final = 40
+_TABLE: Final = "--html FILE and -o csv have a row for each workload"
+_CUT_SHORT: Final = f"Lists are cut short; -o json has all. {_TABLE}"
 
 
 def screen_lines(assessment: Assessment, commands: Sequence[str]) -> Iterator[str]:
-    """Yield every headline, as many details as fit in 120 columns and 32 rows, and the next commands."""
-    found = outline(assessment)
-    head, tail = (
-        (describe_source(assessment), ""),
-        ("", f"{steps_title(assessment)}:", *(f"  {one}" for one in commands)),
-    )
-    more = "Lists are cut short; --html FILE and -o json have more"
-    counts = _share_rows(found, _ROWS - _rows((*head, *(one.headline for one in found), more, *tail)))
-    yield from head
+    """Yield the alerts, the summary, every headline, as many details as fit on a screen, and the next commands."""
+    blank, first = Section(""), alerts(assessment)
+    summary = [Section(one.sentence) for one in summarise(assessment).values()]
+    found = [Section(describe_source(assessment)), blank, *first, *[blank] * bool(first), *summary, blank]
+    found += outline(assessment)
+    tail = ("", f"{steps_title(assessment)}:", *(f"  {one}" for one in commands))
+    counts = _share_rows(found, _ROWS - _rows((*(one.headline for one in found), _CUT_SHORT, *tail)))
     for section, count in zip(found, counts, strict=True):
         yield section.headline
         yield from (line for one in section.details[:count] for line in _lines(one))
-    if counts != [len(one.details) for one in found]:
-        yield more
+    yield _TABLE if counts == [len(one.details) for one in found] else _CUT_SHORT
     yield from tail
 
 

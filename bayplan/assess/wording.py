@@ -10,18 +10,26 @@ from typing import Final
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
+from bayplan.assess.health import NOT_READY, Health
+from bayplan.assess.mobility import Hold
 from bayplan.assess.overload import Cause, Overload
-from bayplan.assess.pods import Hold, PodTrouble
+from bayplan.assess.pods import PodTrouble
 from bayplan.assess.releases import Release
+from bayplan.assess.workloads import WorkloadRow
 from bayplan.consolidation import describe_gain, headline, pins_by_rail
 from policies.drains.preview import Outcome
 from policies.values.consolidation import Consolidation, PinGain
 from policies.values.formatting import format_count, format_duration, format_number, format_quantity, format_share
+from policies.values.pods import Phase
 from policies.values.resources import CPU
+from policies.values.surges import SURGE
 
-_WORTHWHILE: Final = 0.9  # of the overload may remain for the estimate to count as a gain
-_NODES_NAMED: Final = 3
-_VOLUMES_NAMED: Final = 4
+_NAMED: Final = 3
+_STATES: Final = {
+    Phase.PENDING.value: ("is Pending", "are Pending"),
+    Phase.FAILED.value: ("has failed", "have failed"),
+    NOT_READY: ("is not Ready", "are not Ready"),
+}
 
 NEXT_STEPS: Final = "To observe with Bayplan, from its repository and with its images in REGISTRY"
 
@@ -58,20 +66,41 @@ def describe_source(assessment: Assessment) -> str:
     return f"{size}. Use is not known{shown}. To measure it, pass --prometheus-url"
 
 
+def alerts(assessment: Assessment) -> list[Section]:
+    """Return what a reader must know first: that the input is partial, and what is down."""
+    return [*([Section(assessment.partial)] if assessment.partial else []), *_outage(assessment.health)]
+
+
+def _outage(health: Health) -> Iterator[Section]:
+    if nodes := health.not_ready_nodes:
+        title = f"{format_count(len(nodes), 'node')} {'is' if len(nodes) == 1 else 'are'} NotReady"
+        yield Section(f"{title}: {name_some(nodes)}")
+    counts = Counter(one.kind for one in health.pods)
+    states = (f"{format_count(counts[one], 'pod')} {_STATES[one][counts[one] > 1]}" for one in _STATES if counts[one])
+    if counts:
+        yield Section(", ".join(states), _troubles(health.pods))
+
+
 def sections(assessment: Assessment) -> list[Section]:
     """Return what there is to say, with all details."""
-    mobility = assessment.mobility
+    mobility, gain, drains = assessment.mobility, assessment.gain, assessment.drains
     movable = f"{mobility.movable} of {format_count(mobility.pods, 'Ready pod')} may move under {assessment.judged_by}"
     return [
         _overloads(assessment),
         *_pods(assessment),
-        Section(_gain(assessment), is_gain=True),
+        *([Section(_estimate(gain, recorded=assessment.basis == "prometheus"), is_gain=True)] if gain else []),
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
         *([_releases(mobility.releases)] if mobility.releases else []),
+        *_reviews(assessment.workloads),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
-        *([_drains(assessment.drains)] if assessment.drains and assessment.pods else []),
+        *([_drains(drains, partial=bool(assessment.partial))] if drains and assessment.pods else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
+
+
+def name_some(names: Sequence[str]) -> str:
+    """List the first few names, and count the others."""
+    return ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
 
 
 def moment(seconds: float) -> str:
@@ -128,7 +157,8 @@ def _pods(assessment: Assessment) -> Iterator[Section]:
     for pods, one, several in found:
         if pods:
             yield Section(f"{format_count(len(pods), 'pod')} {one if len(pods) == 1 else several}", _troubles(pods))
-    if assessment.pods and not any(pods for pods, *_ in found):
+    troubled = assessment.health != Health() or any(pods for pods, *_ in found)
+    if assessment.pods and not troubled and not assessment.partial:
         yield Section("No pod is misplaced, stuck or waiting for room" if assessment.has_nodes else "No pod is stuck")
 
 
@@ -139,22 +169,10 @@ def _troubles(pods: Sequence[PodTrouble]) -> list[Detail]:
     return [Detail(*one) for turn in zip_longest(*by_kind) for one in turn if one is not None]
 
 
-def _gain(assessment: Assessment) -> str:
-    if assessment.basis == "requests" or not assessment.knows_nodes:
-        return "The gain of moves for load cannot be estimated without measured use"
-    if not assessment.overloads:
-        return "There is nothing to gain from moves for load"
-    if assessment.gain is None:
-        if all(one.resource != CPU for one in assessment.overloads):
-            return "The gain is estimated only for CPU, which was not short"
-        return f"The gain cannot be estimated without {'the use of the pods' if assessment.has_nodes else 'the nodes'}"
-    return _estimate(assessment.gain, recorded=assessment.basis == "prometheus")
-
-
 def _estimate(gain: Gain, *, recorded: bool) -> str:
     length = format_duration(gain.end - gain.start)
     when = f"the worst {length} (from {moment(gain.start)} UTC)" if recorded else f"{length} of the present use"
-    if gain.overload_with >= _WORTHWHILE * gain.overload_without:
+    if not gain.is_worthwhile:
         why = "the whole cluster is full, so add capacity" if gain.cluster_full else "no allowed move helps enough"
         return f"Estimate for {when}: there is nothing to gain; {why}"
     before, after = in_hours(gain.overload_without), in_hours(gain.overload_with)
@@ -168,9 +186,9 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
     basis = f"{measured if answer.by_load else 'by requests alone'}, with {format_share(answer.margin)} left free"
     details = []
     if answer.nodes:
-        first = ", ".join(f"{one.name} ({format_count(one.moves, 'move')})" for one in answer.nodes[:_NODES_NAMED])
-        more = f" and {len(answer.nodes) - _NODES_NAMED} more" if len(answer.nodes) > _NODES_NAMED else ""
-        details.append(Detail("", first + more))
+        details.append(
+            Detail("", name_some([f"{one.name} ({format_count(one.moves, 'move')})" for one in answer.nodes]))
+        )
     priced = bool(assessment.judged_by.loaded.policy.plan.consolidation.prices)
     details += [Detail("", describe_gain(one, answer, priced=priced), _changes(one)) for one in reversed(answer.gains)]
     for rail, pins in pins_by_rail(answer).items():
@@ -180,6 +198,7 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
             Detail(
                 f"{format_count(len(pins), 'node')} pinned{passing} by the rail {rail}",
                 f", such as {node} by {pin.pod}",
+                [pin.message],
             )
         )
     return Section(f"{headline(answer)} ({basis})", [*details, *_most_common_stay(answer)])
@@ -200,7 +219,7 @@ def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
         yield Detail(f"{format_count(count, 'node')} kept ({reason})", f", such as {name}: {stays[name].message}")
 
 
-def _drains(outlook: DrainOutlook) -> Section:
+def _drains(outlook: DrainOutlook, *, partial: bool) -> Section:
     off, on = _harm(outlook.without_drains), _harm(outlook.with_drains)
     if not outlook.saved:
         title = off
@@ -218,7 +237,7 @@ def _drains(outlook: DrainOutlook) -> Section:
         example = next(one.pod for one in outlook.pods if one.with_drains.outcome is Outcome.SURGES)
         step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
-    return Section(f"Draining each node: {title}", details)
+    return Section(f"Draining each node{', for the pods seen' * partial}: {title}", details)
 
 
 def _harm(pods: Mapping[str, int]) -> str:
@@ -235,6 +254,16 @@ def _hold(hold: Hold) -> Detail:
     )
 
 
+def _reviews(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
+    """Name the single replicas with signs of state that Bayplan would move or run twice. The table marks all."""
+    if touched := [one for one in rows if one.review and (one.movable or one.drain_with_bayplan is Outcome.SURGES)]:
+        count = format_count(len(touched), "single replica")
+        yield Section(
+            f'Review {count} that may hold state; the annotation {SURGE}: "false" forbids a second copy',
+            [Detail(f"{one.ref.namespace}/{one.ref.name}", f": {one.review}") for one in touched],
+        )
+
+
 def _releases(releases: Sequence[Release]) -> Section:
     ranked = sorted(releases, key=lambda one: -one.pods)
     details = [Detail(f"eviction.{one}", f" {_effect(one)}") for one in ranked]
@@ -243,6 +272,4 @@ def _releases(releases: Sequence[Release]) -> Section:
 
 def _effect(release: Release) -> str:
     """Say how many pods a setting would free, and which volumes their moves would discard."""
-    others = len(release.volumes) - _VOLUMES_NAMED
-    volumes = ", ".join(release.volumes[:_VOLUMES_NAMED]) + (f" and {others} more" if others > 0 else "")
-    return f"frees {format_count(release.pods, 'pod')}, and discards {volumes}"
+    return f"frees {format_count(release.pods, 'pod')}, and discards {name_some(release.volumes)}"

@@ -23,7 +23,7 @@ def render_document(title: str, recording: Mapping[str, Any] | None = None) -> s
     connect = "'self'" if recording is None else "'none'"
     return Template(_asset("page.html")).substitute(
         title=html.escape(title),
-        policy=f"default-src 'none'; script-src {_digest(script)}; style-src {_digest(style)}; img-src data:; "
+        policy=f"default-src 'none'; script-src {csp_hash(script)}; style-src {csp_hash(style)}; img-src data:; "
         f"connect-src {connect}; base-uri 'none'; form-action 'none'",
         style=style,
         script=script,
@@ -37,5 +37,6 @@ def _asset(name: str) -> str:
     return files("extender.page").joinpath(f"assets/{name}").read_text(encoding="utf-8")
 
 
-def _digest(source: str) -> str:
+def csp_hash(source: str) -> str:
+    """Return the expression by which a Content Security Policy allows an inline script or style."""
     return f"'sha256-{base64.b64encode(hashlib.sha256(source.encode()).digest()).decode()}'"

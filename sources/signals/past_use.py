@@ -293,6 +293,10 @@ class PresentUse:
         by_pod = {"{namespace}/{name}".format_map(raw["metadata"]): raw.get("containers") or [] for raw in pods}
         return PresentUse(cluster, _sum_usage(by_pod), _sum_usage(by_node))
 
+    def without_pods(self) -> "PresentUse":
+        """Return only what is known of whole nodes."""
+        return PresentUse(self._cluster, {}, self._nodes)
+
     def of_nodes(self, past: float, report: Callable[[float], None]) -> NodeUse:  # noqa: ARG002  # part of the interface
         """Return the nodes' present use."""
         nodes, now = tuple(sorted(self._cluster.nodes)), np.array([self._cluster.now])

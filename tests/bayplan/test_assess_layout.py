@@ -84,7 +84,7 @@ def test_the_screen_names_gkes_scheduler_and_what_the_webhook_does_not_do(assess
     text = assess("v1.35.1-gke.100", [*workload(scheduler=GKE_SCHEDULER, cpu=2000), *WAITING])
 
     assert f"Kubernetes v1.35.1-gke.100. Schedulers: {GKE_SCHEDULER} (3 pods), default-scheduler (1 pod)\n" in text
-    assert "keeps no new pod off hot nodes, and makes no plans for waiting pods" in text
+    assert "keeps no new pod off overloaded nodes, and makes no plans for waiting pods" in text
     assert f"GKE gave 3 pods the scheduler {GKE_SCHEDULER}, which defeats enrolment in the layout base" in text
 
 

@@ -141,7 +141,7 @@ def test_assess_says_which_nodes_could_go_and_what_pins_the_others(run, tmp_path
 
     assert "2 of 4 nodes could be emptied with 4 moves (by requests alone, with 10% left free)" in text
     assert "1 node pinned by the rail local-storage, such as n1 by default/web-0" in text
-    assert "<b>2 of 4</b>nodes could go" in (tmp_path / "report").read_text()
+    assert "<b>2 nodes fewer</b>" in (tmp_path / "report").read_text()
     assert (sorted(answer["nodes"]), [pin["lasting"] for pin in answer["pins"]]) == (["n3", "n4"], [True, False])
 
 

@@ -256,7 +256,7 @@ def test_assess_agrees_with_status_and_explain(site):
     held = {name: one["rail"] for one in found["mobility"]["holds"] for name in one["names"]}
     assert ("default/api-0" in held, held["elsewhere/kept-0"]) == (False, "scope")
     assert answer("explain pod elsewhere/kept-0")["eviction"]["rails"][0]["rail"] == "scope"
-    for words in ("1 node is hot now", "default/api uses 2.6 cores", "may move under the installed policy"):
+    for words in ("1 node is overloaded now", "default/api uses 2.6 cores", "may move under the installed policy"):
         assert words in text
     assert found["next"] == ["bayplan status", "bayplan explain node n1"]
 

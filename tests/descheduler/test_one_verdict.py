@@ -5,7 +5,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bayplan.assess.pods import find_mobility
+from bayplan.assess.mobility import find_mobility
 from descheduler.consolidation.problem import pose
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.plans.from_solution import to_plan

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.report import render_report
+from demo.example_shop import assess_shop
 from launching.browser import chromium
 from tests.bayplan.test_assess import Recorded, assessed
 from tests.e2e.test_page import assert_accessible
@@ -21,6 +22,11 @@ def marked(assessment):
         overloads=[replace(overload, node=MARKUP, causes=causes)],
         stuck=[PodTrouble(pod=MARKUP, kind="stuck", reason=MARKUP)] * 8,
         unknown=[MARKUP],
+        partial=MARKUP,
+        workloads=[
+            replace(one, ref=replace(one.ref, name=MARKUP), why=MARKUP, change=f"`{MARKUP}`", review=MARKUP)
+            for one in assessment.workloads
+        ],
     )
 
 
@@ -34,5 +40,21 @@ def test_the_report_is_readable_wide_and_narrow_and_light_and_dark():
             page.emulate_media(color_scheme=scheme)
             assert page.evaluate("document.documentElement.scrollWidth") <= width
             assert_accessible(page)
-        assert page.locator("img, script").count() == 0
+        assert page.locator("img, script").count() == 1  # its own
         assert page.locator(".map > span[title]").first.get_attribute("title") == MARKUP
+
+
+def test_the_workloads_can_be_sorted_and_filtered():
+    with chromium() as browser, browser.new_page() as page:
+        page.set_content(render_report(assess_shop(), policy="", commands=[]), timeout=90_000)
+        names = page.locator("tbody tr:visible td:first-child > b:first-child").all_inner_texts
+        assert names()[0] == "shop/redis"  # to review
+
+        page.get_by_role("button", name="CPU per pod").click()
+        assert names()[:2] == ["shop/frontend", "tools/wiki"]  # by the cores that go unused
+        page.get_by_role("button", name="CPU per pod").click()
+        assert names()[0] == "data/importer"
+        page.get_by_role("button", name="Workload").click()
+        assert names() == sorted(names())
+        page.get_by_role("searchbox").fill("SHOP/C")
+        assert names() == ["shop/cart", "shop/checkout"]

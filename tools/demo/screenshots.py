@@ -1,4 +1,4 @@
-"""`make screenshots`: take the pictures of the page in docs/, from the demo's file and from a live page."""
+"""`make screenshots`: take the pictures in docs/ of an assessment, the demo's page and a live page."""
 
 import random
 import threading
@@ -10,6 +10,8 @@ import yaml
 from flask import Flask
 from playwright.sync_api import Page
 
+from bayplan.assess.report import render_report
+from demo.example_shop import assess_shop
 from extender.admin import AdminServer
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
@@ -28,8 +30,9 @@ _REFRESHES: Final = 24
 
 
 def main() -> None:
-    """Write both pictures."""
+    """Write the pictures."""
     with chromium() as browser:
+        _picture_assessment(browser.new_page(viewport={"width": 1360, "height": 1300}))
         page = browser.new_page(viewport={"width": 1360, "height": 800})
         page.goto((_ROOT / "build/demo.html").as_uri())
         page.get_by_role("slider").fill(_HOT_NODE_FRAME)
@@ -38,6 +41,11 @@ def main() -> None:
         page.emulate_media(color_scheme="dark")
         with closing(_busy_cluster()) as cluster:
             _watch(page, cluster)
+
+
+def _picture_assessment(page: Page) -> None:
+    page.set_content(render_report(assess_shop(), policy="", commands=[]))
+    page.screenshot(path=_ROOT / "docs/assess.png")
 
 
 def _busy_cluster() -> SimulatedCluster:

@@ -1,0 +1,103 @@
+"""An assessment for programs and spreadsheets: all of it as JSON, and the workloads as CSV."""
+
+import csv
+import io
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import asdict
+from operator import attrgetter
+from typing import Any, Final, TypeAlias
+
+from pydantic.alias_generators import to_camel
+
+from bayplan.assess.assessment import Assessment
+from bayplan.assess.drains import DrainOutlook
+from bayplan.assess.gain import Gain
+from bayplan.assess.health import Health
+from bayplan.assess.mobility import Mobility
+from bayplan.assess.overload import Overload
+from bayplan.assess.pods import PodTrouble
+from bayplan.assess.summary import summarise
+from bayplan.assess.workloads import WorkloadRow
+from descheduler.consolidation.dry_run import consolidation_as_dict
+from policies.values.formatting import printable
+from sources.kube.decode_fields import rfc3339
+
+_Cell: TypeAlias = str | float | None
+_MIB: Final = 2**20
+_MONTHS: Final = "jan|feb|mar|march|apr|april|may|june?|july?|aug|sept?|oct|nov|dec"
+# Where a spreadsheet would begin a formula, also if it splits at semicolons, or read a number, a date or a truth value.
+_NOT_TEXT: Final = re.compile(
+    rf"""(?:^|(?<=;))(?=[\s"]*[=+\-@])|^(?=(?:\d[\d.e-]*|true|false|(?:{_MONTHS})-?\d+)$)""", re.IGNORECASE
+)
+
+
+def _amount(path: str, *, unit: int, digits: int) -> Callable[[WorkloadRow], _Cell]:
+    read = attrgetter(path)
+    return lambda row: None if (value := read(row)) is None else round(value / unit, digits)
+
+
+_USAGE: Final = ("request", "mean", "peak")
+_COLUMNS: Final[Mapping[str, Callable[[WorkloadRow], _Cell]]] = {
+    **{name: attrgetter(f"ref.{name}") for name in ("namespace", "name", "kind")},
+    **{name: attrgetter(name) for name in ("pods", "ready", "movable")},
+    **{f"cpu{name.title()}Cores": _amount(f"cpu.{name}", unit=1, digits=4) for name in _USAGE},
+    **{f"memory{name.title()}MiB": _amount(f"memory.{name}", unit=_MIB, digits=1) for name in _USAGE},
+    **{
+        to_camel(name): attrgetter(name)
+        for name in ("moves", "why", "drain", "drain_with_bayplan", "drain_why", "change", "review")
+    },
+}
+
+
+def as_csv(rows: Iterable[WorkloadRow]) -> str:
+    """Return the workloads with a header. What is unknown is empty, and an apostrophe keeps text from being run."""
+    writer = csv.writer(output := io.StringIO(), lineterminator="\n")
+    writer.writerow(_COLUMNS)
+    writer.writerows([_as_text(read(row)) for read in _COLUMNS.values()] for row in rows)
+    return output.getvalue()
+
+
+def _as_text(cell: _Cell) -> _Cell:
+    return _NOT_TEXT.sub("'", printable(cell)) if isinstance(cell, str) else cell
+
+
+def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict[str, Any]:
+    """Return an assessment as a JSON object. Amounts are in cores, bytes or node-seconds unless their key says."""
+    gain = assessment.gain
+    return {
+        "at": rfc3339(assessment.at),
+        "nodes": len(assessment.use.nodes),
+        "pods": assessment.pods,
+        "source": {
+            "kind": assessment.basis,
+            "url": assessment.prometheus_url,
+            "seconds": assessment.seconds,
+            "stepSeconds": assessment.use.step,
+        },
+        "partial": assessment.partial,
+        "health": _members(assessment.health),
+        "summary": {topic: one.sentence for topic, one in summarise(assessment).items()},
+        "judgedBy": assessment.judged_by.as_json(),
+        "hotNow": None
+        if assessment.hot_now is None
+        else [{"node": one.node, "resource": one.resource, "share": one.peak} for one in assessment.hot_now],
+        "overloaded": [*map(_members, assessment.overloads)],
+        "misplaced": [*map(_members, assessment.misplaced)],
+        "stuck": [*map(_members, assessment.stuck)],
+        "waiting": [*map(_members, assessment.waiting)],
+        "estimate": gain and _members(gain) | {"start": rfc3339(gain.start), "end": rfc3339(gain.end)},
+        "mobility": _members(assessment.mobility),
+        "workloads": [{name: read(row) for name, read in _COLUMNS.items()} for row in assessment.workloads],
+        "consolidation": assessment.consolidation and consolidation_as_dict(assessment.consolidation),
+        "drains": assessment.drains and _members(assessment.drains),
+        "schedulers": [one.as_json() for one in assessment.layout.schedulers],
+        "layout": assessment.layout.as_json(),
+        "unknown": assessment.unknown,
+        "policy": policy,
+        "next": commands,
+    }
+
+
+def _members(value: Overload | PodTrouble | Gain | Mobility | DrainOutlook | Health) -> dict[str, Any]:
+    return asdict(value, dict_factory=lambda pairs: {to_camel(name): member for name, member in pairs})

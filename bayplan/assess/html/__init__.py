@@ -1,0 +1,1 @@
+"""The parts of the HTML report. They decide nothing, and write every text of the cluster through `markup.py`."""

@@ -1,0 +1,97 @@
+"""The table of workloads. `report.js` sorts it by the cells' `data-key`, and filters it."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from bayplan.assess.assessment import Assessment
+from bayplan.assess.html.markup import bar, prose, text
+from bayplan.assess.usage import Usage
+from bayplan.assess.workloads import Method, WorkloadRow
+from policies.drains.preview import Outcome
+from policies.values.formatting import format_number, format_quantity
+from policies.values.resources import CPU, MEMORY
+
+_MOST_ROWS: Final = 2_000
+_HEADS: Final = ("Workload", "Ready", "CPU per pod", "Memory per pod", "May move", "A drain today", "What to change")
+# Each with its words and its colour, in the order in which they are sorted.
+_METHODS: Final = {
+    Method.NONE: ("no", ""),
+    Method.UNKNOWN: ("not known", ""),
+    Method.EVICTION: ("by eviction", "good"),
+    Method.SURGE: ("new pod first", "good"),
+}
+_OUTCOMES: Final = {
+    Outcome.HANGS: ("gets stuck", "bad"),
+    Outcome.GAP: ("outage", "bad"),
+    Outcome.UNKNOWN: ("not known", ""),
+    Outcome.SURGES: ("new pod first", "good"),
+    Outcome.NO_GAP: ("no outage", "good"),
+    Outcome.STAYS: ("leaves it", ""),
+}
+
+
+def render_workload_table(assessment: Assessment) -> str:
+    """Return the section, with the workloads that need attention first, or nothing if there are none."""
+    if not assessment.workloads:
+        return ""
+    rows = sorted(assessment.workloads, key=lambda one: (not one.review, not one.change, [*_OUTCOMES].index(one.drain)))
+    drains_held = assessment.drains is not None and assessment.drains.why_off is None
+    head = "".join(f'<th scope="col"><button type="button">{one}</button></th>' for one in _HEADS)
+    body = "".join(_row(one, drains_held=drains_held) for one in rows[:_MOST_ROWS])
+    cut = f" Only {_MOST_ROWS:,} of {len(rows):,} are shown; <code>-o csv</code> has all." * (len(rows) > _MOST_ROWS)
+    use = "" if assessment.basis == "requests" else "The bars show a pod's average use against its request. "
+    return (
+        f'<section id="workloads"><h2>Workloads</h2><p>{use}A drain empties a node, as in an upgrade.{cut}</p>'
+        '<input type="search" aria-label="Filter the workloads" placeholder="Filter, such as by namespace" hidden>'
+        '<div class="rows" role="region" aria-label="The table of workloads" tabindex="0">'
+        f"<table><thead><tr>{head}</tr></thead><tbody>{body}</tbody></table></div></section>"
+    )
+
+
+def _row(row: WorkloadRow, *, drains_held: bool) -> str:
+    cells = zip(_HEADS, _cells(row, drains_held=drains_held), strict=True)
+    items = (f'<td data-head="{head}" data-key="{text(str(key))}">{shown}</td>' for head, (key, shown) in cells)
+    return f"<tr>{''.join(items)}</tr>"
+
+
+def _cells(row: WorkloadRow, *, drains_held: bool) -> Iterator[tuple[str | float, str]]:
+    """Yield each cell's sort key and content. Keys are negated where the most is of interest."""
+    name = f"{row.ref.namespace}/{row.ref.name}"
+    review = _tag("review", "warn") + _note(f"Its only replica may hold state: {row.review}") if row.review else ""
+    yield name, f"<b>{text(name)}</b>{_note(row.ref.kind)}{review}"
+    yield -row.pods, f"{row.ready}/{row.pods}"
+    yield _usage(row.cpu, CPU, pods=row.pods)
+    yield _usage(row.memory, MEMORY, pods=row.pods)
+    yield [*_METHODS].index(row.moves), _tag(*_METHODS[row.moves]) + _note(row.why)
+    today = row.drain_with_bayplan if drains_held else row.drain
+    helped = _note("Bayplan can prevent that") if row.drain_with_bayplan is Outcome.SURGES else ""
+    why = "" if today is Outcome.SURGES else _note(row.drain_why) + helped
+    yield [*_OUTCOMES].index(today), _tag(*_OUTCOMES[today]) + why
+    yield row.change, prose(row.change)
+
+
+def _usage(usage: Usage, resource: str, *, pods: int) -> tuple[str | float, str]:
+    """Sort by what all pods request and do not use, which puts waste at one end and missing requests at the other."""
+
+    def amount(value: float) -> str:
+        if resource != CPU:
+            return format_quantity(resource, round(value))
+        return f"{value * 1000:.0f}m" if value < 1 else format_number(value)
+
+    request = f"requests {amount(usage.request)}" if usage.request else "no request"
+    if usage.mean is None or usage.peak is None:
+        return -usage.request * pods, request
+    full = max(usage.mean, usage.request) or 1.0
+    picture = bar(
+        ("idle", usage.request / full), ("l4", usage.mean / full), ("l3", min(usage.mean, usage.request) / full)
+    )
+    peak = _note(f"highest {amount(usage.peak)}") if amount(usage.peak) != amount(usage.mean) else ""
+    return (usage.mean - usage.request) * pods, f"uses {amount(usage.mean)}{picture}{_note(request)}{peak}"
+
+
+def _tag(words: str, colour: str) -> str:
+    return f'<b class="tag {colour}">{words}</b>'
+
+
+def _note(words: str) -> str:
+    return f"<small>{text(words)}</small>" if words else ""

@@ -1,0 +1,136 @@
+"""The three sentences at the top of an assessment: overload, cost and upgrades. They need no term of Bayplan's."""
+
+from collections import Counter
+from dataclasses import dataclass
+from typing import Final
+
+import numpy as np
+
+from bayplan.assess.assessment import Assessment
+from policies.drains.preview import Outcome
+from policies.eviction.rails.cluster import READABLE
+from policies.values.consolidation import Consolidation
+from policies.values.formatting import format_count, format_duration, format_number, format_share
+from policies.values.resources import CPU
+
+NOT_KNOWN: Final = "Not known"
+NO_GAIN: Final = "Nothing to gain"
+_UNITS: Final = {"d": "day", "h": "hour", "min": "minute", "s": "second"}
+_HARMS: Final = (Outcome.GAP, Outcome.HANGS)
+
+
+@dataclass(frozen=True, slots=True)
+class Statement:
+    """A sentence, and its gist in a few words."""
+
+    gist: str
+    sentence: str
+
+
+def summarise(assessment: Assessment) -> dict[str, Statement]:
+    """Return the statements by their topic."""
+    return {"overload": _overload(assessment), "cost": _cost(assessment), "upgrades": _upgrades(assessment)}
+
+
+def _why_unknown(assessment: Assessment, otherwise: str) -> str:
+    if assessment.partial:
+        return "the input lacks some of the pods"
+    return otherwise if assessment.has_nodes else "the input has no nodes"
+
+
+def _overload(assessment: Assessment) -> Statement:
+    if assessment.basis == "requests" or not assessment.knows_nodes:
+        why = "use was not measured" if assessment.basis == "requests" else _why_unknown(assessment, "no use was read")
+        return Statement(NOT_KNOWN, f"Overload is not known, because {why}.")
+    count, recorded = len({one.node for one in assessment.overloads}), assessment.basis == "prometheus"
+    verb = (("is", "are"), ("was", "were"))[recorded][count > 1]
+    when = f"in {_in_words(assessment.seconds)} of measurements" if recorded else "now"
+    if not count:
+        blind = any(np.isnan(shares).all(axis=0).any() for shares in assessment.use.shares.values())
+        nodes = "No measured node" if blind else "No node"
+        sentence = f"{nodes} {verb} overloaded {when}, so there is nothing to gain from moves for load."
+        return Statement(NO_GAIN if recorded else "None right now", sentence)
+    found, gain = f"{format_count(count, 'node')} {verb} overloaded {when}", assessment.gain
+    for_memory = len({one.node for one in assessment.overloads if one.resource != CPU})
+    gist = f"{format_count(count, 'node')} overloaded"
+    if gain is None:
+        for_cpu = any(one.resource == CPU for one in assessment.overloads)
+        why = _why_unknown(assessment, "the pods' use is not known") if for_cpu else "the model covers only CPU"
+        return Statement(gist, f"{found}; the gain is not estimated, because {why}.")
+    if not gain.is_worthwhile:
+        why = "the whole cluster is full" if gain.cluster_full else "no allowed move helps enough"
+        return Statement(gist if for_memory else NO_GAIN, f"{found}, but there is nothing to gain for CPU: {why}.")
+    removed = format_share(1 - gain.overload_with / gain.overload_without)
+    what = f"the CPU overload{' in the worst hours' * recorded}"
+    sentence = f"{found}; Bayplan would remove an estimated {removed} of {what}."
+    return Statement(f"Up to {removed} less", sentence)
+
+
+def _in_words(seconds: float) -> str:
+    number, unit = format_duration(seconds).split()
+    return f"{number} {_UNITS[unit]}{'s' * (number != '1')}"
+
+
+def _cost(assessment: Assessment) -> Statement:
+    if (fewer := assessment.consolidation) is None:
+        return Statement(NOT_KNOWN, f"Savings are not known, because {_why_unknown(assessment, 'the search failed')}.")
+    down = len(assessment.health.not_ready_nodes)
+    outage = f"{format_count(down, 'node')} {'is' if down == 1 else 'are'} down"
+    if not fewer.nodes:
+        return Statement(NOT_KNOWN, f"Savings are not known while {outage}.") if down else _no_saving(fewer)
+    count, empty = len(fewer.nodes), sum(not one.moves for one in fewer.nodes)
+    sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
+    sentence += f" ({_worth(fewer, assessment)}){', going by requests' * (not fewer.by_load)}"
+    sentence += f"; {empty} {'is' if empty == 1 else 'are'} empty already" * bool(empty)
+    return Statement(f"{format_count(count, 'node')} fewer", f"{sentence}{f'; but {outage}' if down else ''}.")
+
+
+def _no_saving(fewer: Consolidation) -> Statement:
+    pins = [stay.pins for stay in fewer.stays.values() if stay.pins]
+    if any(pin.rail == READABLE for some in pins for pin in some):
+        return Statement(NOT_KNOWN, "Savings are not known, because some kinds of objects could not be read.")
+    if most := max((one.nodes for one in fewer.gains), default=0):
+        sentence = f"No node could be given up today, but {most} could if more workloads were allowed to move."
+        return Statement("No saving yet", sentence)
+    if any(not any(pin.lasting for pin in some) for some in pins):
+        return Statement("No saving yet", "No node could be given up right now, while some pods are new or busy.")
+    if not fewer.proven and fewer.nodes_bound:
+        return Statement("No saving found", "The search found no node that could be given up, but cannot rule one out.")
+    return Statement(NO_GAIN, "There is nothing to save, because no node could be emptied.")
+
+
+def _worth(fewer: Consolidation, assessment: Assessment) -> str:
+    if assessment.price:
+        prices = f"{format_number(fewer.saving)} of {format_number(assessment.price)}"
+        return f"{format_share(fewer.saving / assessment.price)} of the cost: {prices} at your prices"
+    cores = assessment.requests[CPU].allocatable
+    spare = float(np.nansum(cores[np.isin(assessment.use.nodes, fewer.names)]))
+    return f"{format_share(spare / np.nansum(cores))} of the cores"
+
+
+def _upgrades(assessment: Assessment) -> Statement:
+    today = Counter(one.drain for one in assessment.workloads)
+    harmed = [one for one in assessment.workloads if one.drain in _HARMS]
+    upgrade = "Among the workloads seen, a node upgrade" if assessment.partial else "The next node upgrade"
+    if not harmed:
+        if today[Outcome.UNKNOWN] or assessment.partial or not assessment.workloads:
+            count = format_count(today[Outcome.UNKNOWN], "workload")
+            why = f"{count} cannot be judged" if today[Outcome.UNKNOWN] else _why_unknown(assessment, "no pod runs")
+            return Statement(NOT_KNOWN, f"Outages at the next node upgrade are not known, because {why}.")
+        return Statement(NO_GAIN, f"{upgrade} would interrupt no workload, even without Bayplan.")
+    harms = " and ".join(
+        f"{verb} {format_count(today[one], 'workload')}"
+        for one, verb in zip(_HARMS, ("interrupt", "get stuck on"), strict=True)
+        if today[one]
+    )
+    saved = sum(one.drain_with_bayplan is Outcome.SURGES for one in harmed)
+    if not saved:
+        unsure = any(one.drain_with_bayplan is Outcome.UNKNOWN for one in harmed)
+        ending = "whether Bayplan would help is not known" if unsure else "Bayplan would not change that"
+        return Statement(NOT_KNOWN if unsure else NO_GAIN, f"{upgrade} would {harms}; {ending}.")
+    if assessment.drains is not None and assessment.drains.why_off is None:
+        upgrade = f"Without Bayplan, {upgrade[0].lower()}{upgrade[1:]}"
+    most = "up to " * bool(assessment.partial or not assessment.has_nodes)  # room was not checked
+    gist = f"{most}{format_count(saved, 'workload')} protected".capitalize()
+    some = f" for {most}{saved} of them" if most or saved < len(harmed) else ""
+    return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}.")

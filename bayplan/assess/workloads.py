@@ -1,0 +1,202 @@
+"""A row for each workload: its use, whether it may move, what a drain does to it, and what its owner can change."""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import Final, NamedTuple
+
+from bayplan.assess.drains import DrainedPod, DrainOutlook
+from bayplan.assess.mobility import PodVerdicts, describe_hold
+from bayplan.assess.overload import Workloads
+from bayplan.assess.remedies import find_remedies, seems_to_keep_data
+from bayplan.assess.usage import Usage
+from policies.drains.preview import Outcome
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.state import is_single, written_volumes
+from policies.eviction.rails.storage import kept_volumes
+from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.rules.registry import typical_candidate
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import run_predicates
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import ObstacleKind, Refusal
+from policies.values.pods import Pod, is_stateful, live_pods
+from policies.values.resources import CPU, MEMORY, NOTHING
+from policies.values.workload_kinds import traits_of
+
+_STORE_NAME: Final = re.compile(r"(^|-)([a-z]*db|database|cache|queue|broker)$")
+_WORST_FIRST: Final = [*Outcome].index
+
+
+class Method(StrEnum):
+    """How Bayplan would move a workload's pods."""
+
+    SURGE = "surge"
+    EVICTION = "eviction"
+    NONE = "no"
+    UNKNOWN = "unknown"
+
+
+class Movement(NamedTuple):
+    """How a workload moves, why not or why not by a surge, and the change that would let all its pods move."""
+
+    method: Method
+    why: str = ""
+    change: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WorkloadRow:
+    """One workload. The outcomes of a drain are those of its worst pod, and `review` says why it may hold state."""
+
+    ref: WorkloadRef
+    pods: int
+    ready: int
+    movable: int
+    cpu: Usage
+    memory: Usage
+    moves: Method
+    why: str
+    drain: Outcome
+    drain_with_bayplan: Outcome
+    drain_why: str
+    change: str
+    review: str
+
+
+class WorkloadTable:
+    """Builds the rows. Only with an `occupancy` does it check that another node would accept a pod."""
+
+    def __init__(self, verdicts: PodVerdicts, drains: DrainOutlook, *, occupancy: Occupancy | None) -> None:
+        self._verdicts, self._context, self._drains, self._occupancy = verdicts, verdicts.context, drains, occupancy
+        self._drained = {one.pod: one for one in drains.pods}
+        self._accepting: dict[object, set[str]] = {}
+
+    def rows(
+        self, workloads: Workloads, samples: Mapping[str, Mapping[WorkloadRef, Sequence[float]]]
+    ) -> list[WorkloadRow]:
+        """Return a row for each workload with a live pod, by namespace and name. `samples` are by resource."""
+        pods_of: dict[WorkloadRef, list[Pod]] = defaultdict(list)
+        for pod in live_pods(self._context.cluster.pods.values()):
+            pods_of[workloads.ref_of(pod)].append(pod)
+        return [
+            self._row(ref, pods_of[ref], {name: samples.get(name, {}).get(ref, ()) for name in (CPU, MEMORY)})
+            for ref in sorted(pods_of, key=lambda ref: (ref.namespace, ref.name, ref.kind))
+        ]
+
+    def _row(self, ref: WorkloadRef, pods: Sequence[Pod], samples: Mapping[str, Sequence[float]]) -> WorkloadRow:
+        ready = [pod for pod in pods if pod.uid in self._verdicts.first_refusals]
+        drained = [self._drained[name] for name in map(str, pods) if name in self._drained]
+        unharmed = self._outcome_unless_harmed(pods)
+        worst = min(drained, key=lambda one: _WORST_FIRST(one.with_drains.outcome), default=None)
+        movement = self._judge(pods, ready)
+        return WorkloadRow(
+            ref=ref,
+            pods=len(pods),
+            ready=len(ready),
+            movable=sum(pod.uid in self._verdicts.movable for pod in ready),
+            cpu=Usage.of(pods, CPU, samples[CPU]),
+            memory=Usage.of(pods, MEMORY, samples[MEMORY]),
+            moves=movement.method,
+            why=movement.why,
+            drain=min((one.without_drains.outcome for one in drained), key=_WORST_FIRST, default=unharmed),
+            drain_with_bayplan=worst.with_drains.outcome if worst else unharmed,
+            drain_why=_explain_drain(worst) if worst else "",
+            change=movement.change or self._change_for_drains(worst),
+            review=next(_signs_of_state(pods[0], ref, self._context), ""),
+        )
+
+    def _outcome_unless_harmed(self, pods: Sequence[Pod]) -> Outcome:
+        """A workload that is down loses nothing in a drain, but that says nothing about the next one."""
+        nodes = self._context.cluster.nodes
+        serves = any(pod.ready and (node := nodes.get(pod.node or "")) and node.ready for pod in pods)
+        return Outcome.STAYS if _belongs_to_node(pods[0]) else Outcome.NO_GAP if serves else Outcome.UNKNOWN
+
+    def _judge(self, pods: Sequence[Pod], ready: Sequence[Pod]) -> Movement:
+        if _belongs_to_node(pods[0]):
+            return Movement(Method.NONE, "it belongs to its node")
+        if not ready:
+            return Movement(Method.UNKNOWN, "no pod is Ready")
+        held = [pod for pod in ready if pod.uid not in self._verdicts.movable]
+        if len(held) == len(ready):
+            return self._judge_held(held[0])
+        movement = self._judge_movable(next(pod for pod in ready if pod.uid in self._verdicts.movable))
+        if held:
+            _, why, change = self._judge_held(held[0])
+            return Movement(movement.method, f"{len(held)} of {len(ready)} pods may not: {why}", change)
+        return movement
+
+    def _judge_held(self, pod: Pod) -> Movement:
+        """Name a change only if it lifts every refusal. Otherwise, name the refusal that no change lifts."""
+        refusals = [*self._verdicts.refusals(pod)]
+        if refusals[0].rail == READABLE:
+            return Movement(Method.UNKNOWN, refusals[0].message)
+        remedies = find_remedies(pod, refusals, self._context)
+        if None in remedies:
+            return Movement(Method.NONE, self._explain(refusals[remedies.index(None)], pod))
+        change = ", and ".join(dict.fromkeys(filter(None, remedies)))
+        return Movement(Method.NONE, self._explain(refusals[0], pod), f"To let it move: {change}")
+
+    def _explain(self, refusal: Refusal, pod: Pod) -> str:
+        why = refusal.message
+        if refusal.rail == READY_FLOOR:
+            why, obstacle = describe_hold(refusal, pod, self._context)[0], refusal.no_surge
+            why += f": {obstacle.message}" if obstacle and obstacle.kind is not ObstacleKind.NO_PROBE else ""
+        return why.removeprefix(f"{pod}: ")
+
+    def _judge_movable(self, pod: Pod) -> Movement:
+        obstacle = find_obstacle(typical_candidate(pod, self._context), self._context)
+        if obstacle is None or obstacle.kind is ObstacleKind.BUSY:
+            movement = Movement(Method.SURGE)
+        else:
+            movement = Movement(Method.EVICTION, f"no surge: {obstacle.message}")
+        return movement if self._is_accepted_elsewhere(pod) else movement._replace(why="no other node accepts it today")
+
+    def _is_accepted_elsewhere(self, pod: Pod) -> bool:
+        """Room and spread are left out, since they change with every move."""
+        if self._occupancy is None:
+            return True
+        key = pod.namespace, pod.constraints, pod.claims
+        if key not in self._accepting:
+            unsized = replace(pod, requests=NOTHING, constraints=replace(pod.constraints, spread=()))
+            rows = self._occupancy.rows
+            accepts = run_predicates(unsized, self._occupancy, among=~rows.named(self._context.view.unusable)).open
+            self._accepting[key] = {rows.nodes[at].name for at in accepts.nonzero()[0][:2]}  # one may be its own
+        return bool(self._accepting[key] - {pod.node})
+
+    def _change_for_drains(self, worst: DrainedPod | None) -> str:
+        if worst is None or worst.with_drains.outcome is not Outcome.SURGES or self._drains.why_off is None:
+            return ""
+        step = "let Bayplan enforce" if self._drains.enabled else "enforce with the chart value `drains.enabled=true`"
+        return f"To drain it safely: {step}"
+
+
+def _belongs_to_node(pod: Pod) -> bool:
+    return pod.static or traits_of(pod.owner).per_node
+
+
+def _explain_drain(pod: DrainedPod) -> str:
+    """Say why a drain does harm and, if so, why Bayplan cannot help."""
+    return (pod.without_drains if pod.with_drains.outcome is Outcome.SURGES else pod.with_drains).message
+
+
+def _signs_of_state(pod: Pod, ref: WorkloadRef, context: EvictionContext) -> Iterator[str]:
+    """Yield what suggests that a single replica holds state, the strongest first."""
+    workload = context.cluster.workloads.get(ref)
+    single = is_single(workload) if workload else len(context.view.pods_of.get(ref, ())) <= 1
+    if not single or _belongs_to_node(pod) or traits_of(pod.owner).finishes:
+        return
+    if pod.data_store:
+        yield f"it runs {pod.data_store}"
+    yield from (f"it can write to {one}" for one in written_volumes(pod, context.cluster))
+    yield from (f"it has the disk {one.volume}" for one in pod.disks)
+    if is_stateful(pod):
+        yield "it is a StatefulSet"
+    if pod.local_storage and seems_to_keep_data(pod, context):
+        yield f"it has local volumes: {', '.join(kept_volumes(typical_candidate(pod, context), context))}"
+    if _STORE_NAME.search(ref.name):
+        yield "its name suggests a data store"
