@@ -173,7 +173,7 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
     steps = list(scope_steps(installation, pod, pods)) if SCOPE in rails else []
     fixes = dict(_FIXES)
     if sum(workload_of(one) == workload_of(pod) for one in pods) == 1:
-        fixes[READY_FLOOR] = "run more replicas"  # a floor of 0 would be the next finding
+        fixes[READY_FLOOR] = "if the program supports it, run more replicas"  # a floor of 0 would be the next finding
     for rail in (name for name in rails if name != SCOPE):
         unknown = f"see the rail `{rail}` in docs/reference/rails.md, and: bayplan explain pod {pod}"
         steps.append(fixes.get(rail, unknown).format(section=context.section))

@@ -31,5 +31,5 @@ def test_a_section_ends_with_the_traits_of_its_rail() -> None:
 
     assert section.splitlines()[-1] == (
         "It does not stop clean-ups or surges under way. A surge may start despite it. "
-        "To lift it, run more replicas, or lower `eviction.minReadyReplicas`."
+        "To lift it, run more replicas where the program supports that, or lower `eviction.minReadyReplicas`."
     )
