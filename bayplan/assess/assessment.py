@@ -27,7 +27,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
-from policies.values.cluster import WorkloadRef
+from policies.values.cluster import PDBS, WorkloadRef
 from policies.values.consolidation import Consolidation
 from policies.values.formatting import format_count
 from policies.values.index import ClusterIndex
@@ -85,6 +85,7 @@ class Assessment:
     requests: Mapping[str, NodeRequests] = field(default_factory=dict)
     proposals: Proposals = field(default_factory=Proposals)
     price: float | None = None
+    knows_budgets: bool = True
 
     @property
     def knows_nodes(self) -> bool:
@@ -169,6 +170,7 @@ class _Assessor:
             workloads=table.rows(self._workloads, samples),
             requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
             proposals=proposals,
+            knows_budgets=inputs.snapshot is None or PDBS not in inputs.snapshot.lacks,
             price=sum(settings.price_of(one.labels) for one in cluster.nodes.values()) if settings.prices else None,
         )
 

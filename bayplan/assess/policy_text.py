@@ -7,10 +7,9 @@ from bayplan.assess.advice import gains_from_drains, setup_lines
 from bayplan.assess.assessment import Assessment
 from bayplan.assess.layout import Layout
 from bayplan.assess.proposals import WITHOUT_PROBE, Proposal, Proposals
-from bayplan.assess.wording import name_some
 from policies.model.scratch import MountMatch
 from policies.model.signals import Prometheus
-from policies.values.formatting import format_count
+from policies.values.formatting import format_count, name_some
 
 
 def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> str:

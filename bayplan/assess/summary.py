@@ -112,6 +112,7 @@ def _upgrades(assessment: Assessment) -> Statement:
     today = Counter(one.drain for one in assessment.workloads)
     harmed = [one for one in assessment.workloads if one.drain in _HARMS]
     upgrade = "Among the workloads seen, a node upgrade" if assessment.partial else "The next node upgrade"
+    upgrade += " (if no disruption budget applies)" * (not assessment.knows_budgets)
     if not harmed:
         if today[Outcome.UNKNOWN] or assessment.partial or not assessment.workloads:
             count = format_count(today[Outcome.UNKNOWN], "workload")
@@ -132,5 +133,6 @@ def _upgrades(assessment: Assessment) -> Statement:
         upgrade = f"Without Bayplan, {upgrade[0].lower()}{upgrade[1:]}"
     most = "up to " * bool(assessment.partial or not assessment.has_nodes)  # room was not checked
     gist = f"{most}{format_count(saved, 'workload')} protected".capitalize()
+    condition = ", after an upgrade of Karpenter" * bool(assessment.layout.autoscalers.against_drains)
     some = f" for {most}{saved} of them" if most or saved < len(harmed) else ""
-    return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}.")
+    return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}{condition}.")

@@ -18,13 +18,20 @@ from bayplan.assess.releases import Release
 from bayplan.assess.workloads import WorkloadRow
 from bayplan.consolidation import describe_gain, headline, pins_by_rail
 from policies.drains.preview import Outcome
+from policies.eviction.rails.cluster import READABLE
 from policies.values.consolidation import Consolidation, PinGain
-from policies.values.formatting import format_count, format_duration, format_number, format_quantity, format_share
+from policies.values.formatting import (
+    format_count,
+    format_duration,
+    format_number,
+    format_quantity,
+    format_share,
+    name_some,
+)
 from policies.values.pods import Phase
 from policies.values.resources import CPU
 from policies.values.surges import SURGE
 
-_NAMED: Final = 3
 _STATES: Final = {
     Phase.PENDING.value: ("is Pending", "are Pending"),
     Phase.FAILED.value: ("has failed", "have failed"),
@@ -93,14 +100,9 @@ def sections(assessment: Assessment) -> list[Section]:
         *([_releases(mobility.releases)] if mobility.releases else []),
         *_reviews(assessment.workloads),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
-        *([_drains(drains, partial=bool(assessment.partial))] if drains and assessment.pods else []),
+        *([_drains(drains, assessment)] if drains and assessment.pods else []),
         *([Section("Not known", [Detail("", one) for one in assessment.unknown])] if assessment.unknown else []),
     ]
-
-
-def name_some(names: Sequence[str]) -> str:
-    """List the first few names, and count the others."""
-    return ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
 
 
 def moment(seconds: float) -> str:
@@ -193,7 +195,7 @@ def _fewer_nodes(answer: Consolidation, assessment: Assessment) -> Section:
     details += [Detail("", describe_gain(one, answer, priced=priced), _changes(one)) for one in reversed(answer.gains)]
     for rail, pins in pins_by_rail(answer).items():
         node, pin, _ = pins[0]
-        passing = "" if any(one.lasting for _, one, _ in pins) else " for now"
+        passing = "" if rail == READABLE or any(one.lasting for _, one, _ in pins) else " for now"
         details.append(
             Detail(
                 f"{format_count(len(pins), 'node')} pinned{passing} by the rail {rail}",
@@ -219,7 +221,7 @@ def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
         yield Detail(f"{format_count(count, 'node')} kept ({reason})", f", such as {name}: {stays[name].message}")
 
 
-def _drains(outlook: DrainOutlook, *, partial: bool) -> Section:
+def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
     off, on = _harm(outlook.without_drains), _harm(outlook.with_drains)
     if not outlook.saved:
         title = off
@@ -237,7 +239,11 @@ def _drains(outlook: DrainOutlook, *, partial: bool) -> Section:
         example = next(one.pod for one in outlook.pods if one.with_drains.outcome is Outcome.SURGES)
         step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
-    return Section(f"Draining each node{', for the pods seen' * partial}: {title}", details)
+    assumed = [
+        *["there is no PDB"] * (not assessment.knows_budgets),
+        *["each pod finds room"] * bool(assessment.partial or not assessment.has_nodes),
+    ]
+    return Section(f"Draining each node: {title}" + (f" (if {' and '.join(assumed)})" if assumed else ""), details)
 
 
 def _harm(pods: Mapping[str, int]) -> str:

@@ -5,6 +5,7 @@ The results are for people. Nothing parses them, and they must not be stored or 
 
 import math
 import re
+from collections.abc import Sequence
 
 from policies.values.resources import CPU, MEMORY
 
@@ -80,6 +81,12 @@ def format_quantity(resource: str, amount: int) -> str:
 def format_count(count: int, noun: str) -> str:
     """Format a count with a noun whose plural ends in "s": `1 pod`, `3 pods`."""
     return f"{count} {noun}{'' if count == 1 else 's'}"
+
+
+def name_some(names: Sequence[str], *, most: int = 3) -> str:
+    """Join the first names for a sentence, and count the others: `a and b`, `a, b, c and 4 more`."""
+    shown = [*names[:most], f"{len(names) - most:,} more"] if len(names) > most else names
+    return " and ".join(filter(None, (", ".join(shown[:-1]), *shown[-1:])))
 
 
 def _format_amount(value: float) -> str:

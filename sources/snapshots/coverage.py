@@ -6,11 +6,12 @@ looks for one sign of missing pods. Kinds are listed one after another, so a few
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
 from policies.values.cluster import Cluster
+from policies.values.formatting import name_some
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
 from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, field_at, text_at
 
@@ -25,7 +26,7 @@ _NO_MORE_PODS: Final = re.compile(r"\bpods is forbidden|\(get pods\)|^Unable to 
 _POD_METRICS: Final = "PodMetrics.metrics.k8s.io"
 _CHURN: Final = 0.02  # the share of pods that may come or go while the lists are saved
 _METRICS_CHURN: Final = 0.2  # metrics outlive their pods, and are saved by another command
-_MOST_NAMED: Final = 5
+_MOST_NAMED: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,18 +57,11 @@ def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
     saved = _Saved(objects, cluster, frozenset(pod.namespace for pod in cluster.pods.values()), listed)
     for sign in _SIGNS:
         if why := sign(saved):
-            seen = f"the namespace{'s' if len(saved.with_pods) > 1 else ''} {name_some(saved.with_pods)}"
+            names = name_some(sorted(saved.with_pods), most=_MOST_NAMED)
+            seen = f"the namespace{'s' if len(saved.with_pods) > 1 else ''} {names}"
             command = _WITH_PROOF if len(saved.with_pods) == 1 else KUBECTL_GET
             return f"The files hold pods of {seen} only, and {why}. Save the whole cluster with `{command}`."
     return None
-
-
-def name_some(names: Collection[str]) -> str:
-    """Join names for a sentence, counting those that are too many."""
-    *first, last = sorted(names)
-    if len(names) > _MOST_NAMED:
-        first, last = first[: _MOST_NAMED - 1], f"{len(names) - _MOST_NAMED + 1:,} more"
-    return f"{', '.join(first)} and {last}" if first else last
 
 
 def _broken_off(saved: _Saved) -> str | None:
@@ -150,7 +144,7 @@ def _volumes_without_claims(saved: _Saved) -> str | None:
         return None
     bound = (raw for raw in saved.objects.get("PersistentVolume", ()) if text_at(raw, "status", "phase") == "Bound")
     unseen = {text_at(raw, "spec", "claimRef", "namespace") for raw in bound} - {"", *saved.with_objects()}
-    return f"nothing of {name_some(unseen)}, where volumes are bound" if unseen else None
+    return f"nothing of {name_some(sorted(unseen))}, where volumes are bound" if unseen else None
 
 
 def _one_namespace(saved: _Saved) -> str | None:

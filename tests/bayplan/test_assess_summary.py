@@ -6,7 +6,7 @@ import pytest
 
 from tests.bayplan import test_assess
 from tests.bayplan.test_assess import HEALTHY, NODES, TROUBLED, pod_metrics
-from tests.raw import raw_node, raw_object, raw_pod, raw_workload
+from tests.raw import raw_node, raw_object, raw_pdb, raw_pod, raw_workload
 
 assess = test_assess.assess
 
@@ -65,13 +65,20 @@ def test_with_some_pods_missing_a_measured_node_is_overloaded_but_nobody_is_blam
 def test_it_says_when_there_is_nothing_to_gain(assess):
     web = raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)
 
-    found = assess([*NODES, *web, *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson")
+    found = assess([*NODES, *web, raw_pdb(), *pod_metrics(web_0=2, web_1=2, web_2=2)], "-ojson")
 
     assert found["summary"] == {
         "overload": "No node is overloaded now, so there is nothing to gain from moves for load.",
         "cost": "There is nothing to save, because no node could be emptied.",
         "upgrades": "The next node upgrade would interrupt no workload, even without Bayplan.",
     }
+
+
+def test_files_without_budgets_do_not_rule_out_a_stuck_drain(assess):
+    text = assess(HEALTHY)
+
+    assert "upgrade (if no disruption budget applies) would interrupt no workload" in text
+    assert "none hanging (if there is no PDB)" in text
 
 
 def test_with_prices_the_saving_is_money(assess):

@@ -159,6 +159,7 @@ def test_an_autoscaler_that_never_drains_keeps_pinned_nodes(found):
         ([status(age=86400)], "no autoscaler"),
         ([merged(autoscaler(), {"spec": {"replicas": 0}})], "no autoscaler"),
         ([running(image="registry.invalid/cluster-autoscaler-operator:1")], "no autoscaler"),
+        ([running(image="registry.invalid/rancher/hardened-cluster-autoscaler:1")], "no autoscaler"),
         ([autoscaler("--scale-down-enabled=false")], "never removes a node"),
         ([autoscaler("--scale-down-enabled", "--scale-down-unneeded-time=0s")], FINE),
         ([autoscaler("--scale-down-unneeded-time", "1h")], "never removes a node in time"),

@@ -13,8 +13,8 @@ from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.api import Forbidden
 from sources.kube.listing import list_raw
 
-# The name of an image or a program. OpenShift's operator only starts the autoscaler.
-_PROGRAM: Final = re.compile(r"cluster-autoscaler(?!-(\w+-)?operator)[^/\s]*(\s|$)")
+# The name of an image or a program. OpenShift's operator only starts the autoscaler, and RKE2's scales CoreDNS.
+_PROGRAM: Final = re.compile(r"(?<!hardened-)cluster-autoscaler(?!-(\w+-)?operator)[^/\s]*(\s|$)")
 _STATUS: Final = "/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status"
 _UPDATED: Final = "cluster-autoscaler.kubernetes.io/last-updated"
 _ABANDONED_AFTER: Final = 3600.0  # arbitrary; it is written every 10 s by default
