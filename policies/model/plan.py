@@ -389,7 +389,7 @@ class Plan(Section):
     nominate: Flag = Field(
         default=False,
         description="Whether planned pods get `status.nominatedNodeName`, so that kube-scheduler tries that node "
-        "first. Needs its own ClusterRole (docs/install.md). Default false: needed only above 100 nodes, if the "
+        "first. Needs the component `plan-nominate`. Default false: needed only above 100 nodes, if the "
         "scheduler samples nodes.",
     )
     keep_room: tuple[KeepRoom, ...] = Field(
