@@ -95,6 +95,10 @@ VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS
 e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run every installation on one version (KUBERNETES=1.32, ONLY=WORD)
 	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' $(INSTALLATIONS)
 
+.PHONY: e2e-jobs
+e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/jobs, alone and in turn (25 min); filter with ONLY=WORD
+	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' tests/e2e/test_jobs.py
+
 .PHONY: e2e-oldest
 e2e-oldest: ## run CI's installation on Kubernetes 1.32: the layout webhook
 	@$(MAKE) --no-print-directory e2e-installations KUBERNETES=1.32 ONLY='test_versions or test_works_as_shipped[Webhook]'

@@ -1,6 +1,6 @@
 """Reads the `console` blocks of a page, and compares their samples with what a command printed.
 
-A sample is the whole output, except where a line says `...`. Generated names, hashes, ages and the widths of columns
+A sample is the whole output, except where it says `...`. Generated names, hashes, ages and the widths of columns
 may differ. A command without a sample may print anything.
 """
 
@@ -11,9 +11,11 @@ _GENERATED = "[bcdfghjklmnpqrstvwxz2456789]"
 _VARYING = {
     "UID": r"\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b",
     "-POD": rf"-{_GENERATED}{{6,10}}-{_GENERATED}{{5}}\b",
+    "PLAN": r"\bplan-\d{8}-\d{6}-\w+",
     "HASH": r"\b[0-9a-f]{12,16}\b",
-    "AGE": r"\b(\d+m)?\d+[sm]\b",
+    "AGE": r"\b(\d+m)?\d+[sm]\b|[\d.]+ (s|min)(?= ago)|((?<=in the past )|(?<=again in ))[\d.]+ (s|min)",
 }
+_CLIENT_LOG = re.compile(r"[IWE]\d{4} [\d:.]+ ")  # Helm sometimes logs that a watch has ended
 
 
 class Sample(NamedTuple):
@@ -24,7 +26,7 @@ class Sample(NamedTuple):
 
     def matches(self, printed):
         """Return whether the page shows this output."""
-        lines = (r"(?:.*\n)*" if line == "..." else re.escape(f"{line}\n") for line in _masked(self.shown or ["..."]))
+        lines = map(_pattern, _masked(self.shown or ["..."]))
         return bool(re.fullmatch("".join(lines), "".join(f"{line}\n" for line in _masked(printed.splitlines()))))
 
 
@@ -34,8 +36,12 @@ def samples_in(text):
     return [Sample(command, shown) for command, *shown in map(str.splitlines, re.split(r"(?m)^\$ ", blocks)[1:])]
 
 
+def _pattern(line):
+    return r"(?:.*\n)*" if line == "..." else ".*".join(map(re.escape, line.split("..."))) + "\n"
+
+
 def _masked(lines):
     text = "\n".join(lines)
     for name, pattern in _VARYING.items():
         text = re.sub(pattern, name, text)
-    return [" ".join(line.split()) for line in text.splitlines() if line.strip()]
+    return [" ".join(line.split()) for line in text.splitlines() if line.strip() and not _CLIENT_LOG.match(line)]

@@ -41,7 +41,7 @@ MARKERS = (
     "savings: consolidates 50 nodes beside Karpenter, and runs only if asked for (make e2e-savings)",
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
     "landings: moves 100 pods among up to 500 nodes, and runs only if asked for (make e2e-landings)",
-    "long_installation: takes minutes, and runs only if asked for (make e2e-installations)",
+    "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
 )
 ON_REQUEST = ("autoscaler", "rollouts", "karpenter", "savings", "node_upgrade", "landings", "long_installation")
 # The moment (Unix seconds) after which no test may start; without it all run.

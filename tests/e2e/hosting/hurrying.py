@@ -1,7 +1,9 @@
 """Spares a test the waits of an installation, without changing its policy."""
 
 import time
+from http import HTTPStatus
 
+from controlplane.api import ApiRefusedError
 from launching.cluster_objects import RECORDS
 from sources.kube.holds import holds_path
 from tests.e2e.hosting.backdating import back_date
@@ -22,7 +24,7 @@ class Hurry:
     def age(self):
         """Make misplacements old, and also the Ready replacements that Bayplan has recognised."""
         self._installation.age_sightings()
-        moves = [one for one in self._statuses(RECORDS) if one.get("readyAt") and "surge" in one]
+        moves = [one for one in self._statuses(RECORDS) if one.get("readyAt")]
         names = {one.get("replacement", {}).get("name") for one in (*moves, *self._statuses(holds_path(NAMESPACE)))}
         for name in filter(None, names - self._aged):
             if (pod := self._api.find(f"/api/v1/namespaces/{SHOP}/pods/{name}")) and is_ready(pod):
@@ -38,4 +40,9 @@ class Hurry:
             self._installation.cluster.plane.kubectl("-n", NAMESPACE, "create", "job", *job)
 
     def _statuses(self, path):
-        return [one.get("status", {}) for one in (self._api.find(path) or {}).get("items", ())]
+        try:
+            return [one.get("status", {}) for one in self._api.items(path)]
+        except ApiRefusedError as error:
+            if error.status not in {HTTPStatus.NOT_FOUND, HTTPStatus.TOO_MANY_REQUESTS}:  # no CRD, or a new one
+                raise
+            return []

@@ -42,15 +42,15 @@ TROUBLES = {
         Workload("search", (2, 2, 2, 2), use=1.2),
         Workload("api", (1, 3), use=5.4),
     ),
-    guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 2), requests=4)),
+    guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 1, 2, 2), requests=2)),
     guide.MAKE_ROOM: (
         Workload("web", (2, 4), requests=2.5),
         Workload("orders", (1, 1, 2, 2, 3, 3, 3), requests=2.5),
         Workload("trainer", (), requests=6),
     ),
     guide.FEWER_NODES: (
-        Workload("mailer", (1,), requests=2.5),
-        Workload("reports", (2, 2, 3, 3, 3, 4, 4, 4), requests=2),
+        Workload("mailer", (1,), requests=1),
+        Workload("reports", (2,) * 3 + (3, 4) * 5, requests=1.5),
     ),
 }
 

@@ -1,0 +1,160 @@
+"""Follows each page of docs/jobs/ as shipped, to the end of its undo, and compares its samples with the real output."""
+
+import re
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from controlplane.waiting import wait_until
+from tests.e2e.hosting.cluster import SHOP
+from tests.e2e.hosting.hurrying import Hurry
+from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.troubles import TROUBLES, bring_about, jobs_cluster
+from tests.e2e.versions import ENROLMENT
+from tests.manifests import NAMESPACE
+from tests.nodes import guide
+from tests.samples import samples_in
+
+pytestmark = [pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
+
+READS_ONLY = re.compile(r"bayplan (status|doctor|explain|plan)|kubectl .*\bget ")
+# Where these workloads run after each job. All others must stay where they were.
+CURES = {
+    guide.MEND: {"cart": (3, 3, 4)},
+    guide.RELIEVE: {"encoder": (4,)},
+    guide.DRAIN: {"checkout": (4,)},
+    guide.MAKE_ROOM: {"web": (1, 2), "trainer": (4,)},
+    guide.FEWER_NODES: {"mailer": (2,)},
+}
+
+
+@pytest.fixture
+def reader(binaries, tmp_path):
+    with jobs_cluster(binaries) as cluster:
+        yield Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)))
+
+
+def test_placement_overload_and_a_drain_in_turn(reader):
+    reader.do(guide.MEND)
+    reader.do(guide.RELIEVE)
+    reader.do(guide.DRAIN, skip="1.")
+
+
+def test_room_and_removal_in_turn(reader):
+    reader.do(guide.MAKE_ROOM)
+    reader.remove()
+
+
+def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
+    bring_about(reader.cluster, guide.DRAIN)
+    reader.checkout.run(*(guide.command(guide.MEND, words) for words in ("helm install", "mode=enforce")))
+    reader.upgrade()
+
+
+@pytest.mark.long_installation
+def test_jobs_add_up_if_none_is_undone(reader):
+    reader.do(guide.DRAIN, skip="Undo")
+    reader.do(guide.RELIEVE, skip="Undo")
+    reader.do(guide.MAKE_ROOM, skip="Undo")
+    reader.do(guide.FEWER_NODES, skip=("1.", "Undo"))
+    reader.do(guide.MEND, skip=("1.", "2.", "Undo"))  # it already enforces
+    assert reader.cluster.kubelets.running("webhook")
+    reader.upgrade()
+    reader.remove()
+
+
+@pytest.mark.long_installation
+def test_fewer_nodes_need_no_other_job(reader):
+    reader.do(guide.FEWER_NODES)
+    reader.remove()
+
+
+class Reader:
+    """Somebody who types what the pages say."""
+
+    def __init__(self, installation):
+        self.cluster, self.checkout = installation.cluster, installation.checkout
+        self._installation, self._hurry = installation, Hurry(installation)
+
+    def do(self, job, skip=()):
+        """Bring about a job's trouble, and follow its page but for the sections to skip."""
+        bring_about(self.cluster, job)
+        for heading in self._follow(job, skip):
+            if heading == "Undo":
+                self._check_undone()
+            elif heading.startswith("4."):
+                self._check_cured(job)
+
+    def upgrade(self):
+        """Upgrade to another tag and roll back. The policy must stay as it is."""
+        policy, tags = self._policy(), self._tags()
+        for heading in self._follow(guide.UPGRADE):
+            assert self._policy() == policy
+            assert self._tags() == ({"NEW_TAG"} if heading.startswith(("2.", "3.")) else tags)
+
+    def remove(self):
+        """Remove Bayplan, and install it again. The shop's pods must not notice."""
+        policy, pods = self._policy(), self._get("pods", "-n", SHOP)
+        for heading in self._follow(guide.REMOVE):
+            if heading.startswith("4."):
+                kinds = self.cluster.plane.kubectl("api-resources", "--verbs=deletecollection", "-o", "name").split()
+                kept = ",".join(kind for kind in kinds if not kind.startswith("events"))
+                assert [name for name in self._get(kept, "-A") if "bayplan" in name] == []
+        assert self._policy().replace("enforce", "observe") == policy.replace("enforce", "observe")
+        assert self._get("pods", "-n", SHOP) == pods
+
+    def _follow(self, job, skip=()):
+        """Run the commands of each section, and then yield its heading."""
+        for section in guide.section(job).split("\n## ")[1:]:
+            if not section.startswith(skip):
+                for sample in samples_in(section):
+                    (self._look if READS_ONLY.match(sample.command) else self._change)(sample)
+                if "Wait two minutes" in section:
+                    self._installation.wait_for_policy()
+                yield section.partition("\n")[0]
+
+    def _look(self, sample):
+        """Repeat a command until it shows the sample. It must succeed, unless the sample is an error."""
+
+        def is_shown():
+            code, printed = self.checkout.attempt(sample.command)
+            if sample.matches(printed) and bool(code) == printed.startswith("Error:"):
+                return True
+            self._hurry.age()
+            self._hurry.run_cron_job()
+            return False
+
+        wait_until(is_shown, sample.command, timeout=180, interval=3, seen=self._installation.log_tails)
+
+    def _change(self, sample):
+        with ThreadPoolExecutor(1) as pool:
+            running = pool.submit(self.checkout.run, sample.command)
+            if sample.command.startswith("kubectl drain"):
+                self._installation.wait(lambda: self._hurry.age() or running.done(), "the drain")
+        assert sample.matches(running.result()), sample
+
+    def _check_cured(self, job):
+        wanted = {one.app: [f"node-{at}" for at in CURES[job].get(one.app, one.workers)] for one in TROUBLES[job]}
+
+        def places():
+            self._hurry.age()
+            return {one.app: self.cluster.nodes_of(one.namespace, one.app) for one in TROUBLES[job]}
+
+        wait_until(lambda: places() == wanted, str(wanted), interval=0.5, seen=places)
+
+    def _check_undone(self):
+        account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
+        for right in (f"create pods --subresource=eviction -n {SHOP}", "patch nodes -A"):
+            assert self.checkout.attempt(f"kubectl auth can-i {right} {account}") == (1, "no\n")
+        assert self._get("validatingwebhookconfigurations") == []
+        assert "bayplan" not in self.cluster.plane.kubectl("get", "nodes", "-o", "jsonpath={..taints}")
+
+    def _get(self, *what):
+        return self.cluster.plane.kubectl("get", *what, "-o", "name").split()
+
+    def _policy(self):
+        return self.cluster.api.get(f"/api/v1/namespaces/{NAMESPACE}/configmaps/bayplan-policy")["data"]["policy.yaml"]
+
+    def _tags(self):
+        images = self.cluster.plane.kubectl("-n", NAMESPACE, "get", "cronjobs,deployments", "-o", "jsonpath={..image}")
+        return {*re.findall(r"/bayplan-\w+:(\S+)", images)}

@@ -1,0 +1,24 @@
+import pytest
+
+from tests.samples import Sample, samples_in
+
+SHOWN = ["State: acting ...", "...", "  12s ago  shop/cart-7d9c5b6f4-x2x9k  node-1 -> node-4  cpu 98%"]
+PRINTED = "State: acting (enforce)\nRuns as: a CronJob\n\n  1m3s ago   shop/cart-5f8b7c9d64-bq7zt  node-1 -> node-4  cpu 98%\n"
+
+
+def test_commands_are_read_with_their_samples():
+    page = "$ prose\n```console\n$ a \\\n    b\n$ c\none\ntwo\n```\n```yaml\nd: e\n```\n```console\n$ f\n```\n"
+
+    assert samples_in(page) == [("a b", []), ("c", ["one", "two"]), ("f", [])]
+
+
+def test_generated_names_ages_and_omitted_lines_may_differ():
+    assert Sample("status", SHOWN).matches(PRINTED)
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("acting", "blind"), ("cart", "chat"), ("node-4", "node-3"), ("98", "97"), ("%", "%\nmore"), ("St", "more\nSt")],
+)
+def test_nothing_else_may_differ(old, new):
+    assert not Sample("status", SHOWN).matches(PRINTED.replace(old, new))
