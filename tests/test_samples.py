@@ -1,9 +1,11 @@
+"""A page's sample matches real output only where nothing but generated text differs."""
+
 import pytest
 
 from tests.samples import Sample, samples_in
 
 SHOWN = ["State: acting ...", "...", "  12s ago  shop/cart-7d9c5b6f4-x2x9k  node-1 -> node-4  cpu 98%"]
-PRINTED = "State: acting (enforce)\nRuns as: a CronJob\n\n  1m3s ago   shop/cart-5f8b7c9d64-bq7zt  node-1 -> node-4  cpu 98%\n"
+PRINTED = "State: acting (enforce)\nRuns as\n\n  1m3s ago   shop/cart-5f8b7c9d64-bq7zt  node-1 -> node-4  cpu 98%\n"
 
 
 def test_commands_are_read_with_their_samples():
