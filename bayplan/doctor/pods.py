@@ -145,8 +145,8 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     if policy.plan.active:
         found.append(_none_evictable(installation, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
-        # Allowing only plans, or only single evictions, may be intended.
-        intended = not all(found) and finding.severity is Severity.ERROR
+        # Allowing only plans, only single evictions, or only drains may be intended.
+        intended = (policy.drains.enabled or not all(found)) and finding.severity is Severity.ERROR
         yield warning(finding.seen, finding.fix) if intended else finding
 
 

@@ -156,6 +156,14 @@ def test_policy_that_only_serves_drains_need_not_evict(enabled):
     assert ("could ever be evicted" in installation.report("eviction")) != enabled
 
 
+@pytest.mark.parametrize(("enabled", "severity"), [(False, "error"), (True, "warning")])
+def test_rules_that_can_move_no_pod_are_no_error_beside_drains(enabled, severity):
+    policy = {"signals": {"source": "none"}, "rules": {"nodeTaints": {}}, "eviction": {"minReadyReplicas": 9}}
+    installation = FakeInstallation("overlays/descheduler", drains={"enabled": enabled}, **policy)
+
+    assert f"{severity} [eviction] 0 of" in installation.report("eviction")
+
+
 def test_undo_that_does_not_end_is_reported():
     installation = Draining()
     hold = EvictionHold(
