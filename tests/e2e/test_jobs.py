@@ -45,6 +45,10 @@ def test_room_and_removal_in_turn(reader):
     reader.remove()
 
 
+def test_fewer_nodes_need_no_other_job(reader):
+    reader.do(guide.FEWER_NODES)
+
+
 def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     bring_about(reader.cluster, guide.DRAIN)
     reader.checkout.run(*(guide.command(guide.MEND, words) for words in ("helm install", "mode=enforce")))
@@ -56,16 +60,10 @@ def test_jobs_add_up_if_none_is_undone(reader):
     reader.do(guide.DRAIN, skip="Undo")
     reader.do(guide.RELIEVE, skip="Undo")
     reader.do(guide.MAKE_ROOM, skip="Undo")
-    reader.do(guide.FEWER_NODES, skip=("1.", "Undo"))
     reader.do(guide.MEND, skip=("1.", "2.", "Undo"))  # it already enforces
+    reader.do(guide.FEWER_NODES, skip=("1.", "Undo"))
     assert reader.cluster.kubelets.running("webhook")
     reader.upgrade()
-    reader.remove()
-
-
-@pytest.mark.long_installation
-def test_fewer_nodes_need_no_other_job(reader):
-    reader.do(guide.FEWER_NODES)
     reader.remove()
 
 
@@ -134,7 +132,7 @@ class Reader:
         assert sample.matches(running.result()), sample
 
     def _check_cured(self, job):
-        wanted = {one.app: [f"node-{at}" for at in CURES[job].get(one.app, one.workers)] for one in TROUBLES[job]}
+        wanted = {one.app: sorted(f"node-{at}" for at in CURES[job].get(one.app, one.workers)) for one in TROUBLES[job]}
 
         def places():
             self._hurry.age()
