@@ -98,7 +98,8 @@ class Reader:
                 kinds = self.cluster.plane.kubectl("api-resources", "--verbs=deletecollection", "-o", "name").split()
                 kept = ",".join(kind for kind in kinds if not kind.startswith("events"))
                 assert [name for name in self._get(kept, "-A") if "bayplan" in name] == []
-        assert self._policy().replace("enforce", "observe") == policy.replace("enforce", "observe")
+        differing = re.compile(r"enforce|observe|  estimatePressure: true\n")  # as the page says
+        assert differing.sub("", self._policy()) == differing.sub("", policy)
         assert self._get("pods", "-n", SHOP) == pods
 
     def _follow(self, job, skip=()):
