@@ -136,12 +136,13 @@ def _list(api: KubeApi, trace: _Trace) -> dict[str, _Raw] | None:
 def _exists(api: KubeApi, trace: _Trace, namespace: str) -> bool | None:
     """Return whether the object exists, or None if the user may not get it."""
     try:
-        api.request("GET", trace.path(namespace), timeout=_SECONDS)
+        body = api.request("GET", trace.path(namespace), timeout=_SECONDS).body
     except Forbidden:
         return None
     except NotFound:
         return False
-    return True
+    metadata = body.get("metadata")  # a proxy may answer 200 with something else
+    return isinstance(metadata, dict) and metadata.get("name") == trace.name
 
 
 def _has_run(api: KubeApi, namespace: str) -> bool:

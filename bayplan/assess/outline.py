@@ -52,4 +52,6 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
 
 def steps_title(assessment: Assessment) -> str:
     """Return the words above the next commands."""
-    return "To see what Bayplan is doing" if assessment.judged_by.installed else NEXT_STEPS
+    if assessment.judged_by.installed or assessment.judged_by.installations:
+        return "To see what Bayplan is doing"
+    return "Bayplan cannot be installed here yet" if assessment.layout.obstacle else NEXT_STEPS

@@ -351,6 +351,7 @@ def test_servers_are_found_by_their_services_the_clusters_own_first(tmp_path):
 @pytest.mark.parametrize("kind", ["metrics-server", "requests"])
 def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(kind, tmp_path):
     lists = {"/api/v1/nodes": NODES, "/api/v1/pods": [], "/api/v1/services": SERVICES[-3:]}
+    lists["/apis/apps/v1/namespaces/bayplan-system/deployments/bayplan-descheduler"] = []  # a 200, but no Deployment
     if kind == "metrics-server":
         usage = {"metadata": {"name": "n2"}, "timestamp": timestamp(NOW), "usage": {"cpu": "3900m", "memory": "1Gi"}}
         lists |= {"/apis/metrics.k8s.io/v1beta1/nodes": [usage], "/apis/metrics.k8s.io/v1beta1/pods": []}
@@ -363,4 +364,5 @@ def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(ki
     assert found["source"]["kind"] == kind
     assert [one["node"] for one in found["overloaded"]] == (["n2"] if kind == "metrics-server" else [])
     assert "http://prom-server.m.svc:80 was passed over: the Service is gone" in found["unknown"]
+    assert found["next"][1].startswith("helm upgrade --install")
     assert {one.method for one in server.asked} == {"GET"}
