@@ -20,7 +20,7 @@ _MOST_VALUES: Final = 20_000_000  # keys included; bounds the memory for YAML th
 _TOO_MANY: Final = f"the YAML exceeds the limit of {_MOST_VALUES:,} keys and values; save it as JSON"
 _CHUNK: Final = 2**20
 _GZIP: Final = b"\x1f\x8b"
-_ARCHIVES: Final = {b"\x28\xb5\x2f\xfd": "zstd", b"PK\x03\x04": "zip", b"\xfd7zXZ": "xz", b"BZh91AY": "bzip2"}
+_ARCHIVES: Final = {b"\x28\xb5\x2f\xfd": "a zstd", b"PK\x03\x04": "a zip", b"\xfd7zXZ": "an xz", b"BZh91AY": "a bzip2"}
 _PARSER: Final = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # LibYAML is ten times faster, but optional
 _UNFINISHED: Final = ("while scanning a simple key", "while scanning a quoted scalar")
 
@@ -42,7 +42,7 @@ def read_input(path: Path, *, limit: int = LARGEST_DATA) -> bytes:
             beginning = file.peek()
             for mark, name in _ARCHIVES.items():
                 if beginning.startswith(mark):
-                    raise InputError(f"expected text or a gzip file, got a {name} file; unpack it first")
+                    raise InputError(f"expected text or a gzip file, got {name} file; unpack it first")
             return as_utf8(_read_up_to(gzip.GzipFile(fileobj=file) if beginning.startswith(_GZIP) else file, limit))
     except (gzip.BadGzipFile, EOFError, zlib.error) as error:
         raise InputError(f"the gzip file is damaged or incomplete: {error}") from error

@@ -92,6 +92,12 @@ class Assessment:
         """Whether any node's share of use is known."""
         return bool(np.isfinite(self.use.shares[CPU]).any())
 
+    @property
+    def unmeasured(self) -> int:
+        """For how many nodes the use of CPU or of memory is not known."""
+        nothing = np.full((1, len(self.use.nodes)), np.nan)
+        return int(np.any([np.isnan(self.use.shares.get(one, nothing)).all(axis=0) for one in RESOURCES], axis=0).sum())
+
 
 def assess_cluster(
     inputs: AssessInputs,

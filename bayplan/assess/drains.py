@@ -40,18 +40,18 @@ class DrainOutlook:
 def preview_drains(
     cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool, has_all_pods: bool = True
 ) -> DrainOutlook:
-    """Preview the drain of every node. Without the nodes or some pods, each replacement is taken to fit."""
+    """Preview the drain of every node. A replacement is taken to fit unless the input shows otherwise."""
     context = EvictionContext(cluster=cluster, policy=policy, observing=True, own_namespace=namespace)
-    previewer = DrainPreviewer(
-        context,
-        occupancy=context.new_occupancy() if has_nodes and has_all_pods else None,
-        siblings_unknown=() if has_all_pods else _with_unseen_siblings(context),
-    )
+    unseen = () if has_all_pods else _with_unseen_siblings(context)
+    trusting = DrainPreviewer(context, siblings_unknown=unseen)
+    checking = DrainPreviewer(context, occupancy=context.new_occupancy(), siblings_unknown=unseen)
     held, plain, troubled = Counter[Outcome](), Counter[Outcome](), []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is None or pod.node not in cluster.nodes:
             continue
-        one = previewer.preview(pod)
+        # Unseen pods only take room away, but they may satisfy an affinity or even out a spread.
+        can_check = has_nodes and (has_all_pods or not (pod.constraints.affinity or pod.constraints.spread))
+        one = (checking if can_check else trusting).preview(pod)
         held[one.held.outcome] += 1
         plain[one.plain.outcome] += 1
         if one.plain.outcome not in {Outcome.NO_GAP, Outcome.STAYS}:

@@ -58,9 +58,12 @@ class AssessInputs:
 
 
 def policy_of(chosen: ChosenPolicy, inputs: AssessInputs) -> Policy:
-    """Give a preset the Prometheus that was found, whose namespace is then protected."""
+    """Give a preset the Prometheus that was found, whose namespace is then protected, or else the kubelets."""
     if chosen.origin is Origin.PRESET and inputs.prometheus_url is not None:
         return with_prometheus(chosen.policy, url=inputs.prometheus_url)
+    if chosen.origin is Origin.PRESET and chosen.policy.signals.source == "prometheus":  # its address is an example
+        signals = chosen.policy.signals.model_copy(update={"source": "kubelet"})
+        return chosen.policy.model_copy(update={"signals": signals})
     return chosen.policy
 
 

@@ -81,8 +81,10 @@ class PodVerdicts:
     @cached_property
     def first_refusals(self) -> dict[str, Refusal | None]:
         """The first refusal of each Ready pod, by UID."""
-        pods = live_pods(self.context.cluster.pods.values())
-        ready = (pod for pod in pods if pod.node is not None and pod.ready and not pod.terminating)
+        cluster = self.context.cluster
+        nowhere = {None, *(name for name, node in cluster.nodes.items() if not node.ready)}
+        pods = live_pods(cluster.pods.values())
+        ready = (pod for pod in pods if pod.node not in nowhere and pod.ready and not pod.terminating)
         return {pod.uid: next(self.refusals(pod), None) for pod in ready}
 
     @cached_property
@@ -133,10 +135,10 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _describe_few_replicas(refusal.no_surge, pod, context)
     if rail == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
         return "a data store's local volumes" if pod.data_store else "host paths", None
-    if rail == SCOPE and not context.hypothetical:
+    if rail == SCOPE:
         scope = context.policy.scope
         if PodScope.under(context.policy, context.own_namespace, context.cluster).only_scheduler_differs(pod):
-            if context.policy.steers_by_webhook:
+            if context.policy.steers_by_webhook or opts_out(pod, context.cluster):
                 return _describe_unsteered(pod, context.cluster)
             how = "enrol their namespace" if scope.enrolment else f"set schedulerName: {scope.scheduler_names[0]}"
             return "another scheduler", how

@@ -12,7 +12,7 @@ from policies.model.workload_names import measured_name_of_pod
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.signals import Floats
-from policies.values.workload_kinds import JOB
+from policies.values.workload_kinds import CRON_JOB, JOB
 from simulator.estimate.outcome import HOT
 from sources.signals.past_use import NodeUse, UseSource, in_base_units
 
@@ -70,7 +70,7 @@ class Workloads:
             return WorkloadRef("Pod", pod.namespace, pod.name.removesuffix(f"-{pod.node}" if pod.static else ""))
         ref = self._workload_of.get(pod.uid) or WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name)
         name = re.sub(f"{_SCHEDULED_AT}$", "", ref.name) if ref.kind == JOB.name else ref.name
-        return ref if name == ref.name else WorkloadRef("CronJob", ref.namespace, name)
+        return ref if name == ref.name else WorkloadRef(CRON_JOB.name, ref.namespace, name)
 
     def example_of(self, pod: str) -> Pod | None:
         """Return the pod itself, or else another pod of its workload."""

@@ -15,10 +15,13 @@ from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import typical_candidate
 from policies.plans.consolidation.last_pods import release_volumes
+from policies.plans.consolidation.remedies import condition_to_move
 from policies.values.evictions import ObstacleKind, Refusal
-from policies.values.pods import MOVE_FOR_LOAD, Pod
+from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
-_DATA_WORDS: Final = re.compile(r"(?<![a-z])(\w*data|db|database|storage|uploads?|backups?|wal)(?![a-z])|^/var/lib/")
+_DATA_WORDS: Final = re.compile(
+    r"(?<![a-z])(\w*data|db|database|storage|uploads?|backups?|wal)(?![a-z])|^/var/(lib/|www|\w+_home)"
+)
 
 
 def find_remedies(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext) -> list[str | None]:
@@ -34,7 +37,7 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
         case storage.STATEFUL_SET | state.DATA_STORE:
             declined = MOVE_FOR_LOAD in {*pod.annotations, *workload.annotations}
             words = "kubectl", "-n", ref.namespace, "annotate", ref.kind.lower(), ref.name, f"{MOVE_FOR_LOAD}=true"
-            return None if declined else f"if it may restart, run `{shlex.join(words)}`"
+            return None if declined else f"{condition_to_move(pod)}, run `{shlex.join(words)}`"
         case storage.LOCAL_STORAGE:
             return None if seems_to_keep_data(pod, context) else release_volumes(pod, ref)
         case pod_rails.VETOES:  # somebody has decided that
@@ -72,3 +75,8 @@ def seems_to_keep_data(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's image, or the name or path of a volume that the policy protects, speaks of data."""
     kept = storage.kept_volumes(typical_candidate(pod, context), context)
     return bool(pod.data_store) or any(_DATA_WORDS.search(one) for name in kept for one in (name, *kept[name]))
+
+
+def loses_data(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a pod seems to keep data, and has no volume that its replacement would get."""
+    return not has_lasting_volume(pod) and seems_to_keep_data(pod, context)

@@ -7,9 +7,10 @@ from typing import Final
 import numpy as np
 
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.layout import Layout
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
-from policies.values.consolidation import Consolidation
+from policies.values.consolidation import Consolidation, StayReason
 from policies.values.formatting import format_count, format_duration, format_number, format_share
 from policies.values.resources import CPU
 
@@ -45,10 +46,13 @@ def _overload(assessment: Assessment) -> Statement:
     count, recorded = len({one.node for one in assessment.overloads}), assessment.basis == "prometheus"
     verb = (("is", "are"), ("was", "were"))[recorded][count > 1]
     when = f"in {_in_words(assessment.seconds)} of measurements" if recorded else "now"
+    if not count and assessment.unmeasured:
+        nodes = f"{assessment.unmeasured} of {format_count(len(assessment.use.nodes), 'node')}"
+        return Statement(
+            "None seen", f"No measured node {verb} overloaded {when}, but the use of {nodes} is not known."
+        )
     if not count:
-        blind = any(np.isnan(shares).all(axis=0).any() for shares in assessment.use.shares.values())
-        nodes = "No measured node" if blind else "No node"
-        sentence = f"{nodes} {verb} overloaded {when}, so there is nothing to gain from moves for load."
+        sentence = f"No node {verb} overloaded {when}, so there is nothing to gain from moves for load."
         return Statement(NO_GAIN if recorded else "None right now", sentence)
     found, gain = f"{format_count(count, 'node')} {verb} overloaded {when}", assessment.gain
     for_memory = len({one.node for one in assessment.overloads if one.resource != CPU})
@@ -62,8 +66,13 @@ def _overload(assessment: Assessment) -> Statement:
         return Statement(gist if for_memory else NO_GAIN, f"{found}, but there is nothing to gain for CPU: {why}.")
     removed = format_share(1 - gain.overload_with / gain.overload_without)
     what = f"the CPU overload{' in the worst hours' * recorded}"
-    sentence = f"{found}; Bayplan would remove an estimated {removed} of {what}."
+    sentence = f"{found}; Bayplan would remove an estimated {removed} of {what}{_layout_needed(assessment)}."
     return Statement(f"Up to {removed} less", sentence)
+
+
+def _layout_needed(assessment: Assessment) -> str:
+    is_alone = assessment.layout.name is Layout.ALONE and not assessment.judged_by.installed
+    return ", but not with the descheduler alone" * is_alone
 
 
 def _in_words(seconds: float) -> str:
@@ -80,7 +89,9 @@ def _cost(assessment: Assessment) -> Statement:
         return Statement(NOT_KNOWN, f"Savings are not known while {outage}.") if down else _no_saving(fewer)
     count, empty = len(fewer.nodes), sum(not one.moves for one in fewer.nodes)
     sentence = f"{count} of {format_count(len(assessment.use.nodes), 'node')} could be given up"
-    sentence += f" ({_worth(fewer, assessment)}){', going by requests' * (not fewer.by_load)}"
+    sentence += f" ({_worth(fewer, assessment)}){_layout_needed(assessment)}"
+    sentence += ", going by requests" * (not fewer.by_load)
+    sentence += ", although some nodes are not measured" * bool(fewer.by_load and assessment.unmeasured)
     sentence += f"; {empty} {'is' if empty == 1 else 'are'} empty already" * bool(empty)
     return Statement(f"{format_count(count, 'node')} fewer", f"{sentence}{f'; but {outage}' if down else ''}.")
 
@@ -94,6 +105,9 @@ def _no_saving(fewer: Consolidation) -> Statement:
         return Statement("No saving yet", sentence)
     if any(not any(pin.lasting for pin in some) for some in pins):
         return Statement("No saving yet", "No node could be given up right now, while some pods are new or busy.")
+    if closed := sum(stay.reason is StayReason.UNUSABLE for stay in fewer.stays.values()):
+        cordoned = format_count(closed, "cordoned node")
+        return Statement("No saving found", f"No node in service could be emptied; that leaves out {cordoned}.")
     if not fewer.proven and fewer.nodes_bound:
         return Statement("No saving found", "The search found no node that could be given up, but cannot rule one out.")
     return Statement(NO_GAIN, "There is nothing to save, because no node could be emptied.")
@@ -124,7 +138,7 @@ def _upgrades(assessment: Assessment) -> Statement:
         for one, verb in zip(_HARMS, ("interrupt", "get stuck on"), strict=True)
         if today[one]
     )
-    saved = sum(one.drain_with_bayplan is Outcome.SURGES for one in harmed)
+    saved = sum(one.is_saved for one in harmed)
     if not saved:
         unsure = any(one.drain_with_bayplan is Outcome.UNKNOWN for one in harmed)
         ending = "whether Bayplan would help is not known" if unsure else "Bayplan would not change that"

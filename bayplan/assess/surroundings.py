@@ -7,6 +7,7 @@ from http import HTTPStatus
 from typing import Any, Final
 
 from bayplan.doctor.findings import CannotCheckError
+from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound
 from sources.snapshots.kubectl import ObjectsByKind
 
@@ -15,7 +16,7 @@ UNREADABLE: Final = (ApiError, CannotCheckError, AttributeError, LookupError, Ty
 _PATH: Final = re.compile(r"/v1(?:/namespaces/(?P<namespace>[^/]+))?/(?P<resource>\w+)(?:/(?P<name>[^/]+))?$")
 _KINDS: Final = {
     "configmaps": "ConfigMap",
-    "deployments": "Deployment.apps",
+    DEPLOYMENT.resource: f"{DEPLOYMENT.name}.apps",
     "networkpolicies": "NetworkPolicy.networking.k8s.io",
     "nodepools": "NodePool.karpenter.sh",
     "pods": "Pod",

@@ -119,7 +119,7 @@ def _overloads(assessment: Assessment) -> Section:
     if not assessment.knows_nodes:
         return Section("Whether nodes are overloaded is not known")
     count = len({one.node for one in assessment.overloads})
-    nodes = format_count(count, "node") if count else "No node"
+    nodes = format_count(count, "node") if count else "No measured node" if assessment.unmeasured else "No node"
     is_, was = ("is", "was") if count <= 1 else ("are", "were")
     title = {
         "prometheus": f"{nodes} {was} overloaded (above 90% for 10 minutes or more)",
@@ -241,7 +241,7 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
     assumed = [
         *["there is no PDB"] * (not assessment.knows_budgets),
-        *["each pod finds room"] * bool(assessment.partial or not assessment.has_nodes),
+        *["there is room"] * bool(outlook.saved and (assessment.partial or not assessment.has_nodes)),
     ]
     return Section(f"Draining each node: {title}" + (f" (if {' and '.join(assumed)})" if assumed else ""), details)
 

@@ -10,11 +10,12 @@ from typing import Final, NamedTuple
 from bayplan.assess.drains import DrainedPod, DrainOutlook
 from bayplan.assess.mobility import PodVerdicts, describe_hold
 from bayplan.assess.overload import Workloads
-from bayplan.assess.remedies import find_remedies, seems_to_keep_data
+from bayplan.assess.remedies import find_remedies, loses_data, seems_to_keep_data
 from bayplan.assess.usage import Usage
 from policies.drains.preview import Outcome
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.pod import BARE
 from policies.eviction.rails.state import is_single, written_volumes
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rails.surge import find_obstacle
@@ -29,6 +30,7 @@ from policies.values.resources import CPU, MEMORY, NOTHING
 from policies.values.workload_kinds import traits_of
 
 _STORE_NAME: Final = re.compile(r"(^|-)([a-z]*db|database|cache|queue|broker)$")
+_KEEP_DATA: Final = "If its data matters, put it on a PersistentVolume: any drain loses it"
 _WORST_FIRST: Final = [*Outcome].index
 
 
@@ -66,6 +68,12 @@ class WorkloadRow:
     drain_why: str
     change: str
     review: str
+    loses_data: bool
+
+    @property
+    def is_saved(self) -> bool:
+        """Whether Bayplan would make a harmful drain harmless."""
+        return self.drain_with_bayplan is Outcome.SURGES and not self.loses_data
 
 
 class WorkloadTable:
@@ -93,7 +101,8 @@ class WorkloadTable:
         drained = [self._drained[name] for name in map(str, pods) if name in self._drained]
         unharmed = self._outcome_unless_harmed(pods)
         worst = min(drained, key=lambda one: _WORST_FIRST(one.with_drains.outcome), default=None)
-        movement = self._judge(pods, ready)
+        movement, review = self._judge(pods, ready), next(_signs_of_state(pods[0], ref, self._context), "")
+        loses = bool(review or worst) and loses_data(pods[0], self._context)
         return WorkloadRow(
             ref=ref,
             pods=len(pods),
@@ -105,9 +114,10 @@ class WorkloadTable:
             why=movement.why,
             drain=min((one.without_drains.outcome for one in drained), key=_WORST_FIRST, default=unharmed),
             drain_with_bayplan=worst.with_drains.outcome if worst else unharmed,
-            drain_why=_explain_drain(worst) if worst else "",
-            change=movement.change or self._change_for_drains(worst),
-            review=next(_signs_of_state(pods[0], ref, self._context), ""),
+            drain_why=_explain_drain(worst) + "; a new pod starts without its data" * loses if worst else "",
+            change=movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst)),
+            review=review,
+            loses_data=loses,
         )
 
     def _outcome_unless_harmed(self, pods: Sequence[Pod]) -> Outcome:
@@ -143,6 +153,8 @@ class WorkloadTable:
 
     def _explain(self, refusal: Refusal, pod: Pod) -> str:
         why = refusal.message
+        if refusal.rail == BARE and pod.owner is None:  # an operator may recreate a pod without controlling it
+            return "it has no controller, so it may not be recreated"
         if refusal.rail == READY_FLOOR:
             why, obstacle = describe_hold(refusal, pod, self._context)[0], refusal.no_surge
             why += f": {obstacle.message}" if obstacle and obstacle.kind is not ObstacleKind.NO_PROBE else ""
@@ -172,7 +184,7 @@ class WorkloadTable:
         if worst is None or worst.with_drains.outcome is not Outcome.SURGES or self._drains.why_off is None:
             return ""
         step = "let Bayplan enforce" if self._drains.enabled else "enforce with the chart value `drains.enabled=true`"
-        return f"To drain it safely: {step}"
+        return f"To drain it without a gap: {step}"
 
 
 def _belongs_to_node(pod: Pod) -> bool:

@@ -20,7 +20,7 @@ from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, PDBS, PODS,
 from policies.values.drains import Drainer
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
-from policies.values.pods import Pod
+from policies.values.pods import Pod, is_stateful
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 
 _LONGEST_START: Final = 1800.0  # seconds; arbitrary: a pod that became Ready later has been unready in between
@@ -59,6 +59,9 @@ class PodPreview:
 
 
 _SERVED: Final = Effect(Outcome.NO_GAP, "replicas on other nodes serve")
+_NO_MAJORITY: Final = Effect(
+    Outcome.UNKNOWN, "half or more of a data store's replicas go at once, and maybe its quorum"
+)
 
 
 def kubectl_flags(pod: Pod) -> Iterator[str]:
@@ -87,6 +90,7 @@ class DrainPreviewer:
         self._context = context
         self._occupancy = occupancy
         self._siblings_unknown = siblings_unknown
+        self._down = {name for name, node in context.cluster.nodes.items() if not node.ready}
         self._serving: dict[WorkloadRef, Counter[str | None]] = {}
         self._starts: dict[WorkloadRef | None, float] = {}
 
@@ -114,7 +118,7 @@ class DrainPreviewer:
             return effect
         if why := eligibility.why_not_serving(pod, self._context):
             return Effect(Outcome.NO_GAP, why)
-        return self._predict_gap(pod) if pod.owner else Effect(Outcome.GAP, "it has no controller, so it is lost")
+        return self._predict_gap(pod) if pod.owner else Effect(Outcome.GAP, "it has no controller, so it may be lost")
 
     def _find_hang(self, pod: Pod) -> Effect | None:
         context = self._context
@@ -129,15 +133,21 @@ class DrainPreviewer:
         return None
 
     def _predict_gap(self, pod: Pod) -> Effect:
+        if traits_of(pod.owner).finishes:
+            return Effect(Outcome.GAP, "its run is interrupted")
         if len(self._count_serving(pod)) > 1:
-            return _SERVED
+            return _NO_MAJORITY if self._may_lose_quorum(pod) else _SERVED
         if self._leaves_in_turns(pod):
             return Effect(Outcome.NO_GAP, f"PDB {self._context.view.pdbs_of(pod)[0]} lets the replicas go in turns")
         if pod.uid in self._siblings_unknown:
             return Effect(Outcome.UNKNOWN, "its other replicas were not read")
-        if traits_of(pod.owner).finishes:
-            return Effect(Outcome.GAP, "its run is interrupted")
         return Effect(Outcome.GAP, "no replica serves elsewhere")
+
+    def _may_lose_quorum(self, pod: Pod) -> bool:
+        if not (pod.data_store and is_stateful(pod)):
+            return False
+        here, total = self._count_serving(pod)[pod.node], self._count_serving(pod).total()
+        return here > 1 and 2 * here >= total and not self._leaves_in_turns(pod)
 
     def _predict_surge(self, found: PodPreview) -> PodPreview:
         pod, settings = found.pod, self._context.policy.drains
@@ -164,7 +174,8 @@ class DrainPreviewer:
             return Counter()
         if (found := self._serving.get(ref)) is None:
             pods = self._context.view.pods_of.get(ref, ())
-            found = self._serving[ref] = Counter([one.node for one in pods if one.ready and not one.terminating])
+            serving = (one for one in pods if one.ready and not one.terminating and one.node not in self._down)
+            found = self._serving[ref] = Counter(one.node for one in serving)
         return found
 
     def _estimate_start(self, pod: Pod) -> float:

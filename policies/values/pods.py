@@ -344,6 +344,11 @@ def is_stateful(pod: Pod) -> bool:
     return pod.owner is not None and namesake_of(pod.owner).ordered
 
 
+def has_lasting_volume(pod: Pod) -> bool:
+    """Return whether the pod has a claim, a disk or a network volume."""
+    return bool(pod.claims or pod.disks or pod.writable_shares)
+
+
 def asks_to_go_last(pod: Pod) -> bool:
     """Return whether the pod has the annotation `prefer-no-eviction`."""
     return pod.annotations.get(PREFER_NO_EVICTION, "false") != "false"

@@ -25,6 +25,8 @@ FINEST_STEP: Final = 300.0
 _MOST_CELLS: Final = 1_000_000  # nodes times steps; 200 nodes over 7 days have 400,000
 _STEPS_PER_QUERY: Final = 144  # keeps 200 nodes of 64 cores far below Prometheus' default of 50 million samples
 _FEWEST_STEPS: Final = 4
+_ENOUGH_PODS: Final = 0.8  # arbitrary: a few pods are always too new to have a sample
+_FILLED: Final = 0.9
 _PARALLEL: Final = 4
 _NODE_LABELS: Final = ("node", "instance", "kubernetes_node")
 _NODE: Final = ", ".join(_NODE_LABELS)
@@ -302,13 +304,24 @@ class PresentUse:
         nodes, now = tuple(sorted(self._cluster.nodes)), np.array([self._cluster.now])
         shares = {}
         for resource in RESOURCES:
-            summed: dict[str, float] = defaultdict(float)
-            for one in self.of_pods(resource, now):
-                summed[one.node] += float(one.values[0])
-            used = {**summed, **self._nodes.get(resource, {})}
+            used = {**self._sum_pods(resource), **self._nodes.get(resource, {})}
             row = [used.get(name, math.nan) / capacity(self._cluster.nodes[name], resource) for name in nodes]
             shares[resource] = np.array([row])
         return NodeUse(nodes=nodes, times=now, step=0.0, shares=shares)
+
+    def _sum_pods(self, resource: str) -> dict[str, float]:
+        """Sum up each node's pods. With many of them unmeasured, the sum counts only if it fills the node anyway."""
+        measured, nodes = self._pods.get(resource, {}), self._cluster.nodes
+        by_node: dict[str, list[float]] = defaultdict(list)
+        for pod in live_pods(self._cluster.pods.values()):
+            if pod.node in nodes and (pod.ready or str(pod) in measured):
+                by_node[str(pod.node)].append(measured.get(str(pod), math.nan))
+        sums = ((name, float(np.nansum(used)), np.isfinite(used).mean()) for name, used in by_node.items())
+        return {
+            name: used
+            for name, used, coverage in sums
+            if coverage >= _ENOUGH_PODS or used > _FILLED * capacity(nodes[name], resource)
+        }
 
     def of_pods(self, resource: str, times: Floats, *, node: str | None = None) -> list[PodUse]:
         """Return the pods' present use, repeated for each of `times`."""

@@ -131,7 +131,7 @@ def _lacks(objects: ObjectsByKind, guessed: ObjectsByKind) -> Iterator[tuple[str
     """Yield each kind that is missing and matters, with what follows from that."""
     if "Node" in guessed:
         yield cluster.NODES, f"{_ABSENT}, so no pod has a known destination"
-    elif absent := {pod["spec"].get("nodeName") for pod in objects.get("Pod", ())} - _node_names(objects) - {None, ""}:
+    elif absent := {text_at(pod, "spec", "nodeName") for pod in objects.get("Pod", ())} - _node_names(objects) - {""}:
         yield cluster.NODES, f"some pods run on nodes that are {_ABSENT}, such as {min(absent)}"
     if controllers := [_KINDS[kind].name for kind in CONTROLLERS.values() if kind in guessed]:
         absence = _IN_PART if any(objects.get(kind) for kind in CONTROLLERS.values() if kind in guessed) else _ABSENT
@@ -244,8 +244,7 @@ def _scaled(namespace: str, name: str, uid: str, replicas: int, updated: int) ->
 def _controller(kind: str, namespace: str, name: str, uid: str, pods: list[Raw]) -> Raw:
     ended = {"Succeeded", "Failed"}
     live = sum(
-        not pod["metadata"].get("deletionTimestamp") and (pod.get("status") or {}).get("phase") not in ended
-        for pod in pods
+        not pod["metadata"].get("deletionTimestamp") and text_at(pod, "status", "phase") not in ended for pod in pods
     )
     made = _scaled(namespace, name, uid, live, live)
     if kind == REPLICA_SET.name:

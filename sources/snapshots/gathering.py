@@ -54,7 +54,7 @@ class Gathered:
 
     def describe_passed_over(self) -> str:
         """Count the files that were passed over, and name the first."""
-        names = sorted(self.passed_over)
+        names = sorted("/".join(one.split("/")[-2:]) for one in self.passed_over)  # a must-gather's paths are long
         listed = f"{', such as' if names[_MOST_NAMED:] else ':'} {', '.join(names[:_MOST_NAMED])}"
         return f"{format_count(len(names), 'file')} without objects of the cluster{listed}"
 

@@ -91,7 +91,7 @@ def test_each_planted_trouble_is_named(assess):
 
 
 def test_a_healthy_cluster_has_nothing_to_gain(assess):
-    text = assess([*HEALTHY, raw_pdb(), *pod_metrics(web_0=0.5, web_1=0.5, web_2=0.5)])
+    text = assess([*HEALTHY, raw_pdb(), *pod_metrics(web_0=0.5, web_1=0.5, web_2=0.5, batch_0=0, batch_1=0, batch_2=0)])
 
     assert "No node is overloaded now, so there is nothing to gain" in text
     assert "No pod is misplaced, stuck or waiting for room" in text
@@ -100,7 +100,7 @@ def test_a_healthy_cluster_has_nothing_to_gain(assess):
 
 
 def test_saved_metrics_show_the_hot_node_its_cause_and_an_estimate(assess):
-    text = assess([*HEALTHY, *pod_metrics(web_0=0.2, web_1=0.2, web_2=0.2, batch_0=1.9, batch_1=1.9)])
+    text = assess([*HEALTHY, *pod_metrics(web_0=0.2, web_1=0.2, web_2=0.2, batch_0=1.9, batch_1=1.9, batch_2=0)])
 
     assert "n1: CPU at 100%\n    default/batch uses 3.8 cores (requests 0.2 cores); default/web" in text
     assert "Estimate for 1 h of the present use: 1 move would cut CPU overload from 1 to 0 node-hours" in text

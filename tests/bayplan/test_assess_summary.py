@@ -6,7 +6,7 @@ import pytest
 
 from tests.bayplan import test_assess
 from tests.bayplan.test_assess import HEALTHY, NODES, TROUBLED, pod_metrics
-from tests.raw import raw_node, raw_object, raw_pdb, raw_pod, raw_workload
+from tests.raw import owner_reference, raw_node, raw_object, raw_pdb, raw_pod, raw_workload
 
 assess = test_assess.assess
 
@@ -79,6 +79,50 @@ def test_files_without_budgets_do_not_rule_out_a_stuck_drain(assess):
 
     assert "upgrade (if no disruption budget applies) would interrupt no workload" in text
     assert "none hanging (if there is no PDB)" in text
+
+
+def test_a_node_is_not_idle_because_its_pods_are_unmeasured(assess):
+    overload = assess([*HEALTHY, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "-ojson")["summary"]["overload"]
+
+    assert overload == "No measured node is overloaded now, but the use of 2 of 3 nodes is not known."
+
+
+def test_a_replica_on_a_lost_node_does_not_serve(assess):
+    objects = [*NODES[:2], raw_node("n3", patch=DOWN), *raw_workload("web", nodes=("n1", "n3"))]
+
+    assert [(one["ready"], one["drain"]) for one in assess(objects, "-ojson")["workloads"]] == [(1, "gap")]
+
+
+def test_a_job_is_interrupted_wherever_its_other_pods_run(assess):
+    owned = {"metadata": {"ownerReferences": [owner_reference(raw_object("batch/v1", "Job", "run"))]}}
+    pods = [raw_pod(f"run-{one}", node=one, patch=owned) for one in ("n1", "n2")]
+
+    assert [one["drain"] for one in assess([*NODES, *pods], "-ojson")["workloads"]] == ["gap"]
+
+
+def test_missing_pods_do_not_make_room_in_a_cluster_of_one_node(assess):
+    found = assess([NODES[0], test_assess.single_replica("wiki", probe=True), *UNSEEN], "-ojson")
+
+    assert found["partial"]
+    assert "fits on no other node" in found["workloads"][0]["drainWhy"]
+
+
+def test_a_saving_says_what_it_leaves_out(assess):
+    cordoned = [*NODES, raw_node("n4", cordoned=True), *raw_workload("web", nodes=("n1", "n2", "n3"), cpu=3000)]
+
+    assert "that leaves out 1 cordoned node." in assess(cordoned)
+    assert "of the cores), but not with the descheduler alone" in assess(HEALTHY, "--layout=descheduler")
+
+
+def test_no_prometheus_is_named_where_none_was_found(assess):
+    assert "signals.prometheus.url" not in assess([*HEALTHY, *raw_workload("ui", namespace="monitoring")], "-ocsv")
+
+
+@pytest.mark.parametrize("patch", [{"status": {"phase": {}}}, {"spec": {"nodeName": []}}])
+def test_an_emptied_field_counts_as_absent(assess, patch):
+    (part, fields), pod = *patch.items(), raw_pod("web-0", node="n1", workload="web")
+
+    assert assess([*NODES, pod | {part: pod[part] | fields}], "-ojson")["pods"] == 1
 
 
 def test_with_prices_the_saving_is_money(assess):

@@ -75,6 +75,7 @@ LEFT_ALONE = {
     "a store on a claim": {"spec": {"containers": [MAIN | REDIS | WRITES], "volumes": [CLAIM]}},
     "a writer without a probe": {"spec": {"containers": [UNPROBED | WRITES], "volumes": [CLAIM]}},
     "data in an emptyDir": {"spec": mounting("/var/lib/app")},
+    "opted out": {"labels": {"bayplan.dev/enroll": "false"}},
     "a veto": {"opt_in": NO_EVICT},
 }
 
@@ -87,6 +88,34 @@ def test_nothing_is_advised_that_would_harm_or_not_suffice(given):
 
     assert [one["moves"] for one in found["workloads"]] == ["no"]
     assert not re.search("To let it move|more replicas|two replicas|frees", printed)
+
+
+@pytest.mark.parametrize(
+    ("spec", "change"),
+    [
+        ({"containers": [MAIN | REDIS]}, "To let it move: if its data may be lost, run"),
+        (mounting("/pg", container=MAIN | REDIS), "If its data matters, put it on a PersistentVolume"),
+        (mounting("/srv/uploads"), "If its data matters, put it on a PersistentVolume"),
+    ],
+)
+def test_a_drain_that_loses_data_is_not_called_prevented(spec, change):
+    save(spec)
+
+    found = json.loads(run("assess", "saved.json", "-ojson"))
+
+    assert found["workloads"][0]["change"].startswith(change)
+    assert found["workloads"][0]["drainWhy"].endswith("a new pod starts without its data")
+    assert found["summary"]["upgrades"].endswith("Bayplan would not change that.")
+
+
+def test_a_store_with_its_majority_on_one_node_is_not_called_safe():
+    save({"containers": [MAIN | REDIS]}, kind="StatefulSet")
+    assert row()["drain"] == "no-gap"
+
+    file = Path("saved.json")
+    file.write_text(file.read_text().replace('"nodeName": "n3"', '"nodeName": "n1"'))
+
+    assert row()["drain"] == "unknown"
 
 
 def test_a_policy_without_surges_is_told_to_enable_them():

@@ -64,8 +64,8 @@ def _cells(row: WorkloadRow, *, drains_held: bool) -> Iterator[tuple[str | float
     yield _usage(row.memory, MEMORY, pods=row.pods)
     yield [*_METHODS].index(row.moves), _tag(*_METHODS[row.moves]) + _note(row.why)
     today = row.drain_with_bayplan if drains_held else row.drain
-    helped = _note("Bayplan can prevent that") if row.drain_with_bayplan is Outcome.SURGES else ""
-    why = "" if today is Outcome.SURGES else _note(row.drain_why) + helped
+    helped = _note("Bayplan can start a new pod first") if row.is_saved else ""
+    why = "" if drains_held and row.is_saved else _note(row.drain_why) + helped
     yield [*_OUTCOMES].index(today), _tag(*_OUTCOMES[today]) + why
     yield row.change, prose(row.change)
 

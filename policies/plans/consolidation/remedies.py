@@ -13,7 +13,7 @@ from policies.scope import PodScope, opts_out
 from policies.values.cluster import WorkloadRef
 from policies.values.consolidation import Pin, Remedy
 from policies.values.enrolment import ENROLL
-from policies.values.pods import MOVE_FOR_LOAD, Pod
+from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
 _GRACE_SHARE: Final = 0.2  # of `removeWithin`; with longer ones, two plans in a row would miss the deadline
 
@@ -58,7 +58,7 @@ class Remedies:
                 return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"]
             case storage.STATEFUL_SET | state.DATA_STORE if not declined:
                 command = f"kubectl -n {ref.namespace} annotate {ref.kind.lower()} {ref.name} {MOVE_FOR_LOAD}=true"
-                return [f"{command}  # if it may restart"]
+                return [f"{command}  # {condition_to_move(pod)}"]
             case storage.LOCAL_STORAGE:
                 return [release_volumes(pod, ref)]
             case pod_rails.VETOES:
@@ -89,6 +89,11 @@ class Remedies:
         eviction = policy.eviction.model_copy(update={"surge": policy.eviction.surge.model_copy(update=settings)})
         finder = PinFinder(replace(self._context, policy=policy.model_copy(update={"eviction": eviction})), resting={})
         return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in finder.pins_of_move(pod))
+
+
+def condition_to_move(pod: Pod) -> str:
+    """Say what the owner of a pod with state must agree to."""
+    return "if its data may be lost" if pod.data_store and not has_lasting_volume(pod) else "if it may restart"
 
 
 def _is_lifted_by_surge(pin: Pin) -> bool:
