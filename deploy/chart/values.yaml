@@ -1,7 +1,7 @@
 # descheduler: the descheduler alone, with no extender and no Prometheus. Its default preset is standalone.
 # webhook: a mutating webhook steers each moved pod's replacement, with no extender. Its default preset is recommended.
 # base: a second kube-scheduler with the extender as its sidecar.
-# control-plane-host, service: the cluster's own kube-scheduler calls the extender (docs/install.md).
+# control-plane-host, service: the cluster's own kube-scheduler calls the extender (docs/reference/deployment.md).
 layout: base
 
 image:
