@@ -122,4 +122,5 @@ class _Values:
 
 
 def _invalid(problem: str, event: yaml.Event) -> yaml.MarkedYAMLError:
-    return yaml.MarkedYAMLError(problem=problem, problem_mark=event.start_mark)
+    mark: Any = event.start_mark  # LibYAML has a class of its own, with the same fields
+    return yaml.MarkedYAMLError(problem=problem, problem_mark=mark)

@@ -219,7 +219,7 @@ def _brief(value: object) -> str:
         case dict():
             return ", ".join(f"`{name}`" for name in value)
         case [{"window": _}, *_]:
-            return ", ".join(map(_limit_text, value))
+            return ", ".join(_limit_text(one) for one in value if isinstance(one, dict))
         case [dict(), *_]:
             return f"{len(value)} entries"
     return f"`{default_text(value)}`"
