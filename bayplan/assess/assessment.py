@@ -34,6 +34,7 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import live_pods
 from policies.values.resources import CPU
 from sources.prometheus.responses import QueryError
+from sources.runtime import COLLECTOR
 from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
 PRESET: Final = "recommended"
@@ -112,7 +113,8 @@ def assess_cluster(
     The installed policy is applied to the cluster as it is, and any other as if all namespaces were enrolled,
     in the layout that suits the cluster or that is `asked` for.
     """
-    return _Assessor(inputs, chosen or default_choice(), namespace=namespace, asked=asked).assess(past)
+    with COLLECTOR.paused():  # each full collection would search the whole cluster
+        return _Assessor(inputs, chosen or default_choice(), namespace=namespace, asked=asked).assess(past)
 
 
 class _Assessor:

@@ -90,7 +90,7 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     inputs = _find_saved_use(snapshot, objects, stack, prometheus=prometheus)
-    inputs = replace(inputs, surroundings=Surroundings(saved=objects))
+    inputs = replace(inputs, surroundings=Surroundings.of_files(objects))
     return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
 
 

@@ -9,7 +9,7 @@ from typing import Any, Final
 from bayplan.doctor.findings import CannotCheckError
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound
-from sources.snapshots.kubectl import ObjectsByKind
+from sources.snapshots.kubectl import ObjectsByKind, text_at
 
 # These objects only refine the advice, and no decoder has checked the saved ones.
 UNREADABLE: Final = (ApiError, CannotCheckError, AttributeError, LookupError, TypeError, ValueError)
@@ -30,6 +30,14 @@ class Surroundings:
 
     saved: ObjectsByKind = field(default_factory=dict)
     live: KubeApi | None = None
+
+    @staticmethod
+    def of_files(objects: ObjectsByKind) -> "Surroundings":
+        """Keep only what may be asked for, since raw objects are large. Pods are read only as a Service's backends."""
+        saved = {kind: objects[kind] for kind in ("Node", *_KINDS.values()) if kind in objects}
+        served = {text_at(raw, "metadata", "namespace") for raw in saved.get("Service", ())}
+        pods = [raw for raw in saved.get("Pod", ()) if text_at(raw, "metadata", "namespace") in served]
+        return Surroundings(saved=saved | {"Pod": pods})
 
     def api(self, now: float) -> KubeApi:
         """Return the API server, or a stand-in that serves the saved objects as of `now`."""

@@ -70,7 +70,10 @@ def typical_candidate(pod: Pod, context: EvictionContext) -> Candidate:
     """
     workload, policy = context.cluster.workload_of.get(pod.uid), context.policy
     candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="", workload=workload)
-    rules = () if policy.needs_steering else rules_for(policy)
+    # The memo keeps the policy, so that no other can get its id.
+    _, rules = context.view.memo(
+        (typical_candidate, id(policy)), lambda: (policy, () if policy.needs_steering else rules_for(policy))
+    )
     given = RuleInput(context.cluster, policy, None, context)
     covering = (rule for rule in rules if replace(given, settings=rule.settings).covers(pod))
     rule = next(covering, rules[0] if rules else None)
