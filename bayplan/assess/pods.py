@@ -5,6 +5,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
+import numpy as np
+
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.stuck import why_stuck
@@ -85,8 +87,11 @@ def _stuck(candidate: Candidate, context: EvictionContext) -> PodTrouble:
 def admitting_nodes(pod: Pod, occupancy: Occupancy, nodes: list[str]) -> Flags:
     """Return which of some nodes would take a pod if they had room."""
     rows = occupancy.rows
-    admits: Flags = run_predicates(replace(pod, requests=NOTHING), occupancy, among=rows.named(nodes)).open
-    return admits[[rows.row[name] for name in nodes]]
+    at = occupancy.view.memo((admitting_nodes, *nodes), lambda: np.array([rows.row[name] for name in nodes], np.intp))
+    among = np.zeros(len(rows.nodes), np.bool_)
+    among[at] = True
+    admits: Flags = run_predicates(replace(pod, requests=NOTHING), occupancy, among=among).open
+    return admits[at]
 
 
 def find_waiting(cluster: Cluster, occupancy: Occupancy) -> Iterator[PodTrouble]:

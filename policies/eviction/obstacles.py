@@ -31,6 +31,9 @@ from policies.values.resources import MEMORY
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces
 
 NOT_PROPOSED: Final = "not-proposed"
+_MAY_LAST, _MAY_LAST_IN_PLANS = (
+    tuple(rail for rail in rails if rail.lasts or rail.hold >= Hold.OPEN_ENDED) for rails in (RAILS, PLAN_RAILS)
+)
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)
@@ -172,6 +175,9 @@ def unproposed_candidate(case: EvictionCase, uid: str) -> Candidate:
 
 def lasting_refusals(pod: Pod, context: EvictionContext) -> Iterator[Refusal]:
     """Return the refusals of a bound pod's move that waiting would not lift, in the order of the rails."""
-    rails = RAILS if context.section == "eviction" else PLAN_RAILS
-    found = find_protections(typical_candidate(pod, context), context, rails, surge_first=True)
+    rails = _MAY_LAST if context.section == "eviction" else _MAY_LAST_IN_PLANS
+    candidate = typical_candidate(pod, context)
+    # Whether a limit only sets the pace is quicker to tell than whether it is used up.
+    asked = (one for one in rails if one.hold is not Hold.PACE or one.hold_on(candidate, context) is Hold.LASTING)
+    found = find_protections(candidate, context, asked, surge_first=True)
     return (one.refusal for one in found if one.hold is not None and one.hold >= Hold.OPEN_ENDED)

@@ -175,7 +175,7 @@ def _last_crashes(objects: ObjectsByKind) -> Iterator[object]:
 
 
 def _newest(times: Iterable[object]) -> float:
-    return max([0.0, *map(seconds_of, times)])
+    return max([0.0, *map(seconds_of, {one for one in times if isinstance(one, str)})])
 
 
 def _guess(pods: list[Raw], objects: ObjectsByKind) -> ObjectsByKind:

@@ -285,6 +285,13 @@ def limits_for(candidate: Candidate, context: EvictionContext) -> Iterator[tuple
     return ((one.limit, one.rule) for one in allowances(candidate, context))
 
 
+def limits_never_allow(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether a limit of 0 applies. A share only raises `max`, so most policies need no limit sized."""
+    rule = context.policy.rules.get(context.for_rule or candidate.rule)
+    written = (*context.policy.eviction.limits, *context.single_limits, *(rule.limits if rule else ()))
+    return not all(one.max for one in written) and not all(one.max for one, _ in limits_for(candidate, context))
+
+
 def _exhausted(allowance: Allowance, candidate: Candidate, context: EvictionContext) -> Refusal:
     limit, section, rule, kept = allowance
     used = evictions_in_window(candidate, limit, context, rule=rule)

@@ -304,7 +304,7 @@ RAILS: Final[tuple[Rail, ...]] = (
         limits.LIMITS,
         limits.check_limits,
         hold=_PACE,
-        lasts=lambda candidate, context: any(not limit.max for limit, _ in limits.limits_for(candidate, context)),
+        lasts=limits.limits_never_allow,
         traits=Trait.SURGE_WAITS,
         remedy="set each `max` in `{section}.limits` to 1 or more",
     ),
