@@ -113,7 +113,7 @@ def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
     if LOCAL_STORAGE in rails:
         yield "eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset recommended has common ones"
     if answer.moves and not answer.by_load:
-        yield "To count load, save `nodemetrics,podmetrics` too, and use a policy with signals"
+        yield "To count load, let Bayplan measure it, or save `nodemetrics,podmetrics` too. The policy needs signals"
 
 
 def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
