@@ -35,9 +35,14 @@ class Crontab:
         return day.month in self.months and (any(matches) if self.either_day else all(matches))
 
 
+def split_fields(text: str) -> list[str]:
+    """Return the fields of a schedule, or those that its nickname stands for."""
+    return _NICKNAMES.get(text, text).replace("?", "*").split()
+
+
 def parse_crontab(text: str) -> Crontab:
     """Parse five fields or a nickname. Raises ValueError if the text is neither."""
-    minute, hour, day, month, weekday = _NICKNAMES.get(text, text).replace("?", "*").split()
+    minute, hour, day, month, weekday = split_fields(text)
     return Crontab(
         starts=[one * 60 + at for one in field_values(hour, 0, 23) for at in field_values(minute, 0, 59)],
         days=field_values(day, 1, 31),

@@ -5,21 +5,12 @@ from dataclasses import dataclass
 from itertools import pairwise
 from typing import Final
 
-from bayplan.crontab import DAYS, field_values, weekday_values
+from bayplan.crontab import DAYS, field_values, split_fields, weekday_values
 from bayplan.importing.settings import Outcome, Raw, Settings
 from policies.model.fields import duration_text, shown
 from policies.values.pods import duration
 
 ASSUMED_INTERVAL: Final = 300.0  # the chart's for a Deployment; its CronJob's is shorter, and would allow more
-_NICKNAMES: Final = {
-    "@hourly": "0 * * * *",
-    "@daily": "0 0 * * *",
-    "@midnight": "0 0 * * *",
-    "@weekly": "0 0 * * 0",
-    "@monthly": "0 0 1 * *",
-    "@yearly": "0 0 1 1 *",
-    "@annually": "0 0 1 1 *",
-}
 _ZONE: Final = re.compile(r"(?:CRON_)?TZ=(\S+)\s+")
 _HOURS, _MINUTES = 24, 60
 
@@ -64,7 +55,7 @@ def _from_cron(running: Settings) -> Schedule | None:
     if text.startswith("@every "):
         return _every(text.removeprefix("@every ").strip(), running, "schedule")
     try:
-        minute, hour, day, month, weekday = _NICKNAMES.get(text, text).replace("?", "*").split()
+        minute, hour, day, month, weekday = split_fields(text)
         minutes, hours = field_values(minute, 0, _MINUTES - 1), field_values(hour, 0, _HOURS - 1)
         days = [DAYS[one] for one in weekday_values(weekday)]
     except ValueError:

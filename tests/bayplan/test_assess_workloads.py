@@ -150,7 +150,7 @@ def test_a_cell_stays_text():
 
 
 def test_any_proposals_may_be_uncommented_and_free_what_they_say():
-    save(mounting('/work/"#a', container=UNPROBED, more=[KEYS]))
+    save(mounting('/scratch/"#a', container=UNPROBED, more=[KEYS]))
     text = json.loads(run("assess", "saved.json", "-ojson"))["policy"]
     lines = [one for one in text.splitlines() if "# frees 1 pod of shop/app (only with other lines)" in one]
 
