@@ -125,6 +125,10 @@ def test_an_emptied_field_counts_as_absent(assess, patch):
     assert assess([*NODES, pod | {part: pod[part] | fields}], "-ojson")["pods"] == 1
 
 
+def test_the_screen_admits_a_guess_about_the_kubelets(assess):
+    assert "if they are self-signed, say kubelets=unverified" in assess(HEALTHY)
+
+
 def test_with_prices_the_saving_is_money(assess):
     Path("prices.yaml").write_text("{preset: recommended, plan: {consolidation: {prices: {large: 140}}}}")
 

@@ -69,7 +69,9 @@ def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
         f"going by {found.evidence}, the kubelets' certificates are self-signed; "
         "with kubelets=unverified, whoever impersonates a kubelet gets Bayplan's token"
     )
-    return SignalsChoice(why_kubelets=why, certificates=found, warnings=[risk] if found.signed is False else [])
+    doubt = "the kubelets' certificates were not checked; if they are self-signed, say kubelets=unverified"
+    warnings = [] if found.signed else [doubt if found.signed is None else risk]
+    return SignalsChoice(why_kubelets=why, certificates=found, warnings=warnings)
 
 
 def _why_no_prometheus(api: KubeApi, *, live: bool) -> str:
