@@ -12,6 +12,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import PLAN_RAILS, RAILS, Hold, Reads, rails_for
 from policies.eviction.rails.pod import check_vetoes
 from policies.eviction.rails.surge import ask_for_obstacle, why_evict_instead, why_no_surge
+from policies.eviction.rails.workload import JUST_MISPLACED
 from policies.eviction.rules.analysis import (
     SignalAnalysis,
     analyse_signals,
@@ -147,7 +148,8 @@ def _refusals(case: EvictionCase, context: EvictionContext, candidate: Candidate
     """Yield the refusals of all rails, skipping rails whose input data was not read."""
     unknown = candidate.pod.uid in case.siblings_unknown
     known = Reads.OTHER if context.ref(candidate) is None else Reads.WORKLOAD if unknown else Reads.SIBLINGS
-    rails = (rail for rail in rails_for(candidate) if rail.reads <= known)
+    moot = None if candidate.pod.uid in context.proposed else JUST_MISPLACED  # no rule finds it misplaced
+    rails = (rail for rail in rails_for(candidate) if rail.reads <= known and rail.name != moot)
     return (one.refusal for one in find_protections(candidate, context, rails, surge_first=True) if one.hold)
 
 

@@ -1,0 +1,22 @@
+"""The verdict on one pod names only what is true of it."""
+
+import pytest
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.obstacles import EvictionCase, judge_eviction
+from policies.model.loading import load_preset
+from policies.values.cluster import Taint
+from policies.values.sightings import Sightings
+from tests.builders import NOW, make_cluster, make_node, make_pod
+
+
+@pytest.mark.parametrize("taints", [(), (Taint("gpu", "", "NoSchedule"),)])
+def test_only_a_misplaced_pod_waits_to_see_whether_that_lasts(taints):
+    pod = make_pod("web-0", node="n1")
+    cluster = make_cluster([make_node("n1", taints=taints), make_node("n2")], [pod])
+    policy = load_preset("standalone").policy
+    context = EvictionContext(cluster=cluster, policy=policy, observing=True, sightings=Sightings(at=NOW))
+
+    verdict = judge_eviction(EvictionCase(context=context), pod.uid)
+
+    assert ("just-misplaced" in verdict.obstacles) == bool(taints)
