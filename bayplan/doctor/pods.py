@@ -87,7 +87,8 @@ def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
         for pod in _live(installation)
         if next_scheduler(pod, installation.cluster()) == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
     ]:
-        yield warning(
+        finding = warning if installation.policy.eviction.mode == "enforce" else note  # observing reserves nothing
+        yield finding(
             f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, "
             "which would end the plan",
             "\n".join(scheduler_steps(installation, others)),

@@ -178,6 +178,14 @@ def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
     assert_one_round_mends(operator)
 
 
+@pytest.mark.parametrize(("mode", "severity"), [("observe", "note"), ("enforce", "warning")])
+def test_reserved_room_is_at_risk_only_while_enforcing(mode, severity):
+    operator = Operator(**PLANS | {"eviction": {"mode": mode}})
+    operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
+
+    assert [one.severity for one in operator.findings() if "may take the room" in one.seen] == [severity]
+
+
 def test_unknown_scheduler_configuration_gives_both_ways():
     operator = Operator("overlays/service", **ENFORCE)
     operator.patch_pods({"spec": {"schedulerName": STOCK}})
