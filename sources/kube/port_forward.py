@@ -53,11 +53,13 @@ def _tunnel(client: KubeClient, call: PreparedApiRequest, target: str, timeout: 
     from websocket import WebSocketBadStatusException, WebSocketException, create_connection  # noqa: PLC0415  # seldom
 
     request = f"GET {target} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n"
+    # The kubelet gets these headers too, and answers a request for JSON with 406.
+    headers = [(name, "*/*" if name == "Accept" else value) for name, value in call.headers.items()]
     try:
         link: Any = create_connection(
             call.url.replace("http", "ws", 1),
             socket=client.open_socket(call, timeout=timeout),
-            header=[f"{name}: {value}".encode("latin-1").decode() for name, value in call.headers.items()],
+            header=[f"{name}: {value}".encode("latin-1").decode() for name, value in headers],
             subprotocols=["v4.channel.k8s.io"],
             redirect_limit=0,
         )

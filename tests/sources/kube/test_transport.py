@@ -110,6 +110,15 @@ def test_every_kind_of_call_impersonates_the_kubeconfigs_user(server, tmp_path):
     assert client.prepare(PODS).headers.getlist("Impersonate-Group") == ["a", "b"]
 
 
+def test_a_forwarded_port_does_not_ask_the_kubelet_for_json(server, tmp_path):
+    client = connect(kubeconfig(tmp_path, server.url))
+
+    with pytest.raises(Unreachable):
+        get_page(client, ExtenderPod(namespace="ours", name="a", port=1, loopback=True), "/nodes")
+
+    assert [one.headers["Accept"] for one in server.asked] == ["*/*"]
+
+
 @pytest.mark.parametrize(
     ("user", "words"),
     [({"as-groups": ["a"]}, "need a user name"), ({"as": "me", "as-groups": "a"}, "expected lists")],
