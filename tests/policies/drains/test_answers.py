@@ -1,0 +1,133 @@
+"""The webhook's answers to evictions, and the holds that it notes."""
+
+import pytest
+
+from policies.drains.answers import answer_eviction
+from policies.values.drains import Drainer, EvictionRequest, HoldPhase, PassCause
+from tests.builders import NOW
+from tests.policies.drains.cases import (
+    BLIND,
+    EXCLUDED,
+    MARKS,
+    OBSERVING,
+    PAUSED,
+    POD,
+    RECREATE,
+    REFUSING,
+    SHORT,
+    SIBLING,
+    make_context,
+    make_hold,
+    make_pdb,
+    replacement,
+    surging,
+    table,
+)
+
+NEVER = {"pdbs": [make_pdb(never_allows=True)]}
+CANCELLED = {"phase": HoldPhase.CANCELLED}
+ASKED_ONCE = CANCELLED | {"retried_at": 0.0}
+PATIENT = {"age": 100, "deadline": NOW + 200}
+FIRST = "waiting: a replacement starts first; retry until it is Ready"
+RETRY = "waiting: a replacement starts first; retry, for at most"
+
+HELD = {
+    "first request": ({}, FIRST),
+    "namesake in another namespace": ({"request": {"caller": "system:serviceaccount:x:bayplan-descheduler"}}, FIRST),
+    "other account in own namespace": ({"request": {"caller": "system:serviceaccount:bayplan-system:x"}}, FIRST),
+    "retry": ({"hold": {}}, f"{RETRY} 50 s more"),
+    "just before the deadline": ({"hold": {"age": 89.5}}, f"{RETRY} 1 s more"),
+    "lengthened deadline": ({"hold": PATIENT}, RETRY),
+    "silent before the deadline": ({"hold": PATIENT | {"silent": 100}}, RETRY),
+    "second caller, early": ({"hold": {"caller": "other"}}, RETRY),
+    "leader's message": ({"hold": {"message": "not its turn"}}, "waiting: not its turn; retry"),
+    "stop was lifted": ({"hold": {"phase": HoldPhase.PASSING, "cause": PassCause.HALTED}}, RETRY),
+    "no replacement": (surging(), "waiting: its replacement is not Ready"),
+    "replacement just Ready": (surging(replacement(29)), "waiting: its replacement new has been Ready for less"),
+    "unready again after landing": (surging(replacement(), phase=HoldPhase.LANDED), "waiting: its replacement new is"),
+    "undo under way": (surging(replacement(30), phase=HoldPhase.GIVING_BACK), "waiting: its surge is being undone"),
+    "PDB never allows": (surging(replacement(30)) | NEVER, "veto: PDB default/web never allows"),
+    "PDB never allows, late and paused": (surging(age=90) | NEVER | PAUSED, "veto"),
+    "asked once, but a PDB refuses too": ({"hold": ASKED_ONCE} | REFUSING, FIRST),
+    "known drainer asked once": ({"hold": ASKED_ONCE | {"drainer": Drainer.KUBECTL}}, FIRST),
+}
+PASSED = {
+    "opts out": ({"request": {"opts_out": True}}, "own"),
+    "Bayplan's own": ({"request": {"caller": "system:serviceaccount:bayplan-system:bayplan-descheduler"}}, "own"),
+    "stale caches": (BLIND, "blind: pods could not be read: timeout"),
+    "stale caches during a surge": (surging() | BLIND, "blind"),
+    "paused": (PAUSED, "halted: paused by ops"),
+    "paused during a surge": (surging() | PAUSED, "halted"),
+    "switched off": ({"policy": {"drains": {"enabled": False}}}, "halted: drains.enabled is false"),
+    "observing": (OBSERVING, "observing"),
+    "observing during a surge": (surging() | OBSERVING, "observing"),
+    "cannot surge": (RECREATE, "not-held"),
+    "PDB is short": (SHORT, "not-held: PDB default/web requires 2"),
+    "attached, and left to its PDB": (NEVER, "not-held: PDB default/web never allows"),
+    "turned unready": (surging() | NEVER | {"pod": MARKS | {"ready": False}}, "not-held: the pod is not Ready"),
+    "left the scope": (surging() | EXCLUDED, "not-held"),
+    "let through by the leader": (surging(phase=HoldPhase.PASSING, message="crashed"), "not-held: crashed"),
+    "deadline": ({"hold": {"age": 90}}, "deadline"),
+    "deadline during an undo": (surging(age=90, phase=HoldPhase.GIVING_BACK), "deadline"),
+    "second caller gets the short deadline": ({"hold": PATIENT | {"caller": "other"}}, "deadline"),
+    "replaced": (surging(replacement(30)), "replaced"),
+    "whole without the pod": (surging(SIBLING), "replaced"),
+    "asked once": ({"hold": ASKED_ONCE}, "no-retries: ops did not wait"),
+    "gave up three times": ({"hold": CANCELLED | {"attempt": 3}}, "no-retries"),
+}
+
+
+def new_hold(**changes):
+    return make_hold(age=0, retried_at=0.0, **changes)
+
+
+NOTES = {
+    "first request": ({}, new_hold()),
+    "observing": (OBSERVING, new_hold(observed=True)),
+    "not held": (RECREATE, None),
+    "quick retry": ({"hold": {"silent": 9}}, None),
+    "later retry": ({"hold": {"silent": 10}}, make_hold()),
+    "retry after the deadline": ({"hold": {"age": 100, "silent": 10}}, make_hold(age=100)),
+    "observed retry": ({"hold": {"observed": True}} | OBSERVING, None),
+    "third drain": ({"hold": CANCELLED | {"attempt": 2}}, new_hold(attempt=3)),
+    "no leader ended the last": ({"hold": {"age": 90, "silent": 90}}, new_hold(attempt=2)),
+    "the last was observed": ({"hold": {"observed": True}}, new_hold()),
+    "the last was halted": ({"hold": ASKED_ONCE | {"cause": PassCause.HALTED}}, new_hold()),
+    "the last was another caller's": ({"hold": ASKED_ONCE | {"caller": "other"}}, new_hold()),
+}
+
+
+def answer_to(given, **more):
+    context = make_context(given)
+    request = EvictionRequest(namespace="default", pod=POD.name, **{"caller": "ops"} | given.get("request", {}) | more)
+    hold = make_hold(**given["hold"]) if "hold" in given else None
+    return answer_eviction(request, context.cluster.pods[POD.uid], hold, context)
+
+
+@table(("given", "expected"), HELD)
+def test_held(given, expected):
+    answer = answer_to(given)
+
+    assert answer.held
+    assert f"{answer.reason}: {answer.message}".startswith(expected)
+
+
+@table(("given", "expected"), PASSED)
+def test_passed(given, expected):
+    answer = answer_to(given)
+
+    assert not answer.held
+    assert f"{answer.reason}: {answer.message}".startswith(expected)
+
+
+@table(("given", "expected"), NOTES)
+def test_note(given, expected):
+    assert answer_to(given).note == expected
+
+
+@pytest.mark.parametrize(("given", "expected"), [({}, "would be held"), (OBSERVING, "would pass")])
+def test_dry_run_passes_and_notes_nothing(given, expected):
+    answer = answer_to(given, dry_run=True)
+
+    assert (answer.reason, answer.held, answer.note) == ("dry-run", False, None)
+    assert answer.message == f"{expected}: {answer_to(given).message}"
