@@ -117,12 +117,11 @@ def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
     """
     seen = record.verification
     replacement = {"name": seen.replacement, "uid": seen.replacement_uid} if seen.replacement is not None else None
-    never_lands = record.state is RecordState.OBSERVED and seen.landing is Landing.PENDING
     return {
         "state": record.state.value,
         "answer": record.answer,
         "endedAt": record.ended_at,
-        "landing": None if never_lands else seen.landing.value,
+        "landing": seen.landing.value,
         "replacement": replacement,
         "node": seen.node,
         "readyAt": seen.ready_at,

@@ -98,10 +98,10 @@ def test_observed_record_says_that_it_was_observed(record: EvictionRecord) -> No
     assert encode_record(record, "bayplan-system")["spec"]["mode"] == "enforce"
 
 
-def test_observed_record_awaits_no_landing(record: EvictionRecord) -> None:
-    records = (replace(record, state=state) for state in (RecordState.OBSERVED, RecordState.ACCEPTED))
+def test_every_record_has_a_landing(record: EvictionRecord) -> None:
+    records = (replace(record, state=state) for state in RecordState)
 
-    assert [encode_record_status(one)["landing"] for one in records] == [None, "Pending"]
+    assert {encode_record_status(one)["landing"] for one in records} == {"Pending"}
 
 
 def test_status_clears_what_is_not_known_any_more(record: EvictionRecord) -> None:
