@@ -2,3 +2,7 @@
 
 They fail open. The only I/O during a request is the claim that a replacement makes on its move.
 """
+
+from policies import _compat
+
+_compat.install()

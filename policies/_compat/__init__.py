@@ -16,7 +16,7 @@ from typing import Final
 from policies._compat.handover import add_handover
 from policies._compat.renames import add_old_names
 
-_PACKAGES: Final = ("bayplan.", "descheduler.", "extender.", "policies.", "simulator.", "sources.")
+_PACKAGES: Final = ("bayplan.", "descheduler.", "extender.", "policies.", "simulator.", "sources.", "webhook.")
 _TABLE: Final = Path(__file__).with_name("moved.txt")
 
 

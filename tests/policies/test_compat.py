@@ -22,6 +22,7 @@ from policies._compat.renames import renamed
 from policies.eviction.rails.order import first_refusal
 from policies.values.plans import CONSOLIDATION
 from simulator.clock import ManualClock
+from tests.released.code import shipped
 
 
 def python(code):
@@ -55,6 +56,23 @@ def test_old_modules_are_imported_in_every_form():
     code = "import policies.rails.job; from policies.rails import pdb; from policies.rails.bare import *"
 
     assert python(f"{code}; print(policies.rails.job.RAIL, pdb.RAIL, RAIL)").stdout == "job pdb bare\n"
+
+
+@pytest.mark.parametrize("package", shipped())
+def test_names_can_move_out_of_every_shipped_package(package, monkeypatch):
+    monkeypatch.setitem(moved(), f"{package}.gone", "simulator.clock")
+    monkeypatch.setitem(moved(), f"{package}.gone:Old", "simulator.clock:ManualClock")
+
+    with pytest.warns(DeprecationWarning, match=rf"{package}\.gone\.Old is now"):
+        assert pkgutil.resolve_name(f"{package}.gone:Old") is ManualClock
+
+    del sys.modules[f"{package}.gone"], sys.modules[package].gone
+
+
+def test_old_names_work_in_a_webhook_module_that_is_imported_first():
+    entry = "from policies._compat import moved; moved()['webhook.pauses:old'] = 'math:inf'"
+
+    assert python(f"import webhook.pauses; {entry}; print(webhook.pauses.old)").stdout == "inf\n"
 
 
 def test_what_never_existed_fails_as_usual():
