@@ -16,14 +16,18 @@ def manifests():
         essence = _essence(raw)
         return known.setdefault(json.dumps(essence), essence) if essence else {}
 
-    components = ("plan-nominate", "scalable-owners", "consolidation")
+    components = ("plan-nominate", "scalable-owners", "consolidation", "drains", "page-deployment", "steering-gates")
     layouts = (
         *deploy.LAYOUTS,
         "overlays/recommended",
         "overlays/descheduler",
+        "overlays/webhook",
+        "overlays/without-enrolment",
         *(f"components/{one}" for one in components),
     )
-    return {layout: {_name(raw): shared(raw) for raw in deploy.rendered(layout)} for layout in layouts}
+    rendered = {layout: deploy.rendered(layout) for layout in layouts}
+    rendered["components/surge-extended"] = deploy.rendered("components/surge", "surge-extended")
+    return {layout: {_name(raw): shared(raw) for raw in objects} for layout, objects in rendered.items()}
 
 
 def chart():
@@ -60,7 +64,7 @@ def _name(raw):
     return f"{kind} {namespace}/{name}" if namespace else f"{kind} {name}"
 
 
-def _essence(raw):
+def _essence(raw):  # noqa: PLR0911  # one for each kind
     """Return what others rely on; of kinds that are not here, only that there is one of the name."""
     match raw:
         case {"rules": rules}:
@@ -68,11 +72,13 @@ def _essence(raw):
         case {"roleRef": role, "subjects": subjects}:
             return {"role": role["name"], "subjects": [one["name"] for one in subjects]}
         case {"kind": "Service", "spec": spec}:
-            return {"address": spec["clusterIP"], "ports": {one["name"]: one["port"] for one in spec["ports"]}}
+            return {"address": spec.get("clusterIP"), "ports": {one["name"]: one["port"] for one in spec["ports"]}}
         case {"kind": "ConfigMap", "data": data}:
             return {"keys": [*data]}
         case {"kind": "CustomResourceDefinition", "spec": spec}:
             return _definition(spec)
+        case {"webhooks": hooks}:
+            return {one["name"]: _line(one["clientConfig"] | {"failurePolicy": one["failurePolicy"]}) for one in hooks}
     return _pods(deploy.pod_spec(raw)) if raw["kind"] in {"Deployment", "DaemonSet", "CronJob"} else {}
 
 

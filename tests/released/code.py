@@ -6,8 +6,10 @@ import inspect
 import tomllib
 import warnings
 from enum import Enum
+from functools import cache
 from pathlib import Path
 
+from policies._compat import moved
 from policies._compat.renames import renamed
 from tests.released.comparing import released
 
@@ -41,23 +43,38 @@ def exported():
 
 def public_names():
     """Return the public names that each module of the wheel defines."""
-    return {
-        module: [name for node in ast.parse(path.read_text()).body for name in _names(node) if name[0] != "_"]
-        for module, path in _modules().items()
-    }
+    return {module: names_in(sources()[module]) for module in _modules()}
+
+
+def promised_names(recorded):
+    """Return the recorded names of each module, and those that released names have moved to."""
+    found = {module: {*names} for module, names in recorded.items()}
+    for module, _, name in (new.partition(":") for new in moved().values()):
+        found.setdefault(module, set()).add(name)
+    return found
+
+
+def names_in(text):
+    """Return the public names that a module's text defines."""
+    return [name for node in ast.parse(text).body for name in _names(node) if name[0] != "_"]
 
 
 def _names(node):
     if isinstance(node, ast.Assign | ast.AnnAssign):
         targets = node.targets if isinstance(node, ast.Assign) else [node.target]
         return [one.id for target in targets for one in ast.walk(target) if isinstance(one, ast.Name)]
-    return [node.name] if isinstance(node, ast.FunctionDef | ast.ClassDef) else []
+    return [node.name] if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef) else []
+
+
+@cache
+def sources():
+    """Return the text of each module of the wheel."""
+    paths = sorted(path.relative_to(ROOT) for package in shipped() for path in (ROOT / package).rglob("*.py"))
+    return {".".join(path.with_suffix("").parts).removesuffix(".__init__"): (ROOT / path).read_text() for path in paths}
 
 
 def _modules():
-    paths = sorted(path.relative_to(ROOT) for package in shipped() for path in (ROOT / package).rglob("*.py"))
-    found = {".".join(path.with_suffix("").parts).removesuffix(".__init__"): ROOT / path for path in paths}
-    return {module: path for module, path in found.items() if "._" not in module}
+    return [module for module in sources() if "._" not in module]
 
 
 def defined():

@@ -3,6 +3,7 @@
 import json
 import os
 import re
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -22,6 +23,7 @@ class Difference(NamedTuple):
     new: str
 
 
+@cache
 def released(subject):
     """Return the recording of a subject, nothing where there is none yet."""
     path = HERE / "data" / f"{subject}.yaml"
@@ -30,7 +32,7 @@ def released(subject):
 
 def listed(subject):
     """Return the wanted differences of a subject."""
-    entries = yaml.safe_load(LIST.read_text()) or []
+    entries = yaml.load(LIST.read_text(), yaml.CSafeLoader) or []
     return [entry for entry in entries if entry["item"].split(" > ")[0] == subject]
 
 

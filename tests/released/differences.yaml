@@ -76,3 +76,8 @@
   old: '...w'': ''1h'', ''prices'': {}, ''quietFor'': ''10m'', ''maxNodes'': 2, ''limits'': [{''max'': 3, ''scope'': ''workloa...'
   new: '...w'': ''1h'', ''prices'': {}, ''keepZones'': True, ''lastPods'': ''pin'', ''pack'': False, ''quietFor'': ''10m'', ''...'
   why: The section has three more fields, whose defaults let no further pod move.
+
+- item: stored > rewritten > EvictionRecord observed-uid-api-0 > status > landing
+  old: 'null'
+  new: Pending
+  why: Only 7c76374b left it out of Observed records, which broke programs that were written for earlier releases.

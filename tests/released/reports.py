@@ -4,6 +4,7 @@ Values are left out: they follow Bayplan's decisions, which may improve.
 """
 
 import json
+import re
 import tempfile
 import time
 from pathlib import Path
@@ -60,6 +61,21 @@ give-back
 give-back --kubeconfig nowhere.yaml
 enrolment stop
 """
+# What 7c76374b added, on an installation that steers by webhook and holds a drain.
+RUNS_WITH_HOLDS = """
+status -o json
+explain node n1 -o json
+explain pod default/blog-ef2f459e-00009 -o json
+assess snapshot-7c76374b.json --layout webhook -o json
+assess snapshot-7c76374b.json -o csv
+replay recording-7c76374b.jsonl --policy policy-7c76374b.yaml -o json
+simulate scenario-7c76374b.yaml -o json
+plan solve partial.yaml -o json
+replay partial.yaml --policy policy.yaml
+policy preset --describe
+"""
+HELD_AT = 1_800_003_620  # when the holds were saved, in Unix seconds
+UNIX_TIME = re.compile(r"\b1800\d{6}\.0\b")
 KEYED_BY_DATA = {"missing", "refusalsByRail", "evidence", "maskedNames"}
 
 
@@ -68,40 +84,50 @@ def reports():
     with tempfile.TemporaryDirectory() as folder, running.surroundings(Path(folder)) as cluster:
         cluster.server.put(*_objects("ledger.yaml"))
         found = _reports(RUNS)
-        cluster.server.put(*_objects("marks.yaml"), *_installation())
-        return found | _reports(RUNS_WITH_MARKS)
+        cluster.server.put(*_objects("marks.yaml"), *_installation("policy.yaml"))
+        found |= _reports(RUNS_WITH_MARKS)
+        # A heartbeat would lapse during the runs, sooner or later.
+        lasting = (raw for raw in _objects("marks-7c76374b.yaml") if raw["kind"] != "Lease")
+        cluster.server.put(*lasting, *_installation("policy-7c76374b.yaml"))
+        return found | _reports(RUNS_WITH_HOLDS)
 
 
 def _objects(file):
-    return yaml.load_all(running.MOMENT.sub(timestamp(time.time()), Path(file).read_text()), yaml.CSafeLoader)
+    now = time.time()
+    text = UNIX_TIME.sub(lambda found: str(float(found[0]) - HELD_AT + now), Path(file).read_text())
+    return yaml.load_all(running.MOMENT.sub(timestamp(now), text), yaml.CSafeLoader)
 
 
-def _installation():
+def _installation(policy):
     """Return the workloads of the layout `base`, and a policy that reads the Prometheus on loopback."""
     metadata = {"name": "bayplan-policy", "namespace": "bayplan-system"}
-    data = {"policy.yaml": Path("policy.yaml").read_text()}
+    data = {"policy.yaml": Path(policy).read_text()}
     workloads = [raw for raw in _objects("base-layout.yaml") if raw["kind"] in {"Deployment", "CronJob"}]
     return [*workloads, {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data}]
 
 
 def _reports(commands):
-    return {command: _report(running.run(command)) for command in commands.strip().splitlines()}
+    return {command: _report(command) for command in commands.strip().splitlines()}
 
 
-def _report(result):
+def _report(command):
+    result = running.run(command)
+    if command.endswith("csv"):  # a program may read a column by its place
+        header = result.stdout.partition("\n")[0].split(",")
+        return {"exit": int(result.exit_code), "columns": {name: at for at, name in enumerate(header)}}
     if not result.stdout.startswith("{"):
         return {"exit": int(result.exit_code)}
-    return {"exit": int(result.exit_code), "fields": dict(_fields(json.loads(result.stdout), ""))}
+    return {"exit": int(result.exit_code), "fields": dict(typed_fields(json.loads(result.stdout), ""))}
 
 
-def _fields(value, path):
+def typed_fields(value, path):
     """Yield the path and type of every value that is not null; `[]` stands for the members of a list."""
     if isinstance(value, dict) and path.rpartition(".")[2] not in KEYED_BY_DATA:
         for key, one in value.items():
-            yield from _fields(one, f"{path}.{key}".lstrip("."))
+            yield from typed_fields(one, f"{path}.{key}".lstrip("."))
     elif isinstance(value, list):
         yield path, "list"
         for one in value:
-            yield from _fields(one, f"{path}[]")
+            yield from typed_fields(one, f"{path}[]")
     elif value is not None:
         yield path, TYPES.get(type(value), "object")

@@ -97,7 +97,7 @@ def surroundings(folder):
     for file in INPUTS.iterdir():
         shutil.copy(file, folder)
     with serve(Cluster()) as cluster, contextlib.chdir(folder):
-        for name in ("policy.yaml", "kubeconfig.yaml"):
+        for name in ("policy.yaml", "policy-7c76374b.yaml", "kubeconfig.yaml"):
             path = Path(name)
             path.write_text(path.read_text().replace("http://127.0.0.1:PORT", cluster.url))
         yield cluster

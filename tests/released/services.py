@@ -1,12 +1,20 @@
-"""Observes what both services answer on their ports, and the metrics that they expose."""
+"""Observes what the services answer on their ports, and the metrics that they expose."""
 
+import asyncio
 import functools
 import json
+import socket
 import tempfile
+from contextlib import closing
 from http import HTTPStatus
 from pathlib import Path
 
+from sources.kube.client import connect
+from sources.policy_file import PolicyFile
 from tests.released import running
+from webhook.routes import DRAINS, STEERING
+from webhook.server import Listeners, serve
+from webhook.service import WebhookService, WebhookSettings
 
 VICTIMS = {"n2": {"Pods": [{"UID": "uid-api-1"}], "NumPDBViolations": 0}}
 ASKED = {"Nodes": None, "NodeNames": ["n1", "n2"], "NodeNameToMetaVictims": VICTIMS}
@@ -56,7 +64,32 @@ def _services():
                 call: _answer(*running.fetch(address + call.removeprefix("GET "))) for call in CALLS["descheduler"]
             }
             known["descheduler"] = _metrics(registries, running.fetch(f"{address}/metrics")[1])
+        for name, route in {"webhook serve": DRAINS, "webhook steer": STEERING}.items():
+            with closing(connect(Path("kubeconfig.yaml"))) as api:
+                found[name], known[name] = asyncio.run(_webhook(api, route))
     return found, known
+
+
+async def _webhook(api, route):
+    """Return the answers on a webhook's admin port, and its metrics. It has no certificate, so it is not ready."""
+    settings = WebhookSettings(namespace="bayplan-system", pod_name="webhook-0", route=route, tls_dir=Path.cwd())
+    service, stop = WebhookService(api, PolicyFile(Path("policy-7c76374b.yaml")), settings), asyncio.Event()
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+
+    def ask():
+        address = f"http://127.0.0.1:{port}"
+        running.until(lambda: running.fetch(address))
+        return {call: running.fetch(address + call.removeprefix("GET ")) for call in CALLS["descheduler"]}
+
+    serving = asyncio.create_task(serve(service, Listeners(host="127.0.0.1", port=0, admin_port=port, linger=0), stop))
+    try:
+        answers = await asyncio.to_thread(ask)
+    finally:
+        stop.set()
+        await serving
+    exposed = _metrics([service.metrics.registry], answers["GET /metrics"][1])
+    return {call: _answer(*one) for call, one in answers.items()}, exposed
 
 
 def _asking(client, asked):

@@ -9,7 +9,7 @@ import click
 import yaml
 
 from bayplan.cli import main
-from tests.released import applied, code, reports, running, services
+from tests.released import applied, code, reports, running, services, stored
 
 RUNS = """
 --version
@@ -179,7 +179,7 @@ def _paths(value, path):
 
 def names():
     """Return annotations, labels, taints and variables that the source speaks of, and whether the docs do."""
-    text = "\n".join(path.read_text() for package in code.shipped() for path in (code.ROOT / package).rglob("*.py"))
+    text = "\n".join(code.sources().values())
     docs = "\n".join(path.read_text() for path in (code.ROOT / "docs").rglob("*.md"))
     patterns = {
         "on objects": r"""["']((?:[a-z0-9-]+\.)+(?:dev|io|sh)/(?!v\d)[\w.-]+)["']""",
@@ -195,6 +195,7 @@ SUBJECTS = {
     "commands": commands,
     "outputs": outputs,
     "reports": reports.reports,
+    "stored": stored.stored,
     "routes": services.routes,
     "metrics": services.metrics,
     "policy": policy,

@@ -24,7 +24,9 @@ Where it has to differ (new), put its entry with the reason into tests/released/
 """
 
 
-@pytest.mark.parametrize("subject", SUBJECTS)
+@pytest.mark.parametrize(
+    "subject", [pytest.param(one, marks=pytest.mark.slow) if one == "reports" else one for one in SUBJECTS]
+)
 def test_what_was_released_is_still_there(subject):
     found = differences(released(subject), SUBJECTS[subject](), subject, *filter(None, [SAME.get(subject)]))
 

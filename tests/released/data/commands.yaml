@@ -265,8 +265,17 @@ bayplan policy check:
   --context:
     type: text
     variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
 bayplan policy preset:
   NAME: {type: text}
+  --describe: {type: flag}
 bayplan policy schema: {}
 bayplan demo:
   --plain: {type: flag}
@@ -394,7 +403,7 @@ bayplan doctor:
   --prometheus-url: {type: text}
   --skip:
     type: choice
-    choices: [installation, crds, policy, rights, extender, scheduler, latency, clocks, signals, scope, eviction, descheduler]
+    choices: [installation, crds, policy, rights, extender, scheduler, latency, clocks, signals, scope, eviction, descheduler, steering, drains]
     many: true
   --kubeconfig:
     type: file
@@ -456,12 +465,24 @@ bayplan assess:
     variables: [BAYPLAN_CONTEXT]
   --output:
     type: choice
-    choices: [table, json]
+    choices: [table, json, csv]
     default: table
   -o:
     type: choice
-    choices: [table, json]
+    choices: [table, json, csv]
     default: table
+  --policy: {type: file}
+  --layout:
+    type: choice
+    choices: [webhook, base, control-plane-host, descheduler]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
 bayplan status:
   --kubeconfig:
     type: file
@@ -501,6 +522,7 @@ bayplan pause:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --wait: {type: float range, default: '20.0'}
 bayplan resume:
   --kubeconfig:
     type: file
@@ -516,6 +538,7 @@ bayplan resume:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --wait: {type: float range, default: '20.0'}
 bayplan enrolment: {}
 bayplan enrolment start:
   --kubeconfig:
@@ -551,7 +574,7 @@ bayplan give-back:
   --dry-run: {type: flag}
   --only:
     type: choice
-    choices: [pods, nodes]
+    choices: [pods, nodes, gates]
   --kubeconfig:
     type: file
     variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
@@ -570,3 +593,114 @@ bayplan policy import:
   FILE: {type: file, required: true}
   --interval: {type: text}
   --pick: {type: integer range}
+bayplan webhook: {}
+bayplan webhook serve:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --policy:
+    type: file
+    default: /etc/bayplan/policy.yaml
+    variables: [BAYPLAN_POLICY]
+  --log-level:
+    type: choice
+    choices: [debug, info, warning, error]
+    default: info
+    variables: [BAYPLAN_LOG_LEVEL]
+  --log-format:
+    type: choice
+    choices: [text, json]
+    default: text
+    variables: [BAYPLAN_LOG_FORMAT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --pod-name:
+    type: text
+    variables: [BAYPLAN_POD_NAME, POD_NAME]
+  --node-name:
+    type: text
+    variables: [BAYPLAN_NODE_NAME, NODE_NAME]
+  --host:
+    type: text
+    default: 127.0.0.1
+    variables: [BAYPLAN_HOST]
+  --port:
+    type: integer range
+    default: '10250'
+    variables: [BAYPLAN_PORT]
+  --admin-port:
+    type: integer range
+    default: '8080'
+    variables: [BAYPLAN_ADMIN_PORT]
+  --tls-dir:
+    type: directory
+    variables: [BAYPLAN_TLS_DIR]
+  --tls-client-ca:
+    type: file
+    variables: [BAYPLAN_TLS_CLIENT_CA]
+  --certificate-lifetime: {type: integer range, default: '31536000'}
+  --linger: {type: integer range, default: '10'}
+bayplan webhook steer:
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --policy:
+    type: file
+    default: /etc/bayplan/policy.yaml
+    variables: [BAYPLAN_POLICY]
+  --log-level:
+    type: choice
+    choices: [debug, info, warning, error]
+    default: info
+    variables: [BAYPLAN_LOG_LEVEL]
+  --log-format:
+    type: choice
+    choices: [text, json]
+    default: text
+    variables: [BAYPLAN_LOG_FORMAT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --pod-name:
+    type: text
+    variables: [BAYPLAN_POD_NAME, POD_NAME]
+  --node-name:
+    type: text
+    variables: [BAYPLAN_NODE_NAME, NODE_NAME]
+  --host:
+    type: text
+    default: 127.0.0.1
+    variables: [BAYPLAN_HOST]
+  --port:
+    type: integer range
+    default: '10250'
+    variables: [BAYPLAN_PORT]
+  --admin-port:
+    type: integer range
+    default: '8080'
+    variables: [BAYPLAN_ADMIN_PORT]
+  --tls-dir:
+    type: directory
+    variables: [BAYPLAN_TLS_DIR]
+  --tls-client-ca:
+    type: file
+    variables: [BAYPLAN_TLS_CLIENT_CA]
+  --certificate-lifetime: {type: integer range, default: '31536000'}
+  --linger: {type: integer range, default: '10'}

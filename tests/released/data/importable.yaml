@@ -1,13 +1,16 @@
 bayplan.consoles:
   console: ''
 bayplan.exits:
-  Exit: '*, OK=, INTERNAL=, USAGE=, BAD_POLICY=, NO_LEASE=, UNREACHABLE=, BAD_SNAPSHOT='
+  Exit: '*, OK=, INTERNAL=, USAGE=, BAD_POLICY=, NO_LEASE=, UNREACHABLE=, BAD_SNAPSHOT=, NO_SIGNALS=, BAD_SIGNALS=, UNHEALTHY=, UNCHECKED=, INTERRUPTED='
   BadPolicy: problems
   policy_that_must_be_valid: ''
   NoLease: message
   Unreachable: message
   BadSnapshot: message
   NotInstalled: message
+  exit_on_bad_policy: ''
+  ClusterUnreachable: message
+  require_listed: unreadable
 bayplan.extender:
   AdminAddress: '*, host, port, page=, private_diagnostics='
 bayplan.lazy:
@@ -17,19 +20,39 @@ bayplan.live:
   Whence: '*, kubeconfig, namespace'
   policy_of: path
   cluster: kubeconfig
-  live_snapshot: whence, policy
+  live_snapshot: whence, policy, *, installed=
   ClusterAccess: '*, kubeconfig, namespace'
   policy_or_default: path
   cluster_connection: kubeconfig
   check_destination: file
+  live_policy: whence, path
+  MeasuredCluster: snapshot, troubles, why_unmeasured=
+  measure_cluster: api, policy, *, namespace, installed=, query=
 bayplan.logs:
   set_up: level, log_format, *, stream=
   TextLines: fmt=, datefmt=, style=, validate=, *, defaults=
   JsonLines: fmt=, datefmt=, style=, validate=, *, defaults=
+  LogLevel: '*, DEBUG=, INFO=, WARNING=, ERROR='
+  LogFormat: '*, TEXT=, JSON='
+  set_up_logging: level, log_format, *, stream=
 bayplan.options:
   duration: _ctx, _param, text
   common_options: command
   port_option: flag, *, default, meaning
+  ProcessSettings: '*, kubeconfig=, policy=, log_level=, log_format=, namespace=, pod_name=, node_name=, context='
+  is_preset: name
+  policy_file: name
+  default_kubeconfig_path: ''
+  in_pod: ''
+  kube_context: ''
+  kubeconfig_option: command
+  live_kubeconfig_option: command
+  offline_kubeconfig_option: command
+  kubeconfig_unless_files_option: command
+  host_option: flag, *, meaning
+  diagnostics_access_option: diagnostics
+  in_writable_folder: _ctx, _param, file
+  refuse_overwriting: file, *, inputs
 bayplan.plan_abort:
   asked: api, namespace, *, name, reason
   request_plan_abort: api, namespace, *, name, reason
@@ -645,7 +668,7 @@ descheduler.verifying:
 extender.admin:
   create_admin_app: readiness, registry, explain, *, nodes=, private_diagnostics=
   AdminServer: app, *, host, port
-  Readiness: '*, rulings, health, conditions, remarks, plan='
+  Readiness: '*, rulings, health, conditions, remarks, plan=, resources=, awaits_signals='
 extender.app:
   create_app: judge, meters, *, clock=
   answer: verb, call, *, now
@@ -721,8 +744,8 @@ extender.polling:
   Poller: memory, sources, *, clock, asks_at=
   Ager: memory, *, clock
   SignalExpirer: memory, *, clock
-  SignalReadRequest: at, addresses=
-  SubprocessSignalReader: policy, inventory
+  SignalReadRequest: at, addresses=, nodes=
+  SubprocessSignalReader: policy, inventory, *, start_worker=
   SignalSourceConfig: '*, policy, inventory, pods, health, clock, by_workload='
   signal_source_opener: api
 extender.readiness:
@@ -912,7 +935,7 @@ policies.feasibility.occupancy:
   term_matches_pod: term, pod, cluster, *, unknown
   LabelGroup: pods=
   AntiAffinityGroup: term, pods
-  PodIndex: cluster, pods
+  PodIndex: cluster, pods, *, constrained=
   attachments: pod, cluster
   replica_attachments: pod, cluster, *, of
   attached_volumes: cluster
@@ -958,18 +981,20 @@ policies.model.dumping:
   dump: policy
   content_hash: policy
 policies.model.eviction:
-  Eviction: '*, mode=, paused=, limits=, victimsPerNode=, minReadyReplicas=, minPodAge=, readyFor=, consecutive=, coolDown=, onlyIfNodeBelow=, maxBreachedShare=,
-    fallBack=, destination=, netGain=, maxUnusableNodes=, evictPodsWithClaims=, protectedNamespaces=, retryFor=, landingTimeout=, maxRecords='
-  Steering: '*, avoidSource='
+  Eviction: '*, mode=, paused=, limits=, victimsPerNode=, minReadyReplicas=, minPodAge=, misplacedFor=, readyFor=, consecutive=, coolDown=, restAfter=, onlyIfNodeBelow=,
+    maxBreachedShare=, fallBack=, destination=, netGain=, minRelief=, placeholderRoom=, maxUnusableNodes=, maxFailedWorkloads=, evictPodsWithClaims=, protectedStorageClasses=,
+    evictPodsWithHostPaths=, discardEmptyDirs=, moveCost=, statefulSetsForLoad=, deschedulerAnnotations=, surge=, scalableOwners=, protectedNamespaces=, retryFor=,
+    landingTimeout=, maxRecords='
+  Steering: '*, by=, gates=, avoidSource=, reserveDestination=, requireExtender='
   Limit: '*, scope, max, window, orShare='
   duplicate_limits: limits
   limit_warnings: limits
   CoolDown: '*, initial=, factor=, max='
-  EmptyDirs: '*, all=, memory=, maxSizeLimit='
+  EmptyDirs: '*, all=, memory=, injected=, maxSizeLimit=, matching='
   ScalableOwner: '**data'
   MoveCost: '*, statefulSet=, claims='
   DeschedulerAnnotations: '*, evictLiftsRails=, noEvictionPolicy='
-  Surging: '*, enabled=, withoutProbe='
+  Surging: '*, enabled=, withoutProbe=, argoRollouts='
 policies.model.explaining:
   explain: error, *, written
 policies.model.fields:
@@ -985,7 +1010,7 @@ policies.model.fields:
   size_or_off: value
   quantity: value
   matchers: value
-  Remark: '*, at, message, about='
+  Remark: '*, at, message, about=, chosen=, only_with='
   Section: '**data'
   all_warnings: section
   Matching: pattern, kind, allowed, longest=
@@ -1009,19 +1034,24 @@ policies.model.loading:
   load_preset: name
   yaml_text: settings
 policies.model.plan:
-  PlanEviction: '*, limits=, minReadyReplicas=, minPodAge=, coolDown='
-  Plan: '*, trigger=, mode=, relief=, blocking=, interval=, stableFor=, timeLimit=, solver=, command=, order=, evictForCount=, price=, maxDisruptions=, maxGrace=,
-    hold=, maxHeld=, beforePreemption=, realiseWithin=, nominate=, eviction='
+  PlanEviction: '*, limits=, victimsPerWorkload=, minReadyReplicas=, minPodAge=, coolDown='
+  Plan: '*, trigger=, mode=, relief=, violations=, blocking=, repairs=, blockFor=, interval=, stableFor=, timeLimit=, solver=, command=, order=, evictForCount=, forNegativePriority=,
+    price=, maxDisruptions=, maxGrace=, hold=, maxHeld=, beforePreemption=, realiseWithin=, nominate=, keepRoom=, room=, consolidation=, eviction='
   RoomToleration: '**data'
   KeepRoom: '**data'
   RoomLimits: '*, quietFor=, maxMoves=, maxMovesPerDay='
+  ConsolidationSettings: '*, mode=, nodeSelector=, requestedBelow=, margin=, peakWindow=, prices=, keepZones=, lastPods=, pack=, quietFor=, maxNodes=, limits=, removeWithin='
 policies.model.policy:
-  Policy: '*, apiVersion, kind, scope=, signals=, slos=, buoyancy=, eviction=, steering=, plan='
+  Policy: '*, apiVersion, kind, scope=, scheduler=, signals=, slos=, buoyancy=, rules=, eviction=, steering=, plan=, drains='
   scrape_interval: moments
   rate_window: between
   adaptive_queries: policy
   with_rate_windows: policy, windows
   needs_loop: signals
+  with_prometheus: policy_, **changes
+  move_cost: pod, policy
+  memory_rules: policy
+  swapping_rules: policy
 policies.model.problems:
   Problem: '*, file, line, path, message'
   PolicyErrors: problems
@@ -1041,18 +1071,20 @@ policies.model.scope:
   Namespaces: '*, include=, exclude='
   SelectorRequirement: '*, key, operator, values='
   Selector: '*, matchLabels=, matchExpressions='
-  Scope: '*, namespaces=, podSelector=, schedulerNames='
-  Scheduler: '*, ignoredResources=, ignoredResourceGroups='
+  Scope: '*, namespaces=, podSelector=, schedulerNames=, enrolment=, excludeNodes='
+  Scheduler: '*, ignoredResources=, ignoredResourceGroups=, profiles='
 policies.model.sections:
   Remark: '*, at, message, about='
   Section: ''
   all_warnings: section
 policies.model.signals:
   ResourceSignal: '*, node=, pressure=, gate=, pod=, podPer=, workload=, age=, podAge=, zero=, full=, rateWindow=, additive='
-  Signals: '*, source=, prometheus=, step=, staleAfter=, minCoverage=, nodeLabel=, podLabel=, namespaceLabel=, workloadLabel=, resources='
+  Signals: '*, source=, prometheus=, kubelet=, step=, staleAfter=, pinned=, minCoverage=, estimatePressure=, countUnmeasurableNodes=, nodeLabel=, podLabel=, namespaceLabel=,
+    workloadLabel=, resources='
   BasicAuth: '**data'
-  Prometheus: '*, url=, selector=, timeout=, bearerTokenFile=, caFile=, insecureSkipVerify=, basicAuth=, headers='
+  Prometheus: '*, url=, selector=, timeout=, bearerTokenFile=, caFile=, insecureSkipVerify=, basicAuth=, cloudAuth=, headers='
   window_text: window
+  samples_wanted: window, step
 policies.model.slos:
   Slo: '*, name, selector, namespaces=, indicator, age=, per=, atMost=, atLeast=, window=, evictBelow=, clearAbove='
   samples_wanted: window, step
@@ -1158,11 +1190,12 @@ policies.plans.gains:
   stands: entry, cluster
   GangNeed: '*, group, waiting, least'
   gang_needs: waiting, cluster
-  PlanLoss: '*, gone=, fallen=, dropped='
+  PlanLoss: '*, gone=, fallen=, dropped=, undone='
   reduce_plan: plan, loss, counted
   why_step_is_needless: plan, step, cluster, *, left=
   victim_is_running: entry, cluster
   check_absent_pods: plan, cluster
+  find_loss: plan, cluster, counted
 policies.plans.holding:
   Crowd: '*, others, most, already='
   is_held: plan, crowd, *, everybody
@@ -1231,6 +1264,7 @@ policies.plans.reservations:
   node_reservations: share, node, pods, *, leaving, nominated=
   kinds_among: pods, controllers
   PlanKinds: kinds, covering=
+  move_sources: plan
 policies.plans.sameness:
   Circumstances: '*, policy_hash=, hot=, fixed=, allowed='
   state_hash: cluster, circumstances
@@ -1248,7 +1282,7 @@ policies.plans.tallies:
   detect_rollout: plan, before, now
   replica_change: headcount, workloads, now
   workloads_by_controller: plan
-  ControllerTally: '*, controller, wanted, bound, pending, unplaced, grown, by_number'
+  ControllerTally: '*, controller, wanted, bound, pending, unplaced, grown, by_number, sources='
 policies.plans.validating:
   invalid: plan, situation, *, resting=
   step_still_good: plan, entry, situation
@@ -1401,8 +1435,9 @@ policies.values.pods:
   HostPort: port, protocol=, address=
   Constraints: '*, node_selector=, node_terms=, tolerations=, affinity=, anti_affinity=, spread=, host_ports=, node_features=, added_node_terms=, preferences='
   Pod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=, ready_since=,
-    unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, constraints=, local_storage=,
-    node_volumes=, claims=, disks=, devices=, groups=, request_parts=, as_created=, soft_spread=, detached=, health='
+    unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=, constraints=,
+    local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=, soft_spread=,
+    detached=, health='
   relevant_annotations: annotations
   volume_names: value
   duration: value
@@ -1410,6 +1445,13 @@ policies.values.pods:
   NodeVolume: '*, name, host_path=, memory=, size_limit=, mounts='
   live_pods: pods
   Preferences: '*, nodes=, pods=, spread='
+  is_stateful: pod
+  has_lasting_volume: pod
+  asks_to_go_last: pod
+  ExpectedPod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=,
+    constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=,
+    soft_spread=, detached=, health=, replaces'
 policies.values.quantities:
   QuantityError: '*args'
   parse_quantity: text
@@ -1446,7 +1488,7 @@ policies.values.selectors:
 policies.values.signals:
   Freshness: '*, FRESH=, STALE=, MISSING=, NAN='
   Grid: '*, objects=, values, states, ages, verified=, row='
-  ResourceReadings: '*, node, pressure=, pod=, workload=, history='
+  ResourceReadings: '*, node, pressure=, cache=, pod=, workload=, history=, by_use=, unsupported='
   SignalHistory: '*, times, step, resources=, slos=, failures=, lost=, rate_windows='
   Traces: '*, times=, use=, nodes='
   Undecided: '*, resources, slos'
@@ -1459,11 +1501,12 @@ policies.values.standings:
 policies.values.volumes:
   Attachment: driver, volume
   Claim: '*, namespace, name, volume=, node=, storage_class=, access_modes=, owners=, terminating='
-  Volume: '*, name, node_terms=, driver=, handle=, local='
+  Volume: '*, name, node_terms=, driver=, handle=, local=, claimed='
   StorageClass: '*, name, waits_for_first_consumer=, allowed_topologies=, driver=, static='
   CsiNode: '*, name, attachable=, drivers='
   CsiDriver: '*, name, needed=, finite='
   VolumeAttachment: '*, name, node, driver, volume'
+  NodeStorage: '*, node_terms, host_path=, claims='
 policies.values.workloads:
   WorkloadRef: kind, namespace, name
   Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations='
@@ -1611,6 +1654,10 @@ sources.kube.api:
   ApiResponse: status, body=, date=
   ServerTime: clock=
   TimedApi: api, server_time
+  who_am_i: api
+  may_evict: api, namespace
+  may_patch_pods: api, namespace
+  may: api, **attributes
 sources.kube.assembling:
   assemble: stores, *, now, unreadable, skipped
   workload_of: pod, find
@@ -1627,6 +1674,8 @@ sources.kube.client:
   exchange: pool, call, timeout, *, trim=
   open_stream: pool, call, timeout
   json_lines: response, call
+  json_object: payload, *, trim=
+  http_date: text
 sources.kube.cluster_watch:
   Change: kind, before, after
   WatchSettings: '*, kinds=, server_time=, health=, clock=, stale_after=, seed='
@@ -1832,9 +1881,9 @@ sources.signals.opening:
   open_signals: policy, inventory, *, api=, clock=
   keeps_reader: old, new
 sources.signals.probing:
-  Probe: '*, name, query, series=, matched=, trouble=, kind=, expected=, fresh=, age=, interval=, window=, warnings='
+  Probe: '*, name, query, series=, matched=, trouble=, kind=, expected=, fresh=, age=, interval=, window=, warnings=, note='
   probe: policy, source, inventory, *, at
-  Targets: '*, at, inventory, expected=, left_out=, by_node='
+  Targets: '*, at, inventory, expected=, left_out=, by_node=, sample='
   Report: '*, policy, probes=, lost=, troubles=, left_out='
   probe_prometheus: policy, source, targets
   probe_metrics_server: policy, api, targets
@@ -1865,14 +1914,20 @@ sources.signals.queries:
   SampleSource: '*args, **kwargs'
   ScrapeIntervals: policy, source, clock, *, also=
   is_history: name
+  is_optional: name
+  without_any_value: query, label
+  is_misread: error
+  is_overloaded: refusal
+  suppress_refusal: ''
 sources.signals.reader:
   SignalReader: '*args, **kwargs'
   OpenReader: '*args, **kwargs'
-  Inventory: '*, nodes=, pods=, history=, traces='
+  Inventory: '*, nodes=, pods=, history=, traces=, age='
   HistoryScope: '*, slo_evaluations, undecided'
   TraceScope: '*, nodes, pods'
   QueryErrorLog: ''
   first_and_count: names
+  pod_use_failure: use, failures, resource
 sources.signals.slack_columns:
   SlackColumns: limit, *, step
 sources.signals.troubles:
@@ -1886,6 +1941,7 @@ sources.snapshots.flaws:
 sources.snapshots.masking:
   mask: snapshot, *, salt, ignored=
   name_masker: salt
+  gate_only: unscheduled
 sources.snapshots.reading:
   read_snapshot: path
   parse_snapshot: content, *, file
@@ -1900,7 +1956,7 @@ sources.snapshots.reading:
   snapshot_in: content, path
   read_kubectl_files: paths, *, read=
 sources.snapshots.snapshot:
-  Snapshot: '*, cluster, records=, standings=, use=, deviations=, lacks='
+  Snapshot: '*, cluster, records=, standings=, use=, deviations=, lacks=, partial='
   Document: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
     namespace_labels=, unreadable=, records=, standings=, use='
   document: snapshot
@@ -1974,13 +2030,15 @@ bayplan.doctor.findings:
   warning: seen, fix
   unchecked: seen, fix
   CannotCheckError: seen, fix
-  DoctorResult: checks
+  DoctorResult: checks, schedulers=
+  note: seen, fix
 bayplan.doctor.installation:
   MountedFile: '*, config_map, key, text'
   InstalledContainer: '*, kind, workload, pod_spec, spec'
   InstallationReader: api, namespace, *, get_page, scheduler_config=, prometheus_url=
   check_installed: site
   check_policy: site
+  title_of: service
 bayplan.doctor.pods:
   check_scheduler_names: site
   check_placed: site
@@ -1990,6 +2048,7 @@ bayplan.doctor.pods:
 bayplan.doctor.replicas:
   ReplicaStatus: '*, name, readyz=, samples=, failure=, remarks_failure='
   read_replicas: get_page, pods
+  read_deschedulers: get_page, pods
 bayplan.doctor.rights:
   NeededRight: verb, resource, namespace=, name=
   extender_rights: policy, own
@@ -2015,6 +2074,8 @@ bayplan.doctor.services:
   check_descheduler: site
   longest_gap: schedule
   check_last_run: site
+  is_ready: pod
+  check_pods: installation, container
 bayplan.doctor.signals:
   about_signals: remark, policy
   check_signals: site
@@ -2047,7 +2108,7 @@ bayplan.policy:
   checked_prometheus_url: url
   with_prometheus: policy_, **changes
 bayplan.policy_live:
-  probe_cluster: policy, kubeconfig, *, direct=
+  probe_cluster: policy, kubeconfig, *, direct=, namespace=, installed=
   open_prometheus: settings, api, *, at, namespace, direct
   probe_signals: policy, api, listed, *, namespace=, direct=
   exit_code: report
@@ -2086,7 +2147,7 @@ descheduler.plans.cluster_view:
   ScalableOwnersReader: sight, scales, policy, enrolment=
 descheduler.plans.constraints:
   Eligibility: sets, of
-  eligibility: layout, demand, *, within=
+  eligibility: layout, demand, *, within=, allowed=
   host_port_constraints: layout
   anti_affinity_constraints: layout
   affinity_constraints: layout
@@ -2097,7 +2158,7 @@ descheduler.plans.context:
   PlanMetrics: registry
   ClusterReader: '*args, **kwargs'
   PlanDependencies: '*, api, namespace, sight, store, slot, replicas, keeper, events, reporter, metrics, gate, clock, leads, stopping, policy, pause, measured_nodes=,
-    rng=, rejection='
+    standings=, rng=, rejection=, stops='
 descheduler.plans.dry_run:
   PricePoint: '*, price, placed=, moved=, evicted=, proof=, seconds='
   RoomDryRun: '*, now, after, computed, moves_left, waits'
@@ -2120,8 +2181,10 @@ descheduler.plans.from_solution:
   EntryReasons: '*, built, assignment, coming, going'
   quotas_and_headcounts: built, assignment, kinds
   to_plan: built, solution, template
+  count_pods: cluster, assigned, kinds
+  entry_for: pod, target, cluster, reason
 descheduler.plans.guard:
-  PlanGuard: tools, plan, policy_hash, good_until=, confirmed_until=, requested_for=
+  PlanGuard: tools, plan, policy_hash, good_until=, confirmed_until=, requested_for=, find_rival=
   AbortWatcher: guard, _read_at=
   RepairStop: watcher, reason=
   BlockingSolveStop: asked, hearing
@@ -2186,21 +2249,21 @@ descheduler.plans.recovery:
   PlanRecovery: tools, _recent=, _settled=, _looked_at=, _doubtful_until=, _owed=, _trouble=
 descheduler.plans.replicas:
   ObservedLease: '*, name, version, plan, dropped, watched_since, changed_after, changed_at, left_out=, schedulers='
-  Replicas: api, *, namespace, clock
+  Replicas: api, *, namespace, clock, prefix=
 descheduler.plans.requests:
   PlanRequest: '*, trigger, relief=, otherwise=, measured=, at=, purpose='
   PlanRequestQueue: _lock=, _waiting=, _asked=, _cancelled=, _computing=, _measured=, _busy=
   StopOnRequest: desk
-  relief_request: candidates, measured, *, at
+  relief_request: candidates, measured, *, at, rule=
   pending: pods
   unschedulable_uids: pods
   Triggers: desk, policy, pods, clock, nudged=, _failed=, _failed_again=, _asked_at=, _waiting=, _stable_since=, _searched_at=, _room_asked_at=
 descheduler.plans.room:
   build_for_room: situation, room, *, measured, resting
 descheduler.plans.service:
-  PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=
+  PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=, awaits_cycle=
   PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, open_solver=, on_failed_event=, rejection=,
-    installed=, handover='
+    installed=, handover=, stops='
   PlanService: setting, gate
 descheduler.plans.solving:
   SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, for_room=, only_if_quiet=, start='
@@ -2208,7 +2271,7 @@ descheduler.plans.solving:
   PlanSolver: '*, solver, clock, seed='
   problem_to_solve: question
   PendingExplanation: '*, pods=, moves=, evictions=, barriers='
-  PlanningResult: '*, outcome, detail=, plan=, computed=, for_nothing=, verdict='
+  PlanningResult: '*, outcome, detail=, plan=, computed=, for_nothing=, held_pods=, verdict='
   PlannerState: tools
   RequestSolver: '*, tools, computer, memory, asked, loaded, ledger, desk'
   good_until: asked, policy
@@ -2485,14 +2548,14 @@ extender.active_plan:
   OmissionTracker: ''
 extender.decisions:
   NodeScoreSource: '*args, **kwargs'
-  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room=, reservations=, pins='
+  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room=, congests=, reservations=, pins='
   ExtenderHandler: state
   explain: pod, names, *, judge, nodes, objects=
   Gathered: scores, node
 extender.holds:
   Hold: since, until, asleep=, wakes=, congested=
   BuoyancyHolds: ''
-  PlanWait: '*, at, pod=, held=, claimed=, kind='
+  PlanWait: '*, at, pod=, held=, claimed=, kind=, plan_uid='
   PlanWaitList: ''
   FirstPreemptCalls: ''
 extender.lease:
@@ -2506,8 +2569,9 @@ extender.node_scores:
   NodeScoreCache: census, rulings, *, freed
 extender.page.document:
   render_document: title, recording=
+  csp_hash: source
 extender.page.frames:
-  FrameReader: memory, *, paced=
+  FrameReader: memory, *, paced=, holds=
   describe_pod: pod
 extender.page.live:
   loopback_blueprint: ''
@@ -2533,6 +2597,7 @@ extender.signal_reader:
   KnownNodes: ''
   serve: line
   main: ''
+  ReadServer: open_reader
 extender.state:
   PodAndNodeCache: '*, memory='
   LedgerCache: ''
@@ -2548,8 +2613,8 @@ policies.eviction.choosing:
   promising_destinations: candidate, situation, ranked
 policies.eviction.context:
   ClusterIndex: cluster, records
-  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, hypothetical=, controls=, measured=, idle=,
-    expected=, surge_obstacle=, view=, chosen='
+  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, purpose=, for_rule=, single_limits=, hypothetical=,
+    controls=, measured=, standings=, sightings=, idle=, heating=, expected=, surge_obstacle=, autoscaler_of=, beside_plan=, view=, chosen='
   VictimIndex: victims, cluster
 policies.eviction.destinations:
   ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
@@ -2568,6 +2633,7 @@ policies.eviction.rails.cluster:
   check_unusable_nodes: _candidate, situation
   check_policy_rejected: _candidate, context
   check_extender: candidate, context
+  is_paused: policy, controls
 policies.eviction.rails.history:
   check_recorded: candidate, situation
   check_refused_lately: candidate, situation
@@ -2583,6 +2649,11 @@ policies.eviction.rails.history:
   cool_down_seconds: cool_down, *, times
   check_just_moved: candidate, situation
   describe_move_count: moves
+  check_back_off: candidate, context
+  next_attempt: pod, context
+  check_resting: candidate, context
+  resting_rules: context
+  moves_that_led_to: candidate, context
 policies.eviction.rails.limits:
   check_per_cycle: candidate, situation
   evictions_in_window: candidate, limit, situation, *, rule=
@@ -2594,8 +2665,18 @@ policies.eviction.rails.limits:
   sized_limit: limit, candidate, context
   sized_for_key: limit, key, view
   limits_for: candidate, context
+  limit_key: limit, *, workload, namespace, node
+  limit_usage: limit, records, *, now
+  frees_at: limit, times
+  Allowance: limit, section, rule=, kept=
+  allowances: candidate, context
+  urgent_part: most
+  kept_places: most, candidate, context
+  limits_never_allow: candidate, context
+  check_window: candidate, context
+  pdb_never_allows: candidate, context
 policies.eviction.rails.order:
-  Rail: name, check, prose
+  Rail: name, check, prose=, *, hold=, lasts=, reads=, traits=, state=, protects=, remedy=
   first_refusal: candidate, situation
   under_plan_rules: policy
   under_plan: situation
@@ -2605,6 +2686,13 @@ policies.eviction.rails.order:
   first_halt: candidate, context
   check_max_grace: candidate, context
   check_failed_plan: candidate, context, resting
+  Hold: '*, PACE=, BRIEF=, LONG=, OPEN_ENDED=, LASTING='
+  Reads: '*, POD=, OTHER=, WORKLOAD=, SIBLINGS='
+  Trait: '*, NONE=, NOT_FOR_RESTARTS=, NOT_FOR_UNREADY_RESTARTS=, NOT_FOR_CLEAN_UPS=, ONLY_FOR_SURGES=, ONLY_AT_START=, LIFTED_BY_SURGE=, EVICTION_WAITS=, SURGE_WAITS=,
+    PLAN_WAITS=, BEHIND_A_SURGE=, AFTER_EVICTION=, FAILURE=, OUTAGE=, PART_OF_NODE='
+  state_under: stop
+  cluster_halts: context
+  check_needs_surge: candidate, context
 policies.eviction.rails.pod:
   check_static: candidate, _situation
   check_daemon_set: candidate, situation
@@ -2619,6 +2707,8 @@ policies.eviction.rails.pod:
   check_pending: candidate, _situation
   check_vetoes: candidate, situation
   veto_since_decision: before, now
+  find_vetoes: candidate, context
+  check_detached: candidate, _context
 policies.eviction.rails.reference:
   render: ''
 policies.eviction.rails.storage:
@@ -2627,6 +2717,7 @@ policies.eviction.rails.storage:
   check_node_bound_volume: candidate, situation
   check_device_claims: candidate, _situation
   check_stateful_set: candidate, context
+  kept_volumes: candidate, context
 policies.eviction.rails.workload:
   check_source_node: candidate, situation
   check_rollout: candidate, situation
@@ -2634,8 +2725,12 @@ policies.eviction.rails.workload:
   check_stateful_set_order: candidate, situation
   check_ready_floor: candidate, situation
   check_min_age: candidate, situation
+  check_template: candidate, context
+  wait_of: rule, policy
+  check_just_misplaced: candidate, context
 policies.eviction.rules.analysis:
-  SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores=, memory='
+  SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores=, memory=, page_cache=, page_cache_failure=, pod_memory_failure=,
+    past_cpu='
   analyse_signals: cluster, history, *, records, policy, inhabitants=
   undecided: recent, *, cluster, records, policy
   nodes_of_concern: world
@@ -2653,6 +2748,12 @@ policies.eviction.rules.analysis:
   pods_to_size: analysis
   with_memory: analysis, wanted, use, past
   with_memory_growth: analysis, loads
+  use_without_pressure: analysis, node
+  pods_to_check_for_throttling: analysis
+  past_memory_failure: analysis, past
+  check_memory_known: analysis
+  present_saturation: analysis
+  short_of_memory: contention, policy, *, after=
 policies.eviction.rules.buoyancy:
   propose: world
   propose_for: analysis, wanted, *, cheapest_first
@@ -2665,7 +2766,7 @@ policies.eviction.rules.departures:
   requests_of: requests
   requests_in: recorded
   PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload=, origins='
-  read_ledger: records, cluster
+  read_ledger: records, cluster, *, policy=
   PossibleDepartures: staying=
   possible_departures: cluster, *, since
   DepartedSince: bound, since
@@ -2723,7 +2824,7 @@ policies.feasibility.pod_filters:
   run_predicates: pod, occupancy, *, among
   why_infeasible: pod, node, occupancy
 policies.model.document:
-  PolicyProblem: '*, file, line, path, message'
+  PolicyProblem: '*, file, line, path, message, chosen=, only_with='
   PolicyErrors: problems
   path_text: at
   use_core_schema: kind
@@ -2737,8 +2838,9 @@ policies.model.queries:
   placeholders_in: query
   find_syntax_error: query
 policies.placement.filter:
-  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM=, PLACEHOLDERS=, SURGE=, LEFT_OUT=, DESTINATION=, AWAITING='
-  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room=, preemption=, confined_to=, reserved=, gathering='
+  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM=, PLACEHOLDERS=, SURGE=, LEFT_OUT=, DESTINATION=, AWAITING=, CONDITION='
+  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room=, preemption=, confined_to=, reserved=, gathering=,
+    packing=, congests='
   CandidateNodes: asked, left, safe
   most_refusals: asked, *, share
   may_empty: '*, share, hold_over'
@@ -2758,6 +2860,7 @@ policies.placement.filter:
   check_left_out: _pod, field, view
   check_checked_node: _pod, field, view
   check_awaiting: pod, field, view
+  check_conditions: _pod, field, view
 policies.placement.preempt:
   VictimRelief: standing=, relief=
   PreemptionOption: node, priorities=, violations=, look=, most=, victims=
@@ -2769,12 +2872,14 @@ policies.placement.prioritize:
   neutral: scores
   unrated_score: node, middle, ratings
   pinned_node_for: pod, names, view
+  fullest_node_for: pod, names, view
 policies.placement.verdicts:
   FilterAnswer: pod, view, decision, opened
   ask_filter: pod, names, view, standing
   view_of_snapshot: pod, context, standings
   describe_placement: answer, nodes, standing
   describe_nodes: nodes, ratings, standing, *, pod=
+  describe_standings: nodes, standings, *, left_out, below
 policies.plans.barriers:
   BarrierKind: '*, PDB=, FLOOR=, GRACE=, AGE=, PRICE=, SIZE=, TOGETHER=, CLUSTER=, NAMESPACE=, NODE=, WORKLOAD='
   Barrier: '*, name, allowed, enough, says='
@@ -2793,7 +2898,8 @@ policies.plans.lifecycle:
   plans_to_prune: plans, policy, *, now
   SolveConditions: '*, policy_hash=, hot=, young=, fixed=, allowed='
   state_hash: cluster, circumstances
-  SolvedStates: tries=
+  SolvedStates: tries=, _lowest_loads=, _cooler_since=
+  SolveLoad: '*, at, node_scores, measured_pods'
 policies.plans.pod_tracker:
   PlanPodTracker: plan
   same_for_progress: before, after
@@ -2807,7 +2913,7 @@ policies.plans.pod_view:
   pod_plan_view: pod, force, claims, *, nodes, held=
 policies.plans.progress:
   broken_reservation: plan, before, now
-  Progress: '*, counts, standing=, ending=, waiting=, abort='
+  Progress: '*, counts, standing=, ending=, waiting=, abort=, needless='
   progress: plan, now, *, before=
   deadline: plan, evicted_at, *, since, realise_within
 policies.plans.room:
@@ -2818,7 +2924,7 @@ policies.plans.room:
   KeptRoom: '*, entries=, places=, largest=, spare=, placeholder_room=, node_terms='
   RoomIndex: entries, nodes, pods, *, placeholder_room=, node_terms=
   kept_room: situation, pods=
-  newly_unschedulable: situation, *, besides=
+  newly_unschedulable: situation, *, besides=, near=
   why_not_quiet: situation, room
   moves_left: situation
   moved_lately: pod, situation
@@ -2830,6 +2936,7 @@ policies.plans.validation:
   validate_later_steps: plan, entry, situation, *, purpose=
   check_room_plan: plan, situation
   check_room_gain: plan, situation, *, waiting=
+  check_awaited_room: plan, node, context, purpose
 policies.scoring.assumed_load:
   LoadChange: at, use
   SampleWindow: '*, newest, rate_window'
@@ -2848,6 +2955,11 @@ policies.scoring.assumed_load:
   use_ratios: history, *, signals, requested, turns
   WorkloadPod: pod, workload
   LoadEstimator: '*, ratios=, replicas=, residents=, saturation, signals, nodes'
+  estimate_use: history, *, signals, requested, turns
+  estimate_use_of: by_node, history, *, signals, ratios_for
+  workloads_by_node: by_node
+  recent_bindings: pods, *, signals, now
+  requested_by_workload: pods
 policies.scoring.contention:
   largest_score: scores
   headroom: scores
@@ -2860,7 +2972,7 @@ policies.scoring.contention:
   breaches_now: values, trigger
   Departure: '*, node, at, scores='
   ResourceArithmetic: '*, additive, rate_windows'
-  DepartedLoad: '*, node, resource, scores'
+  DepartedLoad: '*, node, resource, scores, evicted='
   without_departed: saturation, departures, *, arithmetic, gone=
   NodeContention: '*, saturation, scores, headroom, contested, trouble, yes, remembers'
   detect_contention: saturation, trigger
@@ -2873,6 +2985,7 @@ policies.scoring.moves:
   BatchMoveScores: '*, source, pod, contested, destinations, ratios'
   BatchMoveEffects: '*, headroom, fits, gains'
   move_effects: moves, *, keep
+  headroom_with: scores, added
 policies.scoring.node_scores:
   filter_buoyancy: headroom, slack, include
   score_buoyancy: headroom, slack, include
@@ -2906,10 +3019,12 @@ policies.scoring.resource_scores:
   pressure_lacking: use, pressure, gate
   shares_of: use, capacity, anchors
   trim_history: history, *, span
-  Saturation: '*, times, step, nodes, row, resources, scores, states, whole, verified, newest_sample, pressure, gates'
+  Saturation: '*, times, step, nodes, row, resources, scores, states, whole, verified, newest_sample, pressure, gates, by_use='
   compute_saturation: history, signals, *, nodes
   fresh_values: grid
   coverage: saturation, *, among
+  estimated_pressure: use
+  Measured: '*, nodes=, fresh=, ever=, unsupported='
 policies.scoring.slack:
   slack_at_most: measured, objective
   slack_at_least: measured, objective
@@ -2928,18 +3043,19 @@ policies.values.cluster:
   why_unusable: node
   ready_for: node, now
   WorkloadRef: kind, namespace, name
-  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations=, strategy='
+  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations=, strategy=, node_storage='
   Pdb: '*, namespace, name, selector, disruptions_allowed, healthy=, desired_healthy=, always_allows_unhealthy=, failure=, never_allows='
   Cluster: '*, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=, namespace_labels=,
     groups=, dra_resources=, unreadable=, templates=, enrolled='
   newly_ready: cluster, min_age
   list_of: workload, controller
   NodeCondition: type, status, since=
+  is_closed: node
 policies.values.evictions:
   Scope: '*, POD=, WORKLOAD=, NODE=, NAMESPACE=, CLUSTER='
-  Refusal: rail, message, scope=
+  Refusal: rail, message, scope=, no_surge=
   PlacementGain: otherwise, holds
-  Candidate: '*, pod, node, rule, reason, workload=, evidence=, scores=, hypothetical=, gain=, needs_extender=, action=, surge=, replacement='
+  Candidate: '*, pod, node, rule, reason, workload=, evidence=, scores=, hypothetical=, gain=, needs_extender=, action=, surge=, replacement=, memory_lasts='
   Proposal: '*, rule, trouble, node=, workload=, candidates=, refusal=, overload=, max_victims='
   Victim: '*, candidate, destination, destination_headroom=, alternatives='
   Outcome: '*, proposal, victim=, refused='
@@ -2953,6 +3069,10 @@ policies.values.evictions:
   Overload: '*, resource, additive, score, gap, needed, pressure=, leverage=, pods=, unmeasured='
   Verdict: '*, HELPED=, IN_VAIN=, UNKNOWN='
   Benefit: '*, verdict=, removed=, seconds=, at=, final='
+  ObstacleKind: '*, UNSUITED=, NO_PROBE=, BUSY=, NO_NODE='
+  SurgeObstacle: kind, message
+  Urgency: '*, MEMORY=, LOAD=, REPAIR=, OPTIONAL='
+  as_evidence: '**facts'
 simulator.cluster:
   node: name, *, cores=, gigabytes=
   deployment: name, *, namespace, replicas, cores, annotations=, spec=
@@ -2985,6 +3105,7 @@ simulator.kube.encoding:
   encode_pod_group: group
   encode_storage: cluster
   encode_template: template
+  encode_node_storage: entries
 simulator.kube.faults:
   RecordedCall: '*, user, method, path, target, query=, body=, at='
   ApiCallLog: ''
@@ -3020,7 +3141,7 @@ simulator.kube.rbac:
   Rights: grants
   rights_of: objects, account, *, namespace
 simulator.kube.server:
-  RequestRouter: '*, lister, writer'
+  RequestRouter: '*, lister, writer, webhooks='
   SimulatedController: '*args, **kwargs'
   ApiServer: clock=, *, controllers=, reaction_time=, share_lists=
   NonBlockingApi: server, user, rights=
@@ -3044,7 +3165,7 @@ simulator.kube.watches:
 simulator.kube.writes:
   admit: kind, raw, store
   DeleteOptions: '*, grace=, uid=, resource_version=, dry_run='
-  Writer: '*, store, clock, later, lost_nodes='
+  Writer: '*, store, clock, later, lost_nodes=, pod_webhooks='
   with_condition: status, kind, value, *, at, **more
   evict: writer, key, body, query
   is_ready: pod
@@ -3073,10 +3194,11 @@ simulator.prometheus:
   series_of: labels, times, found
   SequentialQueries: ''
   simulated_reader: policy, scraper, inventory, clock
-  InProcessSlacks: policy, scraper, pods, clock
+  InProcessSlacks: policy, scraper, pods, clock, *, by_workload=
+  extender_reader: policy, scraper, inventory, clock
 simulator.replay.controller:
   DisplacedPod: recorded, name, node
-  ReplayController: server, recording
+  ReplayController: server, recording, *, opt_in=
 simulator.replay.objects:
   recorded_states: recording
   supporting_objects: cluster
@@ -3101,8 +3223,9 @@ simulator.scenarios.model:
   AutoscalerSpec: '**data'
   PodReadiness: '*, probe=, after='
   NodeChange: '**data'
+  DrainAction: '**data'
 simulator.scenarios.trial:
-  ScenarioTrial: scenario, policy, *, seed=, installed=
+  ScenarioTrial: scenario, policy, *, seed=, installed=, downtime=
 simulator.scheduling.cache:
   ClusterEventKind: '*, NODE_ADDED=, NODE_CHANGED=, NODE_REMOVED=, POD_BOUND=, POD_CHANGED=, POD_GONE=, POD_TOUCHED=, ITSELF=, STORAGE='
   Event: '*, what, node=, old_node=, pod=, old_pod=, most='
@@ -3159,7 +3282,7 @@ simulator.services:
   policy_file: text
   own_pod: name
   WatchPollTrigger: server
-  SimulatedExtender: server, scraper, policy, *, name=
+  SimulatedExtender: server, scraper, policy, *, name=, page=
   SimulatedDescheduler: server, scraper, policy, *, seed=, pace=, name=, rights=
   PacedSolver: solver, wait, seconds=, effort=
 simulator.story.observations:
@@ -3220,7 +3343,8 @@ simulator.trials.outcome:
   Trial: '*args, **kwargs'
   RefusalSpan: '*, subject, rail, message, first, last, cycles='
   PodWait: '*, pod, since, message, seconds=, pending=, node='
-  TrialOutcome: '*, name, policy, start, records=, refusals=, plans=, waits=, preempted=, cycles=, troubles=, no_plan=, measures=, missing_queries=, warnings=, overload='
+  TrialOutcome: '*, name, policy, start, records=, refusals=, plans=, waits=, preempted=, cycles=, troubles=, no_plan=, measures=, missing_queries=, warnings=, overload=,
+    holds='
   OutcomeCollector: trial, *, name, policy
   selection_warnings: policy, pods
 sources.kube.custom_resources:
@@ -3275,6 +3399,10 @@ sources.kube.decode_fields:
   disk_of: source
   in_tree_source: disk
   ListDecoder: decode
+  describe_fault: fault
+  pod_constraints: spec, *, namespace, labels
+  has_soft_spread: spec
+  repelling_constraints: spec, *, namespace
 sources.kube.decode_pods:
   pod_requests: spec, status
   pod_constraints: spec, *, namespace, labels
@@ -3284,10 +3412,11 @@ sources.kube.decode_pods:
   controller_of: metadata
   has_soft_spread: spec
   decode_lean_pod_with_protections: raw
+  decode_health: status, *, ready
 sources.kube.extender_proxy:
-  ExtenderPod: '*, namespace, name, port, node=, phase=, ready=, loopback='
+  ExtenderPod: '*, namespace, name, port, node=, phase=, ready=, loopback=, service='
   AdminPage: status, body
-  find_replicas: api, namespace
+  find_replicas: api, namespace, *, service=
   get_page: client, replica, path, *, query=, timeout=
 sources.kube.informers:
   OnChange: '*args, **kwargs'
@@ -3307,11 +3436,14 @@ sources.kube.workloads:
   decode_stateful_set: raw
   decode_daemon_set: raw
   decode_job: raw
-  assemble_cluster: stores, *, now, unreadable, skipped
+  assemble_cluster: stores, *, now, unreadable, skipped, resolver=
   workload_of: pod, find
   workloads_of: stores
   ScaleReader: api, clock
   controller_refs: pod
+  WorkloadResolver: ''
+  replica_test: owner, ref, find
+  speaks_for_siblings: replica
 sources.prometheus.client:
   PrometheusSource: settings, *, clock=
   require_complete: answer
@@ -3340,11 +3472,12 @@ sources.recordings.format:
   ClusterChange: '*, changed, removed'
   exceeded_limit: '*, nodes=, pods=, samples=, size='
   with_queries: policy
-  query_digests: policy
+  query_digests: policy, *, recorded=
   change_between: before, after
   apply_change: before, change
   for_recording: snapshot, *, keep_ended=
   HistoryLine: '*, kind=, at, values='
+  differs: old, new
 sources.recordings.reading:
   RecordedSeries: '*, row, values, failed_steps=, times='
   Recording: '*, header, snapshot, times, changes=, series=, truncated=, from_snapshot='
@@ -3391,13 +3524,16 @@ sources.signals.narrowing:
   NarrowedQueryRunner: policy, inventory, *, residents, replicas
   ProxiedPrometheus: api, path, *, name, timeout
   node_pattern: nodes
+  sample_nodes: nodes
+  on_sampled_nodes: selector, policy, nodes
+  only_for: objects, ask, *, name, policy, inventory
 sources.signals.prober:
   Prober: run_probes, *, policy, targets, clock
   probe_in_child: policy, targets, stop
   main: ''
 sources.signals.slack:
   SlackWorker: '*args, **kwargs'
-  SlackPoller: policy, pods, *, clock=, decoding=, open_child=, by_workload=
+  SlackPoller: policy, pods, *, clock=, decoding=, open_child=, by_workload=, start_worker=
   placement_messages: told, places
 sources.signals.slack_worker:
   PipeClosed: '*args'
@@ -3435,20 +3571,32 @@ bayplan.assess.advice:
   Invocation: '*, arguments=, kubeconfig=, context='
   write_policy_text: assessment, prometheus
   next_commands: assessment, written, given
+  setup_lines: assessment, prometheus
+  gains_from_drains: assessment
 bayplan.assess.assessment:
-  Assessment: '*, at, pods, has_nodes, basis, prometheus_url, use, seconds, overloads, misplaced, stuck, waiting, gain, mobility, unknown, consolidation='
-  assess_cluster: inputs, *, past
+  Assessment: '*, at, pods, has_nodes, basis, prometheus_url, use, seconds, overloads, misplaced, stuck, waiting, gain, mobility, unknown, consolidation=, by_signals=,
+    judged_by=, estimated_for=, hot_now=, drains=, layout=, partial=, health=, workloads=, requests=, proposals=, price=, knows_budgets='
+  assess_cluster: inputs, *, past, chosen=, namespace=, asked=
   as_json: assessment, *, policy, commands
+  default_choice: ''
 bayplan.assess.fewer_nodes:
-  find_fewer_nodes: cluster, policy, use
+  find_fewer_nodes: cluster, policy, use, *, known=, search=
+  Search: '*, namespace=, seed=, most_nodes=, time_limit=, gains=, stop='
+  needs_use: inputs
+  consolidate_inputs: inputs, chosen, search, *, use
+  peak_standings: use, policy
 bayplan.assess.gain:
   Gain: '*, start, end, nodes, overload_without, overload_with, moves, cluster_full'
   PresentCluster: '*, cluster, occupancy, workloads, movable'
-  estimate_gain: present, use, source, policy
+  estimate_gain: present, use, source, policy, *, swaps=
 bayplan.assess.inputs:
-  AssessInputs: '*, cluster, source, basis, prometheus_url=, unknown='
+  AssessInputs: '*, cluster, source, basis, prometheus_url=, unknown=, hot_now=, server_version=, snapshot=, surroundings='
   read_live: api, stack, *, prometheus
   read_saved: paths, stack, *, prometheus
+  policy_of: chosen, inputs
+  with_snapshot: inputs, snapshot, *, keep_load
+  prometheus_inputs: cluster, use, url, unknown
+  saved_metrics: cluster, objects
 bayplan.assess.overload:
   Cause: '*, workload, use, requests'
   Overload: '*, node, resource, seconds, peak, causes='
@@ -3459,7 +3607,7 @@ bayplan.assess.pods:
   PodTrouble: '*, pod, kind, reason'
   Hold: '*, rail, reason, pods, example, remedy'
   Mobility: '*, pods, movable, holds'
-  find_misplaced: cluster
+  find_misplaced: cluster, *, has_all_pods=
   find_stuck: cluster
   admitting_nodes: pod, occupancy, nodes
   find_waiting: cluster, occupancy
@@ -3470,11 +3618,12 @@ bayplan.assess.screen:
   screen_lines: assessment, commands
 bayplan.assess.wording:
   Detail: subject, text, notes=
-  Section: headline, details=
+  Section: headline, details=, is_gain=, is_whole=
   describe_source: assessment
   sections: assessment
   moment: seconds
   in_hours: seconds
+  alerts: assessment
 bayplan.chart_schema:
   definitions: ''
   render: folder=
@@ -3483,12 +3632,15 @@ bayplan.consolidation:
   headline: answer
   answer_lines: answer, policy
   pins_by_rail: answer
+  describe_gain: gain, answer, *, priced
 bayplan.doctor.consolidation:
   check_component: installation
   check_nodes: installation
   check_cluster_autoscaler: installation
   check_karpenter: installation
   check_other_descheduler: installation
+  check_packing: installation
+  check_local_data: installation
 bayplan.doctor.enrolment:
   check_enrolment: installation
   is_installed: installation
@@ -3505,15 +3657,20 @@ bayplan.doctor.scope_fixes:
   scheduler_steps: installation, pods
   scope_steps: installation, pod, live
   can_be_in_scope: pod, scope
+  webhook_steps: installation, pods
 bayplan.doctor.state:
   check_pause: reader
   check_state: reader
 bayplan.doctor.surge:
   check_component: installation
-  why_unfenced: installation, account, *, fence
+  why_unfenced: installation, account, *, fence, fenced=
   check_detached: installation
+  check_fence: installation
+  check_admission: installation
 bayplan.doctor.versions:
   check_scheduler_version: installation
+  lacks_enrolment: installation
+  check_cluster_version: installation
 bayplan.explain.consolidation:
   explain_pin: context, pod
   explain_emptying: inputs, context, name
@@ -3521,9 +3678,10 @@ bayplan.explain.load:
   LoadUnreadableError: '*args'
   LoadReader: api, pool, policy, prometheus
   measured_scores: row
-  describe_load: scores
+  describe_load: scores, full_at=
   reported_users: report, node, resource, *, pods, policy, now
   describe_user: user
+  full_shares: policy
 bayplan.explain.replacement:
   replacement_differences: pod, cluster, scheduler
 bayplan.importing.command:
@@ -3564,6 +3722,7 @@ bayplan.importing.translation:
   translate: found, *, interval=
 bayplan.interrupts:
   interruptible: ''
+  stop_on_signals: stop=
 bayplan.status.moves:
   describe_moves: records
   describe_plan: plan
@@ -3573,6 +3732,7 @@ bayplan.status.reading:
   StatusReader: api, pool, *, namespace
 bayplan.tables:
   FilteredConsole: '*, width'
+  console: ''
 bayplan.terminal:
   echo: '*lines, err='
   echo_document: document
@@ -3660,14 +3820,14 @@ descheduler.plans.nominations:
   pending_nominations: plan, cluster
 descheduler.plans.posing:
   SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, purpose=, for_room=, only_if_quiet=, start='
-  ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question='
+  ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question=, skipped_load='
   GivenMoves: '*, targets, surge_only='
   given_moves: question
   problem_to_solve: question
 descheduler.plans.preferred_targets:
   with_preferred_targets: built, solution, options
 descheduler.plans.surges:
-  PlanSurges: guard, *, evicted
+  PlanSurges: guard, *, evicted, failed=
 descheduler.plans.violation_requests:
   ViolationRequests: ask
 descheduler.plans.violations:
@@ -3722,7 +3882,7 @@ descheduler.solver.consolidation.placing:
   Placer: packing, clock, random
 descheduler.solver.consolidation.problem:
   Margin: '*, resource, share, sites, credit='
-  ConsolidationProblem: '*, problem, weights, closed=, margins=, max_nodes=, max_departures='
+  ConsolidationProblem: '*, problem, weights, closed=, margins=, max_nodes=, max_departures=, all_or_nothing='
   Move: item, site, serves
   ObstacleKind: '*, NO_DESTINATION=, BUDGET=, MARGIN=, MAX_NODES=, CONSTRAINT=, NO_ROOM='
   Obstacle: kind, item=, name=
@@ -3821,7 +3981,7 @@ policies.eviction.memory:
   memory_outlook: wanted, use, past, *, cluster, policy, origins
   bytes_at_limit: node, cluster, policy
 policies.eviction.moves:
-  MoveState: '*, context, failure=, troubled='
+  MoveState: '*, context, failure=, troubled=, rules='
   surge_of: record
   begin: candidate, context, *, plan=
   in_phase: record, phase, **changes
@@ -3833,11 +3993,14 @@ policies.eviction.moves:
   is_halted: context
   is_stray: marks, moving, *, namespace, now
   candidate_of: record, pod
+  after_undoing: record, *, obstacle, evicted
+  cause_of_ending: record, policy, *, now
 policies.eviction.obstacles:
-  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown=, past_memory=, settled='
-  EvictionVerdict: '*, proposed, wanted, declined, refusals, destination, no_surge='
+  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown=, past_memory=, settled=, past_cpu=, pod_memory_failure='
+  EvictionVerdict: '*, proposed, wanted, declined, refusals, destination, no_surge=, surge_drawback='
   judge_eviction: case, uid
   unproposed_candidate: case, uid
+  lasting_refusals: pod, context
 policies.eviction.optional_history:
   landed_badly: record, node
   ruled_out_by_history: candidate, context
@@ -3859,6 +4022,7 @@ policies.eviction.placeholders:
   idle_workloads: cores
   find_placeholders: context, *, is_idle
   only_placeholders_up_to: priority, context
+  is_among: pod, idle
 policies.eviction.rails.back_off:
   check_back_off: candidate, context
   next_attempt: pod, context
@@ -3866,6 +4030,19 @@ policies.eviction.rails.failed_starts:
   check_failed_replacement: candidate, context
   check_pods_not_starting: _candidate, context
   overdue_records: context
+  LandingTimes: '*, ready_for, timeout'
+  can_judge: record, view
+  why_broken: pod, now
+  never_ready: record
+  is_overdue: record, now, times
+  has_failed: record, view, times
+  recovered_at: record, view, times
+  may_stop_cluster: context
+  Rest: '*, record, message, left'
+  find_rest: ref, context
+  find_unstarted: ref, context
+  recently_unstarted: context
+  check_failed_surge: candidate, context
 policies.eviction.rails.resting:
   check_resting: candidate, context
   resting_rules: context
@@ -3873,6 +4050,22 @@ policies.eviction.rails.surge:
   check_detached: candidate, _context
   check_no_surge: candidate, context
   check_failed_surge: candidate, context
+  find_obstacle: candidate, context
+  why_not_covered: candidate, context
+  why_no_surge: candidate, context
+  ask_for_obstacle: candidate, context
+  why_evict_instead: candidate, context
+  why_replica_is_added: candidate, context
+  why_opted_out: pod, workload
+  runs_alone: pod, workload, cluster
+  why_unavailable: workload, view
+  detached_labels: pod
+  why_selection_changes: pod, selectors
+  why_adopted: pod, selectors
+  strategy_objections: workload, strategy
+  pod_objections: pod, context
+  why_budgets_change: pod, view
+  why_unhealthy: pdb
 policies.eviction.rails.template:
   check_template: candidate, context
 policies.eviction.rails.window:
@@ -3891,6 +4084,7 @@ policies.eviction.reservations:
   reserved_nodes: pod, records, *, now
   LandedOn: '*, DESTINATION=, ALTERNATIVE=, OTHER='
   landed_on: record, seen
+  with_reservation: draft, pod, policy
 policies.eviction.rule_reasons:
   why_not_proposed: case, pod, verdict
 policies.eviction.rule_scope:
@@ -3911,6 +4105,7 @@ policies.eviction.rules.stuck:
   build_too_many_restarts: settings
   build_failed_pods: settings
   build_pod_lifetime: settings
+  why_stuck: settings, pod, now
 policies.eviction.rules.violations:
   build: rule
 policies.eviction.surge:
@@ -3945,6 +4140,8 @@ policies.feasibility.preferences:
   Aim: name, cost
   bound_pods: occupancy
   TermIndex: terms_of, by_label=
+  nodes_that_could_help: pod, occupancy
+  preference_costs: pod, occupancy
 policies.feasibility.replacement:
   expected_replacement: pod, template
   beside_original: replacement
@@ -3952,8 +4149,9 @@ policies.feasibility.replacement:
   Replacements: cluster, scheduler=
 policies.feasibility.scheduler_scores:
   PodToPlace: '*, pod, original=, default_spread=, built_in='
-  score_nodes: placing, occupancy, feasible
+  score_nodes: placing, occupancy, feasible, *, added=
   scored_share: nodes, feasible
+  chance_to_score: wanted, feasible
 policies.feasibility.violations.affinity:
   AffinityCheck: ''
   is_partner: pod, terms, occupancy
@@ -3990,10 +4188,11 @@ policies.model.differences:
 policies.model.kubelet:
   Kubelet: '*, timeout=, caFile=, insecureSkipVerify='
 policies.model.merging:
-  MergedPolicy: text, *, file, keys_at
+  MergedPolicy: text, *, file, keys_at, default_list=
 policies.model.presets:
   preset_names: ''
   preset_text: name
+  preset_purpose: name
 policies.model.rules.base:
   condition_status: value
   RuleNamespaces: '*, include=, exclude='
@@ -4050,6 +4249,7 @@ policies.node_scope:
 policies.placement.gathering:
   Gathering: '*, rail, pinned, zones, replicas, measured'
   choose_pinned_node: pod, names, gathering, ratings, *, avoid
+  emptiest_zones: names, zone_of, replicas
 policies.placement.pinned_nodes:
   PinnedNodes: policy, own_namespace, nodes, pods
 policies.placement.placeholders:
@@ -4070,6 +4270,8 @@ policies.plans.consolidation.nodes:
   evened_out_by: node, policy
   why_out_of_service: node, context, *, closed
   why_not_yet: node, context
+  is_control_plane: node
+  may_attract_pods: node, policy
 policies.plans.consolidation.opening:
   Opening: cause, message
   why_abandoned: node, *, namespace, now
@@ -4077,12 +4279,16 @@ policies.plans.consolidation.opening:
   why_overdue: node, policy, *, now, pods, empty_for
   is_waiting: pod
   pods_that_fit: cluster, policy, nodes, *, stranded=
+  outlasts_leader: policy
+  may_take_over: node, policy, *, namespace, now
+  expects_successor: cluster, *, namespace, pod_name
 policies.plans.consolidation.pacing:
   NextMoves: '*, moves=, refusal=, failure='
   group_by_node: answer
   outstanding: moves, context
   next_moves: moves, context
   seconds_needed: moves, context
+  own_moves: moves
 policies.plans.consolidation.peaks:
   RequestPeaks: _totals=
   with_wider_margin: context, dip
@@ -4092,8 +4298,11 @@ policies.plans.consolidation.pins:
   can_wait_for: pin
   pin_by: pod, refusal, *, lasting=
   PinFinder: context, *, resting
+  as_candidate: pod
 policies.plans.consolidation.quiet:
   why_not_quiet: context, remembered
+  Trouble: what, at, pods=
+  unquiet_nodes: context, remembered
 policies.plans.consolidation.spare:
   Pool: '*, nodes, extra_pods='
   find_pools: context, occupancy, *, among
@@ -4106,7 +4315,7 @@ policies.plans.consolidation.spare:
 policies.plans.purposes.base:
   PlanPurpose: ''
   PlacePendingPods: ''
-  RelieveNodes: ''
+  RelieveNodes: rule=
 policies.plans.purposes.consolidation:
   EmptyNodes: targets=, surge_only=, node=
 policies.plans.purposes.kept_room:
@@ -4129,12 +4338,29 @@ policies.plans.surges:
   why_order_fails: plan, context
   check_target_is_free: plan, step, context
 policies.scope:
-  PodScope: '*, scope, selector, own_namespace, cluster='
+  PodScope: '*, scope, selector, own_namespace, cluster=, by_label='
   owners: pod
   workload_of: pod
   steers: record, *, now, avoid_source
   steered_nodes: records, *, now, avoid_source
   confining_nodes: records, *, now
+  sick_nodes: nodes, policy
+  excluded_namespaces: policy, own_namespace
+  wanted_enrolment: current, policy, *, own_namespace, live
+  labelled_namespaces: cluster
+  uses_enrolment: cluster, policy
+  with_enrolment: cluster, enrolment
+  was_enrolled: pod
+  opts_out: pod, cluster
+  why_not_opted_in: pod, cluster
+  scheduler_by_enrolment: pod, cluster
+  next_scheduler: pod, cluster
+  relies_on_enrolment: pod, policy
+  is_stranded: pod
+  unmeasurable_kind: node
+  excluded_nodes: nodes, policy
+  left_out_nodes: nodes, policy, *, measured=
+  nodes_with_series: history
 policies.scoring.estimating:
   estimate_use: history, *, signals, requested, turns
   estimate_use_of: by_node, history, *, signals, ratios_for
@@ -4165,20 +4391,27 @@ policies.scoring.overload:
   marginal_overload: nodes
   exposure: nodes, *, pods_per_node
   placement_scores: added
+  matters: nodes, source, use
 policies.scoring.ranking:
   ExpectedLoad: '*args'
   RiskRanking: standings, estimator, workloads, buoyancy
+  Ratings: '*, below=, scores=, capped=, left_out=, ranking=, sick='
+  Rating: below=, score=, capped=
+  rate_node: standing, *, filter_below
+  rate_all: standings, *, filter_below
 policies.values.consolidation:
-  StayReason: '*, CONTROL_PLANE=, NOT_SELECTED=, UNUSABLE=, PROTECTED=, EVENED_OUT=, PINNED=, KEPT_ROOM=, NEW=, RESTING=, NEEDED=, MARGIN=, CONSTRAINT=, NO_ROOM=,
-    NOT_CHOSEN='
+  StayReason: '*, CONTROL_PLANE=, NOT_SELECTED=, UNUSABLE=, PROTECTED=, EVENED_OUT=, PINNED=, LOCAL_DATA=, KEPT_ROOM=, NEW=, RESTING=, NEEDED=, MARGIN=, CONSTRAINT=,
+    NO_ROOM=, NOT_CHOSEN='
   Pin: '*, uid, pod, rail, message, lasting='
   Stay: '*, reason, message, pins='
-  Move: '*, uid, pod, workload, source, target, surge_only=, serves='
+  Move: '*, uid, pod, workload, source, target, surge_only=, serves=, by_drain='
   EmptiedNode: '*, name, price=, moves='
-  Consolidation: '*, at=, nodes=, moves=, stays=, bound=, nodes_bound=, proven=, margin=, free=, by_load=, duration=, notes=, failure='
+  Consolidation: '*, at=, nodes=, moves=, stays=, bound=, nodes_bound=, proven=, margin=, free=, by_load=, duration=, notes=, failure=, gains='
+  Remedy: '*, changes=, max_grace=, by_drain='
+  PinGain: '*, nodes, saving, workloads, changes'
 policies.values.controls:
   Pause: '*, by=, at=, reason='
-  Controls: '*, pause=, schedulers=, unreadable=, rejection='
+  Controls: '*, pause=, schedulers=, unreadable=, rejection=, lasting_stops=, unreached='
 policies.values.enrolment:
   Enrolment: '*, enabled=, stopped=, include=, exclude=, working=, message='
 policies.values.formatting:
@@ -4190,8 +4423,11 @@ policies.values.formatting:
   format_duration: seconds
   format_quantity: resource, amount
   format_count: count, noun
+  format_alternatives: items
+  name_some: names, *, most=
 policies.values.handover:
-  OpenCause: '*, NOT_REMOVED=, NOT_EMPTIED=, CANNOT_EMPTY=, POD_PENDING=, HOT_NODE=, PAUSED=, SWITCHED_OFF=, POLICY_REJECTED=, BLIND=, SHUTDOWN=, ABANDONED=, GIVEN_BACK='
+  OpenCause: '*, NOT_REMOVED=, NOT_EMPTIED=, CANNOT_EMPTY=, POD_PENDING=, HOT_NODE=, PAUSED=, SWITCHED_OFF=, POLICY_REJECTED=, BLIND=, STOPPED=, SHUTDOWN=, ABANDONED=,
+    GIVEN_BACK='
   is_closed: node
   is_being_removed: node
   is_deletion_candidate: node
@@ -4204,26 +4440,30 @@ policies.values.handover:
   StayingNode: '*, name, reason, message=, pod='
   ConsolidationReport: '*, at, mode, node_count=, moves=, bound=, removable=, staying=, staying_by_reason=, closed=, waiting='
 policies.values.health:
-  ContainerHealth: '*, role=, restarts=, state=, exit_code='
+  ContainerHealth: '*, role=, restarts=, state=, exit_code=, out_of_memory='
   PodCondition: '*, type, status, cause=, since='
   PodHealth: '*, state=, containers=, conditions='
 policies.values.index:
   ClusterIndex: cluster, records, *, left_out=
+  bound_node: pod
+  occupied_node: pod
 policies.values.status:
   State: '*, PAUSED=, POLICY_REJECTED=, NO_RIGHT_TO_EVICT=, BLIND=, STOPPED=, RESTING=, OBSERVING=, ACTING='
-  Status: causes
+  Status: causes, kinds=, pause=
+  CauseKind: '*, PAUSE_COMMAND=, LISTING=, NO_HISTORY=, NO_EXTENDER=, OTHER='
 policies.values.surges:
-  Detachment: '*, template_hash, move=, deadline='
+  Detachment: '*, template_hash, move=, deadline=, controlled='
   SurgePhase: '*, RECORDED=, DETACHED=, LANDED=, EVICTING=, GIVING_BACK=, DONE=, UNDONE=, ABANDONED=, OBSERVED='
   Cause: '*, NOT_DETACHED=, NOT_CREATED=, UNSCHEDULABLE=, NOT_READY=, BAD_NODE=, REFUSED=, HALTED=, DRAIN=, WORKLOAD_CHANGED=, POD_ENDED=, PLAN_ENDED='
-  Surge: '*, phase, started_at=, deadline=, generation=, plan=, confined=, cause=, message='
-  Strategy: '*, recreate=, max_surge=, paused=, min_ready_seconds=, generation='
+  Surge: '*, phase, started_at=, deadline=, generation=, plan=, confined=, cause=, message=, replicas=, added=, standby=, called_at=, stalled='
+  Strategy: '*, recreate=, max_surge=, paused=, min_ready_seconds=, generation=, plain='
+  Autoscaler: '*, name, max_replicas, memory_ratio='
 policies.values.taints:
   belongs_to_drain: key
   is_temporary: key
   is_selected: taint, *, included, excluded
 policies.values.templates:
-  PodTemplate: '*, controller_uid, selector=, edited=, labels=, node=, scheduler_name=, request_parts=, constraints=, soft_spread=, claims=, probed='
+  PodTemplate: '*, controller_uid, selector=, edited=, labels=, node=, scheduler_name=, request_parts=, constraints=, soft_spread=, claims=, probed=, empty_dirs='
 simulator.autoscaling.fitting:
   FitSimulation: cache, daemon_sets
   is_daemon: pod
@@ -4246,6 +4486,7 @@ simulator.controllers.replicas:
   is_active: pod
   OwnedPods: total=, ready=, ordinals=, revisions=, active=, active_ready=, hashes=, ready_since=
   ReplicaCounts: store
+  template_hash: labels
 simulator.controllers.rollouts:
   size_of: workload
   count_of: workload, name
@@ -4276,7 +4517,7 @@ simulator.kube.quotas:
   quota_use: quota, store
   check_quotas: pod, store
 simulator.memory:
-  MemoryProfile: '*, size=, warm_up='
+  MemoryProfile: '*, size=, warm_up=, cache='
   MemoryGrowth: '*, since, size=, over=, leak='
   MemoryModel: '*, profiles=, growth=, system=, started='
   is_working_set: name, signal
@@ -4309,7 +4550,8 @@ sources.connections:
 sources.input_files:
   InputError: '*args'
   read_input: path, *, limit=
-  parse_foreign_yaml: content
+  parse_foreign_yaml: content, *, appended=, repeated=
+  line_at: content, offset
 sources.kube.consolidation_report:
   encode_consolidation: report
   encode_closed: nodes
@@ -4328,33 +4570,38 @@ sources.kube.enrolment:
   admission_enrols: api, namespace
   stranded_pods: api
   EnrolmentReader: api, namespace, clock
+  labels_after_admission: api, namespace, event, *, timeout
 sources.kube.leases:
   leases_path: namespace, name=
   encode_pause: pause, namespace
   decode_pause: raw
-  read_controls: api, namespace, *, schedulers, now
+  read_controls: api, namespace, *, schedulers, now, prefix=
   replicas_without_reservation: api, namespace, record, *, now
   served_schedulers: raw
+  heartbeat_prefix: policy
+  is_live: raw, now, *, grace=
 sources.kube.quotas:
   quota_shortfall: quota, pod
 sources.kube.replicas:
   replica_test: owner, ref, find
   speaks_for_siblings: replica
+  read_replica_set: api, detached, *, now
 sources.kube.reviews:
   who_am_i: api
   may_evict: api, namespace
   may_patch_pods: api, namespace
 sources.kube.surroundings:
-  Surroundings: '*, selectors, controllers, full_quota'
+  Surroundings: '*, selectors, controllers, full_quota, has_network_policies='
   read_surroundings: api, pod
   MoveReader: api, server_time
+  find_scaled_budget: api, pod
 sources.kube.transport:
   proxy_from_environment: url
   open_pools: configuration, *, proxy
   open_socket: manager, url, *, timeout
 sources.kubelet.client:
   KubeletError: '*args'
-  Endpoint: '*, node, url, cores'
+  Endpoint: '*, node, url, cores, host_name='
   list_endpoints: api
   KubeletClient: settings, *, authorization, cluster_ca
   connect_kubelets: settings, api
@@ -4366,7 +4613,7 @@ sources.kubelet.rates:
   Rates: '*, names, values, lags, present'
   RateWindow: window
 sources.kubelet.summary:
-  Summary: '*, node, names, uids, times, started, counters, averages, working_sets, available_memory'
+  Summary: '*, node, names, uids, times, started, counters, averages, working_sets, available_memory, page_cache='
   decode_summary: raw
 sources.loopback:
   is_loopback_host: host
@@ -4378,7 +4625,7 @@ sources.prometheus.cloud:
 sources.prometheus.discovery:
   find_prometheus_urls: api
 sources.prometheus.proxied:
-  ProxiedPrometheus: api, path, *, name, timeout
+  ProxiedPrometheus: api, path, *, name, timeout, service=
 sources.signals.allocatable:
   share_of_allocatable: used, available, nodes, *, resource
 sources.signals.history:
@@ -4391,7 +4638,7 @@ sources.signals.past_use:
   UseSource: '*args, **kwargs'
   capacity: node, resource
   in_base_units: resource, amount
-  PrometheusUse: source, cluster
+  PrometheusUse: source, cluster, *, selector=
   PresentUse: cluster, pods, nodes
 sources.signals.pushdown:
   preserved_labels: query, labels
@@ -4402,12 +4649,18 @@ sources.signals.sample_log:
 sources.signals.unmeasured:
   EmptyReader: step, *, lost=
 sources.snapshots.from_objects:
-  MalformedObjectsError: problems
+  MalformedObjectsError: problems, objects=
   snapshot_from_objects: objects, *, saved_at
 sources.snapshots.kubectl:
   is_kubectl_output: content
   files_in: path
   parse_objects: content
+  is_archive: content
+  field_at: raw, *path
+  text_at: raw, *path
+  mappings_at: raw, *path
+  kind_by_path: path
+  objects_in: printed, *, default_kind=
 sources.workers:
   WorkerError: '*args'
   WorkerTimeoutError: '*args'
@@ -4416,3 +4669,764 @@ sources.workers:
   parent_connection: ''
   spawn_with_pipe: module, *arguments
   spawn_module: module, *arguments, **options
+  WorkerHandle: '*args, **kwargs'
+bayplan.assess.drains:
+  DrainedPod: '*, pod, node, with_drains, without_drains'
+  DrainOutlook: '*, enabled, why_off, with_drains, without_drains, pods'
+  preview_drains: cluster, policy, *, namespace, has_nodes, has_all_pods=
+bayplan.assess.export:
+  as_csv: rows
+  as_json: assessment, *, policy, commands
+bayplan.assess.fitting.autoscalers:
+  AutoscalerAdvice: '*, settings=, against_drains=, against_steering='
+  advise_on_autoscalers: inputs, api, preset
+bayplan.assess.fitting.distribution:
+  minor_of: version
+  find_version: inputs
+  why_not_installable: version, *, of_kubelets
+  is_openshift: cluster
+  chart_values: cluster, version, *, on_hosts
+  KubeletCertificates: signed=, evidence=
+  find_kubelet_certificates: api, cluster, version
+bayplan.assess.fitting.series:
+  Needed: '*, POD_CPU=, POD_MEMORY=, PAGE_CACHE=, MACHINE=, NODE_CPU=, NODE_MEMORY=, CPU_PRESSURE=, IO_PRESSURE='
+  find_missing: use, cluster, preset
+  describe_missing: missing
+  resource_lines: missing, preset
+  nested: key, lines
+bayplan.assess.fitting.signals:
+  SignalsChoice: '*, url=, selector=, missing=, ports=, why_kubelets=, certificates=, warnings='
+  choose_signals: inputs, api, preset
+  is_local: url
+bayplan.assess.health:
+  Health: '*, not_ready_nodes=, pods='
+  check_health: cluster
+bayplan.assess.html.markup:
+  text: words
+  prose: words
+  bar: '*layers'
+bayplan.assess.html.node_map:
+  render_node_map: assessment
+bayplan.assess.html.workload_table:
+  render_workload_table: assessment
+bayplan.assess.installation:
+  with_installation: inputs, api, chosen, *, namespace
+bayplan.assess.layout:
+  Layout: '*, WEBHOOK=, BASE=, HOST=, ALONE='
+  LayoutChoice: '*, name=, why=, version=, managed_by=, schedulers=, served=, by_label=, warnings=, signals=, autoscalers=, pods=, values=, obstacle='
+  choose_layout: inputs, *, pods_wait, asked=
+bayplan.assess.live_inputs:
+  with_server_version: inputs, api
+  read_live: api, stack, *, prometheus, installed=, namespace=, taken=
+bayplan.assess.mobility:
+  Hold: '*, rail, reason, pods, example, remedy, names='
+  Mobility: '*, pods, movable, holds, releases='
+  PodVerdicts: cluster, policy, *, namespace, enrolled, served
+  find_mobility: cluster, policy, *, namespace=, enrolled=, served=
+  describe_hold: refusal, pod, context
+bayplan.assess.outline:
+  outline: assessment
+  steps_title: assessment
+bayplan.assess.policy_text:
+  write_policy_text: assessment, prometheus
+bayplan.assess.proposals:
+  Proposal: '*, setting, alone, with_others, workloads, volumes'
+  Proposals: '*, pods=, movable=, more=, settings='
+  propose_settings: verdicts
+bayplan.assess.reading:
+  read_files: paths, stack, *, given, prometheus=
+  read_cluster: api, stack, *, namespace, given, prometheus=
+bayplan.assess.releases:
+  Release: '*, settings, pods, names, volumes'
+  find_releases: held, context
+  with_released: policy, settings, *, matching=
+bayplan.assess.remedies:
+  find_remedies: pod, refusals, context
+  with_surge: context, **settings
+  seems_to_keep_data: pod, context
+  loses_data: pod, context
+bayplan.assess.summary:
+  Statement: gist, sentence
+  summarise: assessment
+bayplan.assess.surroundings:
+  Surroundings: '*, saved=, live='
+bayplan.assess.usage:
+  Usage: '*, request, mean=, peak='
+  sample_workloads: source, use, workloads, *, resource, pods
+  NodeRequests: '*, allocatable, shares'
+  sum_requests: view, nodes, *, has_all_pods
+bayplan.assess.workloads:
+  Method: '*, SURGE=, EVICTION=, NONE=, UNKNOWN='
+  Movement: method, why=, change=
+  WorkloadRow: '*, ref, pods, ready, movable, cpu, memory, moves, why, drain, drain_with_bayplan, drain_why, change, review, loses_data'
+  WorkloadTable: verdicts, drains, *, occupancy
+bayplan.crontab:
+  Crontab: '*, starts, days, months, weekdays, either_day'
+  split_fields: text
+  parse_crontab: text
+  weekday_values: field
+  field_values: field, low, high
+bayplan.doctor.autoscalers.advice:
+  OwnDrains: '*, enabled, seen, switch, restore='
+  as_findings: found, installation
+  advise_on_drains: drains, installation
+  check_wait: who, seconds, policy, *, setting
+bayplan.doctor.autoscalers.budgets:
+  Blocked: share, longest
+  find_blocked: budgets, reason, *, now
+bayplan.doctor.autoscalers.cluster_autoscaler:
+  check_cluster_autoscaler: installation
+  inspect_cluster_autoscaler: installation
+bayplan.doctor.autoscalers.finding:
+  DeployedAutoscaler: name, flags
+  find_deployed: installation
+  has_live_status: installation
+bayplan.doctor.autoscalers.node_pools:
+  check_karpenter: installation
+  inspect_node_pools: installation
+bayplan.doctor.closable:
+  closable_nodes: installation
+  about_hand_over: check
+bayplan.doctor.daemon_sets:
+  check_tolerations: installation
+bayplan.doctor.drain_probe:
+  check_calls: installation
+bayplan.doctor.drains:
+  why_not_held: installation
+  check_component: installation
+  check_fences: installation
+  check_holds: installation
+bayplan.doctor.karpenter:
+  check_for_steering: installation
+  check_for_drains: installation
+bayplan.doctor.other_schedulers:
+  check_race: installation
+  check_chosen_at_admission: installation
+bayplan.doctor.steered_pods:
+  check_scope: installation
+  check_second_scheduler: installation
+  check_gates: installation
+  check_landings: installation
+bayplan.doctor.steering:
+  check_policy: installation
+  check_replicas: installation
+  check_fences: installation
+  check_calls: installation
+bayplan.doctor.webhook_calls:
+  read_namespaces: installation
+  infer_cause: installation, container, entry, *, values, timed_out
+bayplan.explain.drains:
+  explain_drain: inputs, case, pods
+bayplan.explain.live_drains:
+  LiveDrainPreviewer: '*, api, pool, objects, namespace, missing'
+bayplan.explain.live_inputs:
+  eviction_context: cluster, policy, records, namespace, *, measured
+  LiveInputs: api, pool, *, namespace, policy
+bayplan.explain.reported:
+  ServiceFindings: inputs, case, placement
+bayplan.explain.saved_inputs:
+  SavedInputs: snapshot, *, namespace, policy
+bayplan.explain.steering:
+  explain_steering: pod, context
+bayplan.holds:
+  read_holds: api, namespace, settings, *, halted, only=
+bayplan.importing.running:
+  settings_in_flags: flags, policy
+  note_running: running, flags
+bayplan.installations:
+  Installations: current, former=, complete=
+  find_installations: api, namespace, *, read_only=
+  has_leader: api, namespace, clock
+  Activity: '*, leader, state, cause=, trouble=, kind=, pause='
+  read_activity: api, namespace
+  cause_kind: status
+bayplan.live_signals:
+  NoExtenderError: '*args'
+  connect_prometheus: api, settings, *, namespace, installed
+  ask_extender: api, namespace, path=, query=
+  ask_for_scores: api, namespace, policy
+  ServiceMeasurements: '*, standings, use'
+  read_measurements: api, namespace, cluster, policy
+  open_prometheus: settings, api, *, at, namespace, direct
+bayplan.policy_choice:
+  Origin: '*, FILE=, PRESET=, INSTALLED=, DEFAULT='
+  ChosenPolicy: loaded, origin, name=, installations=
+  NoInstalledPolicy: where, cause, *, absent
+  given_policy: path
+  read_installed_text: api, namespace
+  installed_policy: api, namespace
+  installed_or: default, api, namespace, *, expected=
+  with_installations: chosen, api, namespace
+bayplan.powers:
+  Right: words, verb, resource, for_gates=
+  powers_of: policy
+  describe_powers: powers
+bayplan.providers:
+  find_provider: cluster, server_version
+  runs_own_scheduler: cluster
+bayplan.schedulers:
+  FoundScheduler: name, pods, at_admission=
+  find_schedulers: cluster, pods=
+  is_chosen_at_admission: pod, cluster
+  describe_admission: found
+bayplan.status.granted:
+  granted_rights: installation, policy, pool
+  enrolled_namespaces: installation
+  steered_namespaces: installation, policy
+descheduler.consolidation.answers:
+  CancelledError: '*args'
+  Answers: latest=, _state=, _policy_hash=, _solved_at=, _due_at=, _dip=, _single=, _searched=, _peaks=
+  summarize: answer
+  to_report: answer, policy
+descheduler.consolidation.closing:
+  close_node: api, name, *, by, until, only_if
+  open_node: api, name, cause, *, at, only_if
+  unmark_node: api, name, *, only_if
+  list_marked: api
+  open_all: api, cause, *, at
+descheduler.consolidation.dry_run:
+  consolidate_snapshot: snapshot, policy, *, own_namespace, stop, seed=, enrolled=, most_nodes=, gains=
+  consolidation_as_dict: answer
+  pin_as_dict: pin
+descheduler.consolidation.emptying:
+  Consolidator: keeper, answers=, _moves=, _doubted_at=, _planned=, _waits_for=, _failures=, _checked_at=, _forbidden_until=
+descheduler.consolidation.finding:
+  find_consolidation: question, stop, *, solver=
+descheduler.consolidation.gains:
+  find_gains: question, answer, stop
+descheduler.consolidation.handover:
+  HandoverDependencies: '*, api, namespace, holder, watch, controls, events, reporter, metrics, clock, leads, stopping, policy'
+  HandoverKeeper: deps
+descheduler.consolidation.load:
+  fully_measured: measured
+  PeakLoad: context, measured, *, enforcing
+descheduler.consolidation.placement:
+  PlacementGuards: layout, *, closed
+descheduler.consolidation.problem:
+  PosedConsolidation: '*, survey, layout, problem, unit_price, zone_keepers='
+  pose: survey, *, zones=
+descheduler.consolidation.recheck:
+  check_moves: context, moves, nodes, *, measured
+descheduler.consolidation.surge_checks:
+  find_checking_surges_last: question, find
+descheduler.consolidation.survey:
+  ConsolidationInput: '*, context, time_limit, measured=, must_empty=, most_nodes=, only=, avoid=, resting=, enforcing=, seed=, lifted='
+  pinned: pins
+  Survey: question, *, moving=
+descheduler.consolidation.tie_breaking:
+  break_ties: posed, found
+descheduler.consolidation.zones:
+  ZoneGuard: within, apart
+  guard_zones: layout, closed, *, staying
+  why_fewer_zones: layout, closed, targets
+descheduler.cycle.dependencies:
+  MeasurementSink: '*args, **kwargs'
+  CycleDependencies: '*, api, clusters, signals, keeper, reporter, events, metrics, clock, leads, stopping, policy, pause, own_namespace, seed=, rules=, gate=, ask=,
+    tell_plans=, rejection=, tell_handover=, stops=, warm_up='
+descheduler.cycle.enrolment:
+  EnrolmentKeeper: '*, api, namespace, clock, leads, wait'
+  wait_for_admission: api, namespace, *, enrols, wait
+  recreate_stranded: api, *, wait, may_go_on=
+descheduler.cycle.gates:
+  lift_forgotten_gates: api, cluster, policy
+descheduler.cycle.live_snapshot:
+  take_live_snapshot: api, policy, *, namespace, open_signals, clock
+descheduler.cycle.scored_nodes:
+  ScoredNodes: '*, at, loaded, nodes, standings'
+descheduler.cycle.sightings:
+  SightingKeeper: reporter, *, leads
+descheduler.cycle.signals:
+  CycleSignals: open_reader, *, rules, timed
+  judge: state, open_reader
+  measure_pods: pods, *, state, open_reader
+descheduler.cycle.state:
+  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed=, idle=, expected=, controls=, top_users='
+  evaluate: cluster, ledger, history, policy, *, inhabitants=
+  without_signals: cluster, ledger, policy
+  inventory_of: cluster, inhabitants=
+  history_scope: cluster, ledger, policy
+  propose: scene, rules=, *, context=
+  measure_landed: scene
+  settling_time: policy
+  stranded_pods: outcomes, troubled, urgent=
+  without_destination: outcome
+  collect_measurements: scene, *, pods, workloads
+descheduler.cycle.status:
+  status_of: state, context, outcomes, *, denied=
+  automatic_stops: context
+  EvictionRight: api, clock
+  record_cycle: metrics, scene, result, *, situation
+  grids: history
+descheduler.cycle.steps:
+  Recheck: tools, scene, again, at
+  Cycle: tools
+descheduler.cycle.surges:
+  CycleMoves: deps
+descheduler.cycle.swapping:
+  search: outcomes, state, context, *, open_reader
+  after: outcomes, context, swap=
+  mention: swaps, outcomes
+  swap_request: swaps, state, *, at
+descheduler.drains.keeper:
+  HoldDependencies: '*, api, watch, controls, events, metrics, clock, leads, policy'
+  HoldKeeper: deps
+descheduler.drains.starting:
+  SharedReads: api, clock
+  SurgeStarter: api, *, clock, namespace, leads
+descheduler.ledger.keeper:
+  name_for: pod_uid, records, *, observing
+  settled: '*, runs, since_call'
+  retention: policy
+  expired_records: records, policy, *, now, besides=
+  deletable_records: records, cluster, policy
+  is_open: record
+  LedgerUnreadable: '*args'
+  Ledger: '*, records, now'
+  crd_is_missing: kube, namespace
+  period_at: now
+  period_of: raw
+  LedgerArchive: periods=, listed_at=
+  LedgerKeeper: api, *, namespace, writer, clock
+  EmptyLedgerKeeper: api, *, namespace, writer, clock
+  on_one_clock: cluster, ledger
+descheduler.ledger.streaks:
+  in_streaks: records, policy, *, horizon, kept
+descheduler.ledger.verifying:
+  verify: records, cluster, patience
+  HeadroomAndSlack: '*, headroom, slack'
+  unmeasured: records, *, now, settled_after
+  measure: records, figures
+descheduler.moves.detaching:
+  read_pod: api, pod
+  is_attached: raw
+  list_detached: api
+  read_detached: api, pod, *, move
+  read_stand_in: api, pod
+  detach: api, raw, *, move, deadline, stand_in=, dry_run=, uncounting=
+  shorten_veto: api, pod, veto
+  attach: api, raw, *, dry_run=
+  cheapen: api, pod
+descheduler.moves.evicting:
+  RetryBackoff: '*, first=, factor=, longest=, jitter='
+  EvictionAttempt: '*, victim, record=, answer=, refusal='
+  Revalidate: '*args, **kwargs'
+  EvictionOptions: '*, observing, evictor, retry_for, good_for, draft, waited_for=, mover=, plan=, announce=, confirm='
+  EvictionDependencies: '*, keeper, leads, stopping, outdated, pause, clock, rng, pauses=, lock='
+  evict_victims: victims, *, orders, hands, revalidate
+  draft_record: victim, *, policy_hash
+  EvictionGate: ''
+  ReservationWaiter: '*, api, namespace, clock, pause'
+descheduler.moves.obstacles:
+  ObstacleFinder: api, *, clock, namespace
+descheduler.moves.rereading:
+  StopTracker: ''
+  ControlsReader: '*, api, namespace, clock, rejection=, schedulers=, stops='
+  ClusterSource: '*args, **kwargs'
+  WatchedClusters: watch
+  ListedClusters: api, clock
+  KnownLoad: '*, measured=, standings=, troubled=, heating=, idle=, expected='
+  ContextReader: clusters, controls, scales=
+descheduler.moves.surging:
+  Mover: api, *, keeper, clock, controls, policy, leads, stopping
+descheduler.moves.undoing:
+  Reattachment: '*, patched=, obstacle=, evicted=, removed='
+  reattach: api, pod, *, move, record, now, leads
+  Undoer: api, *, keeper, clock, namespace, leads
+descheduler.plans.rivals:
+  RivalSearch: running, _tried=
+descheduler.process.leader_election:
+  LeaseSettings: '*, namespace, holder, name=, duration=, deadline=, retry='
+  Elector: api, terms, *, clock, seed=
+descheduler.process.printing:
+  as_json: result, planned=
+  print_table: result, console
+  print_planned: planned, console
+descheduler.process.probes:
+  ProbeCallbacks: '*, metrics, readiness, nodes='
+  ProbeServer: pages, *, host, port, private_diagnostics=
+descheduler.process.service:
+  NotLeading: '*args'
+  CrdsMissing: '*args'
+  CycleRunner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval=, listeners='
+  report_rejected_policy: api, cause, *, namespace, holder
+  OpenSignals: '*args, **kwargs'
+  PolicySource: '*args, **kwargs'
+  DeschedulerConfig: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves=, open_solver=, run_probes='
+  LoopComponents: '*, watch, plans, runner'
+  Process: setting
+descheduler.reporting.decisions:
+  DecisionKind: '*, EVICTED=, OBSERVED=, SURGING=, UNKNOWN=, REFUSED='
+  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, answer_kind=, evidence=, surge='
+  CycleResult: '*, at, mode, policy_hash, leading, duration=, decisions=, landed=, troubles=, status=, moves=, judged=, top_users='
+  decisions_of: outcomes, attempts
+  notices: result, cluster
+  describe_surge: record
+  DecisionLogger: '*, warm_up='
+descheduler.reporting.events:
+  Notice: '*, kind, namespace, name, uid=, reason, message, key=, type='
+  about_pod: pod, *, reason, message, key=
+  about_workload: ref, uid, *, reason, message, key=
+  about_node: name, uid, *, reason, message, key=
+  EventWriter: api, *, instance, clock, repeat=, most=, on_failure=
+  MutedEventWriter: api, *, instance, clock, repeat=, most=, on_failure=
+descheduler.reporting.metrics:
+  Metrics: ''
+descheduler.reporting.reporter:
+  Reporter: api, *, namespace, clock=
+  encode_state: status, before, *, at
+  last_plan: plan
+  last_run: result
+  updated_totals: totals, result
+  hottest_nodes: saturation, policy
+  top_users: pods, use, resource, *, shares
+  in_shares: policy, resource
+extender.page.drains:
+  HoldWatch: api, memory, *, namespace, clock
+policies.drains.answers:
+  Answer: reason, message, held=, note=
+  answer_eviction: request, pod, hold, context
+policies.drains.autoscalers:
+  uncounting_annotations: hold, pod, *, has_pdb
+  end_of_veto: hold, now
+  shorter_veto: pod, *, until
+  why_looping: hold, pod, others, context
+policies.drains.deadlines:
+  identify_drainer: caller, node, settings, *, cordoned_by
+  longest_hold: drainer, node, settings
+  deadline_of: hold, settings
+  slowdown_of: pods
+policies.drains.eligibility:
+  find_drain_halt: policy, controls
+  why_out_of_scope: pod, context
+  why_not_serving: pod, context
+  why_cannot_surge: pod, context
+  why_never_evicted: pod, context
+  why_budget_is_short: pod, context
+  why_budget_is_shared: pod, context
+  why_host_path_is_shared: pod, context, *, closed
+  is_evictable: pod, context
+  why_not_held: pod, context
+  can_be_spared: pod, context, *, leaving
+  why_not_needed: pod, context, *, leaving
+  why_in_the_way: pod
+  needs_own_node: pod
+policies.drains.holds:
+  HoldState: '*, context, others=, surges=, requested=, failure='
+  next_step: hold, state
+  in_phase: hold, phase, now, message, cause=
+  is_detached_for_drain: pod, namespace
+  steady_after: hold, workload, context
+  why_waiting: hold, pod, context
+  as_record: hold
+  expired_holds: holds, *, now
+policies.drains.preview:
+  Outcome: '*, HANGS=, GAP=, UNKNOWN=, SURGES=, NO_GAP=, STAYS='
+  Effect: outcome, message
+  PodPreview: pod, held, plain
+  kubectl_flags: pod
+  DrainPreviewer: context, *, occupancy=, siblings_unknown=
+policies.drains.summary:
+  describe_holds: holds, settings, *, now, halted=
+policies.eviction.halting:
+  Halt: state, message
+  find_halt: policy, controls
+  find_standstill: controls
+policies.eviction.injected:
+  injected_empty_dirs: pod, cluster
+policies.eviction.kept_room:
+  Placeholder: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=,
+    constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=,
+    soft_spread=, detached=, health='
+  scheduler_node_terms: policy
+  placeholder: entry, node_terms=
+  suits: node, pod
+  KeptRoom: '*, entries=, places=, largest=, spare=, placeholder_room=, node_terms='
+  RoomIndex: entries, nodes, pods, *, placeholder_room=, node_terms=
+  kept_room: situation, pods=
+policies.eviction.landing:
+  predict_scheduling: candidate, forecast
+  predict_scores: candidate, forecast
+  replacement_to_place: pod, forecast
+policies.eviction.needless_surges:
+  may_become_needless: record, policy
+  needless_surges: context
+policies.eviction.own_limits:
+  describe_throttling: analysis, pod
+  explain_pressure: analysis, node
+  describe_unknown_use: analysis, pod
+  limit_troubles: pod, cores
+policies.eviction.rails.state:
+  check_data_store: candidate, context
+  find_second_writer: pod, workload, cluster
+  written_volumes: pod, cluster
+  is_single: workload
+  opts_in: annotation, pod, workload
+policies.eviction.steering:
+  why_move_would_miss: victim, forecast
+  likelier_landings: victim, ranked, forecast
+  node_at_risk: candidate, forecast
+  why_plans_would_miss: context
+policies.eviction.surge_history:
+  why_not_again: workload, view
+  is_known_standby: workload, view
+  why_never_finished: workload, view
+  remembered_records: workload, view
+policies.eviction.undoing:
+  Replica: '*, pod, cost=, ready_at=, restarts='
+  ReplicaSetState: '*, old, related, wanted, now'
+  Risk: '*, message, cheapen=, evict=, slight='
+  find_risk: state, record
+  is_orphan: pod
+  why_orphan_stays: state
+  choose_replacement: pods, *, known, since, destination=
+policies.eviction.verdict.destinations:
+  Destination: node, headroom
+  DestinationSearch: '*, ranked=, closed, useless, afterwards=, preempts_up_to='
+  destinations: candidate, situation, *, standings, troubled
+  search_destinations: candidate, outlook, *, only=
+  promising_destinations: candidate, situation, ranked
+policies.eviction.verdict.intents:
+  Nodes: '*, NONE=, LEFT_OUT=, UNMEASURED=, YOUNG=, CLOSED=, TROUBLED=, SICK=, UNSIZED=, EMPTY=, CONGESTED=, CAUSING_REPAIRS=, STEERED=, LEFT_LATELY=, KEPT_ROOM=,
+    RELIEVED='
+  Intent: '*, ignores=, last_resort=, for_load=, needs_signals=, may_congest=, yields_to_relief=, reserves='
+  intent_for: rule, action, policy
+  intent_of: candidate, policy
+  ForecastGain: '*, otherwise=, by_node=, rejects=, is_needed=, check_timing=, check_landing=, advise=, order=, explain='
+  gain_of: candidate
+  check_needed: candidate, forecast
+  check_landing: victim, forecast
+  is_for_webhook: candidate, context
+  check_steering: victim, forecast
+  with_advice: refusal, candidate, forecast
+policies.eviction.verdict.judging:
+  judge: candidate, forecast
+  recheck: victim, situation, standings, troubled
+policies.eviction.verdict.method:
+  surge_or_evict: candidate, context, check, *, surge_first, asking=
+  explain_no_surge: refusal, why
+  release_for_plan: candidate, context, *, resting=, asking=
+  Protection: refusal, hold
+  find_protections: candidate, context, rails, *, surge_first
+policies.eviction.verdict.nodes:
+  closed_nodes: pod, intent, forecast
+  allowed_nodes: intent, forecast
+  last_resorts: pod, intent, forecast
+  nodes_that_cause_repairs: pod, forecast
+  nodes_with_kept_room: pod, forecast
+policies.model.drains:
+  Drains: '*, enabled=, namespaceSelector=, deadline=, longDeadline=, patientCallers=, maxSurges='
+policies.model.lists:
+  operation_of: value
+  is_inherited: at
+  describe_wrong_change: written
+  describe_loss: at, *, preset, written
+policies.model.query_corrections:
+  revert_corrections: query
+policies.model.workload_names:
+  measured_name_of_pod: pod
+  measured_name: workload
+  full_names: workloads, *, measured
+policies.placement.admission:
+  awaiting: pod, reservations
+  preference_for: pod, own, reservations, policy, *, can_lift
+  node_to_nominate: pod, reservations
+  is_nominated_in_vain: pod
+policies.placement.packing:
+  Packing: '*, requested, zones, replicas, coming'
+  choose_fullest_node: pod, names, packing, ratings, *, avoid
+policies.placement.requested_shares:
+  RequestedShares: policy, nodes, pods
+policies.plans.claimed:
+  PlanClaims: plan, purpose, context
+policies.plans.consolidation.last_pods:
+  DrainObstacle: message, remedy
+  is_bayplan: pod, context
+  find_drain_obstacles: pod, context
+  release_volumes: pod, ref
+  why_too_full_to_drain: node, remaining
+policies.plans.consolidation.local_data:
+  why_data_is_unknown: cluster
+  why_volumes_are_missing: cluster
+  why_data_is_not_located: cluster
+  nodes_with_data: cluster
+policies.plans.consolidation.remedies:
+  Remedies: context
+  condition_to_move: pod
+policies.plans.failures:
+  without_steps: plan, failed, *, evicted
+  overtaken_steps: plan, now, *, before
+policies.values.drains:
+  Drainer: '*, UNKNOWN=, KUBECTL=, KARPENTER=, CLUSTER_AUTOSCALER=, PATIENT='
+  HoldPhase: '*, WAITING=, SURGING=, LANDED=, PASSING=, GIVING_BACK=, EVICTED=, DONE=, CANCELLED='
+  PassCause: '*, OBSERVING=, HALTED=, DEADLINE=, CANNOT_SURGE=, NOT_NEEDED=, FAILED='
+  EvictionRequest: '*, namespace, pod, caller, uid=, dry_run=, opts_out='
+  EvictionHold: '*, pod_uid, pod, namespace, node, workload=, caller=, requested_at=, retried_at=, attempt=, observed=, phase=, changed_at=, drainer=, deadline=,
+    slowdown=, cause=, message=, started_at=, veto_until=, replicas=, replacement=, replacement_uid=, gap=, resource_version='
+  mark_of: pod_uid, *, namespace
+policies.values.indexer:
+  Indexer: objects
+  as_indexer: objects
+  index_by: objects, key
+  summarise: objects, key, summary
+  select: objects, test
+policies.values.node_sizes:
+  accelerators_in: resources
+  count_accelerators: node
+  weight_in_cores: node
+policies.values.sightings:
+  sighting_key: candidate
+  Sightings: '*, at=, since='
+policies.values.steering:
+  NodeTerm: weight, node, against=
+  Preference: '*, node, alternatives=, avoided=, gated='
+policies.values.workload_kinds:
+  Replicas: '*, SPEC=, INDIRECT=, UNCOUNTED='
+  WorkloadKind: '*, name, api_version=, resource=, watched=, replicas=, through=, delegate=, replaces_at_once=, ordered=, per_node=, finishes=, hash_label=, surges=,
+    native='
+  Reference: '*args, **kwargs'
+  traits_of: reference
+  traits_named: kind
+  kind_by_hash: labels
+  find_mark: labels
+  namesake_of: reference
+simulator.drains:
+  SimulatedDrain: '*, server, node, user=, manager=, taint=, retry_every=, timeout='
+simulator.kube.steering:
+  steer: kind, raw, store, replicas, *, dry_run
+simulator.preset_changes:
+  describe_changes: base, policy
+  describe_policy: preset, policy
+simulator.scenarios.drains:
+  ScenarioDrains: server
+simulator.webhooks:
+  SimulatedWebhook: server, policy, *, route=, name=, rights=
+simulator.workers:
+  InProcessWorker: start
+sources.kube.autoscalers:
+  read_autoscalers: api, namespace
+sources.kube.decode_controllers:
+  decode_template: controller, *, selector, edited=, added_labels=
+  PodController: '*, workload, owner=, selector=, template=, terminating=, failure='
+  decode_deployment: raw
+  decode_rollout: raw
+  decode_replica_set: raw
+  decode_stateful_set: raw
+  decode_daemon_set: raw
+  decode_job: raw
+sources.kube.fence:
+  is_extended: fence
+  has_extended_fence: api
+  runs_cilium: api
+sources.kube.gates:
+  UnboundPod: pod, gates, resource_version
+  list_gated: api
+  nominate: api, unbound, node
+  lift_gate: api, unbound
+  may_lift_gates: api, namespace, *, timeout
+sources.kube.heartbeats:
+  Replica: namespace, name, component=
+  LeaseAnnotations: '*args, **kwargs'
+  ReplicaLease: api, replica, *, clock, word
+sources.kube.holds:
+  holds_path: namespace, name=
+  holds_of: namespace
+  encode_hold: hold, namespace
+  decode_hold: raw
+  HoldStore: api, namespace
+sources.kube.port_forward:
+  PodPort: namespace, pod, port
+  PodResponse: status, body, date=
+  forward_get: client, to, target, *, timeout
+sources.kube.preferred_terms:
+  with_preference: affinity, preference
+  without_preference: affinity
+sources.kube.rollouts:
+  RolloutReader: api, clock
+sources.kube.sightings:
+  encode_sightings: seen, *, first=
+  decode_sightings: report
+  decode_since: report
+sources.kube.steering:
+  why_unreached: api, namespace
+sources.kube.workload_index:
+  workload_name: pod
+  WorkloadIndex: watch
+sources.prometheus.service:
+  Backend: pod, port, labels
+  PrometheusService: '*, namespace, name, scheme, port, prefix, spec'
+  find_service: api, settings, *, own_namespace
+sources.signals.node_copies:
+  for_signals: node
+  NodeChanges: '*, changed, gone='
+sources.signals.own_series:
+  OwnSeries: selector=, doubt=
+  find_own_series: source, cluster, resolver
+sources.signals.scrape_intervals:
+  ScrapeIntervals: policy, source, clock, *, also=, sample=
+sources.snapshots.coverage:
+  why_partial: objects, cluster
+sources.snapshots.gathering:
+  Gathered: objects=, file_of=, problems=, passed_over=, saved_at=, yaml_size=
+  gather: paths, read
+sources.snapshots.printed:
+  Printed: content, errors=
+  separate: content
+sources.snapshots.scrubbed:
+  restore_uids: objects
+  restore_times: objects, *, now
+  seconds_of: time
+  drop_redacted_addresses: objects
+sources.snapshots.shapes:
+  why_nameless: raw
+  locate_fault: raw, kind, fault
+sources.yaml_values:
+  build_documents: events, *, appended, repeated
+webhook.certificates:
+  Identity: '*, certificate, key, authority, hosts, begins_at, expires_at'
+  issue_identity: hosts, *, now, lifetime
+  read_identity: certificate, key, authority=
+  split_bundle: bundle
+webhook.drains.budget:
+  OwnBudget: caches, pod_name
+webhook.drains.caches:
+  Caches: api, policy, *, namespace, clock, health
+webhook.drains.evictions:
+  EvictionReviewer: deps
+  decode_request: raw
+webhook.drains.notes:
+  HoldNotes: store, watched, clock
+webhook.metrics:
+  WebhookMetrics: ''
+  StateCollector: tls, path, reviewer, is_ready
+webhook.pauses:
+  keep_pauses_short: ''
+webhook.reviewer:
+  CurrentPolicy: '*args, **kwargs'
+  ReviewerDependencies: '*, api, policy, namespace, pod_name, clock, health=, registry='
+  Reviewer: '*args, **kwargs'
+webhook.reviews:
+  ReviewEndpoint: route, reviewer, metrics
+webhook.rotation:
+  OwnCertificates: api, tls, *, namespace, route, now, lifetime=
+webhook.routes:
+  Route: '*, path, kinds, configuration, certificates, reviewer'
+webhook.server:
+  Listeners: '*, host, port, admin_port, linger, read_within='
+  serve_until_signalled: service, listeners
+  serve: service, listeners, stop
+webhook.service:
+  WebhookSettings: '*, namespace, pod_name=, tls_dir=, client_ca=, lifetime=, route=, clock='
+  WebhookService: api, policy, settings
+webhook.steering.claims:
+  Claims: api, namespace, clock
+webhook.steering.gates:
+  GateKeeper: deps, moves
+webhook.steering.moves:
+  OpenMoves: deps
+webhook.steering.pods:
+  PodReviewer: deps
+webhook.tls:
+  ServerTls: client_ca=
+  CertificateSource: '*args, **kwargs'
+  CertificateFiles: directory, tls

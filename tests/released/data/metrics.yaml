@@ -37,6 +37,7 @@ extender:
   bayplan_extender_left_out_nodes: {type: gauge, labels: none}
   bayplan_extender_pinned_nodes: {type: gauge, labels: none}
   bayplan_descheduler_state: {type: gauge, labels: state}
+  bayplan_extender_packed_pods_total: {type: counter, labels: result}
 descheduler:
   bayplan_descheduler_cycles_total: {type: counter, labels: result}
   bayplan_descheduler_decisions_total: {type: counter, labels: decision rule}
@@ -84,3 +85,32 @@ descheduler:
   bayplan_descheduler_detached_pods: {type: gauge, labels: none}
   bayplan_descheduler_consolidation_closed_nodes: {type: gauge, labels: state}
   bayplan_descheduler_consolidation_removable_nodes: {type: gauge, labels: none}
+  bayplan_descheduler_ended_holds_total: {type: counter, labels: drainer outcome}
+  bayplan_descheduler_drain_gap_seconds_total: {type: counter, labels: outcome}
+  bayplan_descheduler_holds: {type: gauge, labels: phase}
+webhook serve:
+  process_virtual_memory_bytes: {type: gauge, labels: none}
+  process_resident_memory_bytes: {type: gauge, labels: none}
+  process_start_time_seconds: {type: gauge, labels: none}
+  process_cpu_seconds_total: {type: counter, labels: none}
+  process_open_fds: {type: gauge, labels: none}
+  process_max_fds: {type: gauge, labels: none}
+  bayplan_webhook_review_seconds: {type: histogram, labels: path}
+  bayplan_webhook_failed_reviews_total: {type: counter, labels: cause path}
+  bayplan_webhook_evictions_total: {type: counter, labels: answer reason}
+  bayplan_webhook_ready: {type: gauge, labels: none}
+  bayplan_webhook_failed_writes_total: {type: counter, labels: path}
+  bayplan_webhook_certificate_expiry_timestamp_seconds: {type: gauge, labels: none}
+webhook steer:
+  process_virtual_memory_bytes: {type: gauge, labels: none}
+  process_resident_memory_bytes: {type: gauge, labels: none}
+  process_start_time_seconds: {type: gauge, labels: none}
+  process_cpu_seconds_total: {type: counter, labels: none}
+  process_open_fds: {type: gauge, labels: none}
+  process_max_fds: {type: gauge, labels: none}
+  bayplan_webhook_review_seconds: {type: histogram, labels: path}
+  bayplan_webhook_failed_reviews_total: {type: counter, labels: cause path}
+  bayplan_webhook_pods_total: {type: counter, labels: answer}
+  bayplan_webhook_ready: {type: gauge, labels: none}
+  bayplan_webhook_failed_writes_total: {type: counter, labels: path}
+  bayplan_webhook_certificate_expiry_timestamp_seconds: {type: gauge, labels: none}

@@ -68,7 +68,7 @@ on objects:
   bayplan.dev/reservations: {documented: true}
   bayplan.dev/schedulers: {documented: true}
   bayplan.dev/surge: {documented: true}
-  cluster-autoscaler.kubernetes.io/scale-down-disabled: {}
+  cluster-autoscaler.kubernetes.io/scale-down-disabled: {documented: true}
   controller.kubernetes.io/pod-deletion-cost: {}
   karpenter.sh/nodepool: {}
   node-role.kubernetes.io/master: {}
@@ -76,6 +76,20 @@ on objects:
   node.kubernetes.io/memory-pressure: {}
   status-taint.cluster-autoscaler.kubernetes.io/bayplan: {documented: true}
   virtual-kubelet.io/provider: {}
+  app.kubernetes.io/version: {}
+  bayplan.dev/claims: {}
+  bayplan.dev/fence: {}
+  bayplan.dev/hold: {documented: true}
+  bayplan.dev/misplaced-since: {documented: true}
+  bayplan.dev/probe-answered: {}
+  bayplan.dev/steered-to: {documented: true}
+  bayplan.dev/steering: {documented: true}
+  bayplan.dev/uncounted: {documented: true}
+  cluster-autoscaler.kubernetes.io/daemonset-pod: {documented: true}
+  cluster-autoscaler.kubernetes.io/last-updated: {}
+  gke.io/optimize-utilization-scheduler: {documented: true}
+  karpenter.sh/capacity-type: {}
+  node.openshift.io/os_id: {}
 in the environment:
   COLUMNS: {documented: true}
   HOME: {}
@@ -83,3 +97,4 @@ in the environment:
   PYTHONPATH: {}
   BAYPLAN_KUBECONFIG: {documented: true}
   TERM: {documented: true}
+  AZURE_AUTHORITY_HOST: {}

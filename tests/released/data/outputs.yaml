@@ -43,6 +43,8 @@ policy check policy.yaml --output json:
             additive: true}
         pinned: []
         kubelet: {timeout: 5s, insecureSkipVerify: false}
+        estimatePressure: false
+        countUnmeasurableNodes: true
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       eviction:
@@ -75,6 +77,7 @@ policy check policy.yaml --output json:
           memory: false
           maxSizeLimit: 'off'
           matching: []
+          injected: false
         scalableOwners: []
         restAfter: 0
         minRelief: a number
@@ -85,8 +88,8 @@ policy check policy.yaml --output json:
         moveCost: {statefulSet: 1, claims: 1}
         statefulSetsForLoad: always
         deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
-        surge: {enabled: false, withoutProbe: false}
-      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true}
+        surge: {enabled: false, withoutProbe: false, argoRollouts: false}
+      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true, by: extender, gates: false}
       plan:
         trigger: 'off'
         mode: observe
@@ -137,11 +140,68 @@ policy check policy.yaml --output json:
           - {scope: workload, max: 3, window: 10m}
           - {scope: cluster, max: 60, window: 10m}
           removeWithin: 30m
+          keepZones: true
+          lastPods: pin
+          pack: false
       scheduler:
         ignoredResources: []
         ignoredResourceGroups: []
         profiles: []
       rules: {}
+      drains:
+        enabled: false
+        namespaceSelector:
+          matchLabels: {}
+          matchExpressions: []
+        deadline: 90s
+        longDeadline: 5m
+        patientCallers: ['eks:node-manager', aksService, '*@container-engine-robot.iam.gserviceaccount.com']
+        maxSurges: 250
+    name: policy.yaml
+    mayAct:
+      namespaces:
+        include: []
+        exclude: [kube-system]
+        protected: [kube-system, bayplan-system, monitoring]
+      paused: false
+      powers:
+      - name: a text
+        mode: observe
+        by: [buoyancy]
+        detail: a text
+      - name: repairs
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: clean-ups
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: surges
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: swaps
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: plans
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: consolidation
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: enrolment
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: drains
+        mode: 'off'
+        by: []
+        detail: ''
+      rightsNeeded: []
 policy check invalid.yaml: {exit: 3}
 policy check invalid.yaml --output json:
   exit: 3
@@ -372,7 +432,9 @@ policy check short-policy.yaml --output json:
           cpu: {node: a text, pressure: a text, gate: a number, pod: a text, podPer: allocatable, workload: a text, history: a text, age: a text, podAge: a text,
             zero: a number, full: a number, rateWindow: 1m, additive: true}
           memory: {node: a text, nodePer: allocatable, available: a text, gate: a number, pod: a text, podPer: allocatable, age: a text, podAge: a text, zero: a number,
-            full: a number, rateWindow: 1m, additive: true}
+            full: a number, rateWindow: 1m, additive: true, cache: a text}
+        estimatePressure: false
+        countUnmeasurableNodes: false
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       rules:
@@ -630,16 +692,17 @@ policy check short-policy.yaml --output json:
               /etc/ingress-controller/telemetry, /usr/local/apisix, /opt/bitnami/kong/server, /.config, /.console, /.mongodb]
             names: [empty-dir]
             ownerKinds: [Deployment]
+          injected: false
         moveCost: {statefulSet: 4, claims: 3}
         statefulSetsForLoad: opt-in
         deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
-        surge: {enabled: true, withoutProbe: false}
+        surge: {enabled: true, withoutProbe: false, argoRollouts: false}
         scalableOwners: []
         protectedNamespaces: [kube-system, bayplan-system, monitoring]
         retryFor: 30s
         landingTimeout: 10m
         maxRecords: 5000
-      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true}
+      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true, by: extender, gates: false}
       plan:
         trigger: 'off'
         mode: observe
@@ -681,6 +744,9 @@ policy check short-policy.yaml --output json:
           - {scope: workload, max: 3, window: 10m}
           - {scope: cluster, max: 60, window: 10m}
           removeWithin: 30m
+          keepZones: true
+          lastPods: pin
+          pack: false
         eviction:
           limits:
           - {scope: workload, max: 1, window: 10m}
@@ -690,6 +756,15 @@ policy check short-policy.yaml --output json:
           minReadyReplicas: 1
           minPodAge: 5m
           coolDown: {initial: 10m, factor: a number, max: 1d}
+      drains:
+        enabled: false
+        namespaceSelector:
+          matchLabels: {}
+          matchExpressions: []
+        deadline: 90s
+        longDeadline: 5m
+        patientCallers: ['eks:node-manager', aksService, '*@container-engine-robot.iam.gserviceaccount.com']
+        maxSurges: 250
     preset: recommended
     differences:
     - {path: 'scope.schedulerNames[0]', preset: bayplan-scheduler, value: default-scheduler}
@@ -699,5 +774,58 @@ policy check short-policy.yaml --output json:
       preset: {node: a text, gate: a number, pod: a text, podPer: one, age: a text, podAge: a text, zero: a number, full: a number, rateWindow: 1m, additive: false}
       value: null
     - {path: eviction.mode, preset: observe, value: enforce}
+    name: short-policy.yaml
+    mayAct:
+      namespaces:
+        include: []
+        exclude: [kube-system, bayplan-system, monitoring]
+        protected: [kube-system, bayplan-system, monitoring]
+      paused: false
+      powers:
+      - name: a text
+        mode: enforce
+        by: [buoyancy, expectedOverload, memory]
+        detail: a text
+      - name: repairs
+        mode: enforce
+        by: [nodeAffinity, nodeTaints, podAffinity, podAntiAffinity, topologySpread]
+        detail: a text
+      - name: clean-ups
+        mode: enforce
+        by: [tooManyRestarts]
+        detail: a text
+      - name: surges
+        mode: enforce
+        by: [eviction.surge]
+        detail: a text
+      - name: swaps
+        mode: enforce
+        by: [expectedOverload]
+        detail: a text
+      - name: plans
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: consolidation
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: enrolment
+        mode: 'off'
+        by: []
+        detail: ''
+      - name: drains
+        mode: 'off'
+        by: []
+        detail: ''
+      rightsNeeded:
+      - right: a text
+        verb: create
+        resource: pods/eviction
+        namespaces: []
+      - right: a text
+        verb: patch
+        resource: pods
+        namespaces: []
 policy import descheduler-policy.yaml: {exit: 0}
 policy import policy.yaml: {exit: 3}

@@ -1025,7 +1025,7 @@ eviction.minRelief:
   allowed: any
   default: 50%
 eviction.placeholderRoom:
-  type: [boolean]
+  type: [boolean, 'null']
   allowed: any
   default: 'True'
 eviction.maxFailedWorkloads:
@@ -1203,3 +1203,93 @@ preset:
   type: [string]
   allowed: choices
   choices: [cadvisor-resctrl-perf, cautious, kubelet-psi, metrics-server, paper, recommended, standalone]
+signals.estimatePressure:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+signals.countUnmeasurableNodes:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+signals.resources.*.cache:
+  type: ['null', query]
+  allowed: any
+eviction.misplacedFor:
+  type: [duration, 'null']
+  allowed: any
+eviction.discardEmptyDirs.injected:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+eviction.surge.argoRollouts:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+steering.by:
+  type: [string]
+  allowed: choices
+  choices: [extender, webhook]
+  default: extender
+steering.gates:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+plan.consolidation.keepZones:
+  type: [boolean]
+  allowed: any
+  default: 'True'
+plan.consolidation.lastPods:
+  type: [string]
+  allowed: choices
+  choices: [pin, leave]
+  default: pin
+plan.consolidation.pack:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+drains:
+  type: [object]
+  allowed: any
+drains.enabled:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+drains.namespaceSelector:
+  type: [object]
+  allowed: any
+drains.namespaceSelector.matchLabels:
+  type: [object]
+  allowed: any
+drains.namespaceSelector.matchExpressions:
+  type: [array]
+  allowed: any
+  default: '[]'
+drains.namespaceSelector.matchExpressions[].key:
+  type: [string]
+  allowed: any
+  required: true
+drains.namespaceSelector.matchExpressions[].operator:
+  type: [string]
+  allowed: choices
+  choices: [In, NotIn, Exists, DoesNotExist]
+  required: true
+drains.namespaceSelector.matchExpressions[].values:
+  type: [array]
+  allowed: any
+  default: '[]'
+drains.deadline:
+  type: [duration]
+  allowed: any
+  default: 90s
+drains.longDeadline:
+  type: [duration]
+  allowed: any
+  default: 5m
+drains.patientCallers:
+  type: [array]
+  allowed: any
+  default: '[''eks:node-manager'', ''aksService'', ''*@container-engine-robot.iam.gserviceaccount.com'']'
+drains.maxSurges:
+  type: [integer]
+  allowed: minimum 1
+  default: '250'

@@ -485,6 +485,9 @@ recommended:
 - plan.eviction.coolDown.initial
 - plan.eviction.coolDown.factor
 - plan.eviction.coolDown.max
+- signals.countUnmeasurableNodes
+- signals.resources.memory.cache
+- eviction.placeholderRoom
 standalone:
 - apiVersion
 - kind

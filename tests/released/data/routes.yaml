@@ -44,6 +44,9 @@ extender admin:
       remarks: list
       tasks:
         '*': {state: text, restarts: number, detail: text}
+      resources:
+        cpu: {fresh: number, nodes: number}
+      awaitsSignals: true or false
   GET /metrics: {status: 200}
   GET /explain?pod=default/late-0:
     status: 200
@@ -116,8 +119,16 @@ extender admin:
     json:
       at: number
       warnings: list
-      policy: {hash: text, mode: text, filterBelow: number, descheduleBelow: number, resources: list, slos: list}
-      summary: {at: number, headroom: number, slack: 'null', pods: number, pending: number, evicted: number, observed: number}
+      policy:
+        hash: text
+        mode: text
+        filterBelow: number
+        descheduleBelow: number
+        resources: list
+        slos: list
+        steeredBy: text
+        fullAt: {}
+      summary: {at: number, headroom: number, slack: 'null', pods: number, pending: number, evicted: number, observed: number, load: number}
       nodes: list
       workloads: list
       cycle:
@@ -144,6 +155,7 @@ extender admin:
       noPlan: 'null'
       benefits: list
       consolidation: {mode: text, at: 'null', closed: list, finding: 'null'}
+      drains: 'null'
   GET /page/pods?by=node&value=n1:
     status: 200
     json:
@@ -173,8 +185,24 @@ descheduler:
       mode: text
       unreadable: {}
       signals: {}
-      plans: {trigger: text, solving: text, plan: 'null', slot: 'null', replicas: list, whyNone: 'null'}
+      plans: {trigger: text, solving: text, plan: 'null', slot: 'null', replicas: list, whyNone: 'null', waiting: list}
       tasks: list
       remarks: list
+      resources:
+        cpu: {fresh: number, nodes: number}
+  GET /metrics: {status: 200}
+  GET /unknown: {status: 404}
+webhook serve:
+  GET /healthz: {status: 200}
+  GET /readyz:
+    status: 503
+    json: {ready: true or false, reason: text, troubles: list, policyHash: text}
+  GET /metrics: {status: 200}
+  GET /unknown: {status: 404}
+webhook steer:
+  GET /healthz: {status: 200}
+  GET /readyz:
+    status: 503
+    json: {ready: true or false, reason: text, troubles: list, policyHash: text}
   GET /metrics: {status: 200}
   GET /unknown: {status: 404}

@@ -6,6 +6,7 @@ which causes the load. A trait gives Bayplan a possible reason to leave that pod
 
 import copy
 import random
+from functools import cache
 
 from simulator.kube.objects import merged
 
@@ -293,6 +294,7 @@ def case_of(*traits):
     return case
 
 
+@cache
 def clusters():
     """Return the cases of each cluster by its name."""
     chance = random.Random(SEED)

@@ -22,6 +22,11 @@ VALUES = {  # a release that does not know some values has no record of them
     "kubelets for a named preset": {"kubelets": "verified", "preset": "kubelet-psi"},
     "alone and surging": {"layout": "descheduler", "preset": "recommended", "policy": ENFORCE},
     "consolidation": {"preset": "recommended", "consolidation": {"enabled": True}},
+    "extended fence": {"preset": "recommended", "surge": {"fence": "extended"}, "policy": SHOP},
+    "drains": {"drains": {"enabled": True}, "policy": SHOP},
+    "drains with cert-manager": {"drains": {"enabled": True, "certManager": True}},
+    "webhook": {"layout": "webhook"},
+    "gates and page": {"layout": "webhook", "steering": {"gates": True}, "page": {"enabled": True}, "policy": SHOP},
 }
 
 

@@ -1,6 +1,7 @@
 """No released preset, named or saved, evicts a pod that its release protected."""
 
 import json
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from tests.released.promise import clusters, verdicts
 RECORDED = verdicts.recorded()
 TODAY = verdicts.presets_in(Path(__file__).parents[3])
 CLUSTERS = clusters.clusters()
+NAMES = [pytest.param(one, marks=pytest.mark.slow) if one == "traits" else one for one in CLUSTERS]
 # What d7e32ce corrected and announced, and its own users rely on: these annotations and this toleration permit a move.
 CORRECTED = {"d7b6af3": {"permits-false", "permits-expired", "permits-evict", "permits-safe", "compares-taint"}}
 # The chart's three defaults come first; `make test-deep` runs the others, too.
@@ -25,36 +27,44 @@ def run(command):
     return result.stdout
 
 
+@pytest.fixture(scope="module")
+def evicted(tmp_path_factory):
+    """Return what some settings evict in a cluster today. Settings that make the same policy run once."""
+    known, hash_of = {}, cache(lambda text: load(text, file="preset").hash)
+
+    def find(cluster, settings):
+        if (key := (cluster, hash_of(json.dumps(settings, sort_keys=True)))) not in known:
+            (known[key],) = verdicts.evicted(CLUSTERS[cluster], [settings], run, tmp_path_factory.mktemp(cluster))
+        return known[key]
+
+    return find
+
+
 def traits_of(pod):
     return set(pod.partition("/")[0].split("-and-"))
 
 
-@pytest.mark.parametrize("cluster", CLUSTERS)
+@pytest.mark.parametrize("cluster", NAMES)
 @pytest.mark.parametrize("preset", PRESETS)
-def test_no_pod_is_evicted_that_the_release_protected(preset, cluster, tmp_path):
+def test_no_pod_is_evicted_that_the_release_protected(preset, cluster, evicted):
     releases = {name: one["presets"][preset] for name, one in RECORDED.items() if preset in one["presets"]}
     forms = {(name, "saved"): one["settings"] for name, one in releases.items()}
     forms |= {(name, "named"): TODAY[preset] for name in releases}
-    hashes = {form: load(json.dumps(settings), file=preset).hash for form, settings in forms.items()}
-    distinct = {hashes[form]: settings for form, settings in forms.items()}
 
-    now = dict(zip(distinct, verdicts.evicted(CLUSTERS[cluster], distinct.values(), run, tmp_path), strict=True))
-
-    for (release, form), digest in hashes.items():
-        protected = now[digest] - set(releases[release]["evicts"][cluster].split())
+    for (release, form), settings in forms.items():
+        now = evicted(cluster, settings)
+        protected = now - set(releases[release]["evicts"][cluster].split())
         assert {pod for pod in protected if not traits_of(pod) & CORRECTED.get(release, set())} == set(), (
             release,
             form,
         )
-        assert now[digest] or cluster != "traits", "nothing is evicted, so nothing was compared"
+        assert now or cluster != "traits", "nothing is evicted, so nothing was compared"
 
 
-def test_recommended_keeps_what_the_other_presets_do_without(tmp_path):
-    small = [
-        verdicts.evicted(CLUSTERS[name], [TODAY["recommended"]], run, tmp_path) for name in ("placeholders", "mixed")
-    ]
+def test_recommended_keeps_what_the_other_presets_do_without(evicted):
+    small = [evicted(name, TODAY["recommended"]) for name in ("placeholders", "mixed")]
 
-    assert small == [[{"full-of-placeholders/app-0", "full-of-idlers/app-0"}], [{"beside-unmeasured-nodes/app-0"}]]
+    assert small == [{"full-of-placeholders/app-0", "full-of-idlers/app-0"}, {"beside-unmeasured-nodes/app-0"}]
 
 
 @pytest.mark.parametrize("release", RECORDED)

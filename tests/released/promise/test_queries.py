@@ -16,7 +16,8 @@ DIGESTS = {name: one["digests"] for name, one in verdicts.recorded().items() if 
 def test_every_preset_finds_its_recorded_queries(release):
     for preset, digests in DIGESTS[release].items():
         found = query_digests(load_preset(preset).policy, recorded=digests.values())
-        found.pop("memory.cache", None)  # a replay does without it
+        if "memory.cache" not in digests:
+            found.pop("memory.cache", None)  # a replay does without it
         assert found == digests, preset
 
 

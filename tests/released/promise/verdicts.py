@@ -5,6 +5,7 @@ import json
 import re
 import time
 from collections import Counter
+from functools import cache
 from pathlib import Path
 
 import yaml
@@ -110,6 +111,7 @@ def _chosen(decisions):
     return {one["pod"] for one in observed if one["pod"] and not one["reason"].startswith("only if placed by")}
 
 
+@cache
 def recorded():
     """Return what is recorded of each release."""
     return {file.stem: yaml.load(file.read_text(), yaml.CSafeLoader) for file in sorted(RELEASES.iterdir())}

@@ -1,0 +1,137 @@
+written:
+  EvictionRecord: {spec.pod.namespace: text, spec.pod.name: text, spec.pod.uid: text, spec.node: text, spec.workload.kind: text, spec.workload.namespace: text, spec.workload.name: text,
+    spec.controller.kind: text, spec.controller.namespace: text, spec.controller.name: text, spec.rule: text, spec.reason: text, spec.destination: text, spec.alternatives: list,
+    'spec.alternatives[]': text, spec.evidence: object, spec.mode: text, spec.writer: text, spec.policyHash: text, status.state: text, status.answer: text, status.landing: text,
+    status.before.headroom: number, status.endedAt: number}
+  DeschedulerReport: {status.lastRun.at: text, status.lastRun.duration: number, status.lastRun.mode: text, status.lastRun.policyHash: text, status.lastRun.summary: text,
+    status.lastRun.decisions: list, 'status.lastRun.decisions[].decision': text, 'status.lastRun.decisions[].rule': text, 'status.lastRun.decisions[].trouble': text,
+    'status.lastRun.decisions[].node': text, 'status.lastRun.decisions[].pod': text, 'status.lastRun.decisions[].workload': text, 'status.lastRun.decisions[].destination': text,
+    'status.lastRun.decisions[].reason': text, 'status.lastRun.decisions[].answer': text, status.lastRun.omitted: number, status.lastRun.rules.buoyancy: number, status.lastRun.topUsers: list,
+    'status.lastRun.topUsers[].node': text, 'status.lastRun.topUsers[].pod': text, 'status.lastRun.topUsers[].resource': text, 'status.lastRun.topUsers[].use': number,
+    'status.lastRun.topUsers[].requests': number, status.totals.cycles: number, status.totals.evictions/buoyancy/observed: number, status.state: text, status.cause: text,
+    status.conditions: list, 'status.conditions[].type': text, 'status.conditions[].status': text, 'status.conditions[].reason': text, 'status.conditions[].message': text,
+    'status.conditions[].lastTransitionTime': text, status.updatedAt: text, status.staleAt: text, status.causeKind: text, status.pauseChecksum: text}
+rewritten:
+  EvictionRecord observed-uid-api-0:
+    spec:
+      pod: {namespace: default, name: api-0, uid: uid-api-0}
+      node: n1
+      workload: {kind: Deployment, namespace: default, name: api}
+      controller: {kind: ReplicaSet, namespace: default, name: api-rs}
+      rule: buoyancy
+      reason: n1 has headroom -0.4, below 0, over cpu at 1.4 for 180 s; default/api-0 takes 0.65 of it
+      destination: n2
+      alternatives: [n2, n3]
+      evidence: {headroom: -0.3999999999999999, node.cpu: 1.4, pod.cpu: 0.65, grace: 30.0, request.memory: 67108864.0, request.cpu: 100.0, request.pods: 1.0, destination.headroom: 0.25}
+      mode: observe
+      writer: descheduler-0_f641b05d-7b05-414c-8416-84e4bf5ddee6
+      policyHash: 58532a91d698
+    status:
+      state: Observed
+      answer: observed, not called
+      endedAt: 1798267791.0000508
+      landing: null
+      replacement: null
+      node: null
+      readyAt: null
+      before: {headroom: -0.3999999999999999}
+      after: {}
+  EvictionRecord uid-api-1:
+    spec:
+      pod: {namespace: default, name: api-1, uid: uid-api-1}
+      node: n1
+      workload: {kind: Deployment, namespace: default, name: api}
+      controller: {kind: ReplicaSet, namespace: default, name: api-rs}
+      rule: buoyancy
+      reason: n1 has headroom -0.4, below 0, over cpu at 1.4 for 180 s; default/api-1 takes 0.65 of it
+      destination: n2
+      alternatives: [n2, n3]
+      evidence: {destination.headroom: 0.25, grace: 30.0, headroom: -0.3999999999999999, node.cpu: 1.4, pod.cpu: 0.65, request.cpu: 100.0, request.memory: 67108864.0,
+        request.pods: 1.0}
+      mode: enforce
+      writer: descheduler-0_f641b05d-7b05-414c-8416-84e4bf5ddee6
+      policyHash: 58532a91d698
+    status:
+      state: Intent
+      answer: ''
+      endedAt: null
+      landing: Pending
+      replacement: null
+      node: null
+      readyAt: null
+      before: {headroom: -0.3999999999999999}
+      after: {}
+      surge: {phase: Detached, deadline: '2026-12-26T18:31:26.497064Z', generation: 1, plan: '', confined: false, cause: '', message: waiting for the replacement,
+        replicas: 0, added: 0, standby: false, calledAt: 0.0, stalled: false}
+  EvictionHold e99caacd-6c45-5906-bd9f-b79e62f25963:
+    spec:
+      pod: {namespace: default, name: blog-ef2f459e-00009}
+      node: n1
+      workload: {kind: Deployment, namespace: default, name: blog}
+      caller: admin
+      requestedAt: 1800003605.0
+      retriedAt: 1800003615.0
+      attempt: 1
+      mode: enforce
+    status:
+      phase: Surging
+      changedAt: 1800003605.0
+      drainer: kubectl
+      deadline: 1800003905.0
+      slowdown: 1
+      message: its replacement blog-ef2f459e-00018 has been Ready for less than 30 s
+      startedAt: 1800003605.0
+      vetoUntil: 0.0
+      replicas: 1
+      replacement: {name: blog-ef2f459e-00018, uid: 91c274f2-9a0d-5ce6-ac3d-7529f452df21}
+  EvictionHold f10db7a2-6c45-5906-bd9f-b79e62f25963:
+    spec:
+      pod: {namespace: default, name: forum-3bba982d-00009}
+      node: n1
+      workload: {kind: Deployment, namespace: default, name: forum}
+      caller: admin
+      requestedAt: 1800003605.0
+      retriedAt: 1800003645.0
+      attempt: 1
+      mode: enforce
+    status:
+      phase: Done
+      changedAt: 1800003645.0
+      drainer: kubectl
+      deadline: 1800003905.0
+      slowdown: 1
+      message: its replacement was Ready first
+      startedAt: 1800003605.0
+      vetoUntil: 0.0
+      replicas: 1
+      replacement: {name: forum-3bba982d-00028, uid: db680066-c83d-5ed7-89a4-1d79466ea62d}
+      gapSeconds: 0.0
+  EvictionRecord 0159d6c7-973f-5e7a-a9a0-d195d0ea6fe2:
+    spec:
+      pod: {namespace: shop, name: web-a0db351b-0000c, uid: 0159d6c7-973f-5e7a-a9a0-d195d0ea6fe2}
+      node: hot
+      workload: {kind: Deployment, namespace: shop, name: web}
+      controller: {kind: ReplicaSet, namespace: shop, name: web-a0db351b}
+      rule: expectedOverload
+      reason: hot is at 169% of cpu (55% of it due to pressure; limit 100%) for 3 min; shop/web-a0db351b-0000c uses 37%; the expected time above 90% goes from 100%
+        to 0% on hot and from 0% to 0% on calm
+      destination: calm
+      alternatives: [calm]
+      evidence: {headroom: -0.6941694561035059, pressure: 0.5534813331516084, workingSet: 536870912.0, node.cpu: 1.6941694561035059, node.io: 0.0, node.memory: 0.03289473684210526,
+        pod.cpu: 0.37330193724251765, pod.memory: 0.01644736842105263, overload.gain: 2.0377016397229784, overload.price: 0.02, grace: 5.0, request.memory: 1073741824.0,
+        request.cpu: 1000.0, request.pods: 1.0, destination.headroom: 0.5637447279881729, destination.reservedSeconds: 60.0}
+      mode: enforce
+      writer: descheduler-0-0
+      policyHash: 2f48a79fc120
+    status:
+      state: Intent
+      answer: ''
+      endedAt: null
+      landing: Pending
+      replacement: null
+      node: null
+      readyAt: null
+      before: {headroom: -0.6941694561035059}
+      after: {}
+      surge: {phase: Detached, deadline: '2027-01-15T08:25:30.000000Z', generation: 1, plan: '', confined: false, cause: '', message: '', replicas: 1, added: 0, standby: false,
+        calledAt: 0.0, stalled: false}
