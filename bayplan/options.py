@@ -299,6 +299,16 @@ policy_option = click.option(
     help="Policy file or preset. Default: the installed policy if a cluster is asked, or else the built-in defaults.",
 )
 
+whole_option = click.option(
+    "--whole", is_flag=True, help="Take kubectl's output to hold all of the cluster's pods, even if it looks partial."
+)
+
+
+def check_whole(*, whole: bool, live: bool) -> None:
+    """Reject `--whole` where no file is read."""
+    if whole and live:
+        raise click.UsageError("--whole applies to saved files, not to a live cluster")
+
 
 def in_writable_folder(_ctx: click.Context, _param: click.Parameter, file: Path | None) -> Path | None:
     """Reject an output file that cannot be created, before any work is done."""

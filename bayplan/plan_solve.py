@@ -15,7 +15,15 @@ from bayplan.assess.reading import read_cluster, read_files
 from bayplan.exits import BadSnapshot, NotInstalled
 from bayplan.interrupts import stop_on_signals
 from bayplan.live import ClusterAccess, cluster_connection, live_policy, live_snapshot, policy_or_default
-from bayplan.options import duration, live_kubeconfig_option, namespace_option, output_option, policy_option
+from bayplan.options import (
+    check_whole,
+    duration,
+    live_kubeconfig_option,
+    namespace_option,
+    output_option,
+    policy_option,
+    whole_option,
+)
 from bayplan.policy_choice import ChosenPolicy, given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
@@ -86,6 +94,7 @@ def _price(_ctx: click.Context, _param: click.Parameter, text: str | None) -> in
     "--consolidate", is_flag=True, help="Find the nodes that could be emptied, instead of placing pending pods."
 )
 @click.option("--max-nodes", type=click.IntRange(min=1), metavar="N", help="With --consolidate, empty at most N nodes.")
+@whole_option
 @policy_option
 @live_kubeconfig_option
 @namespace_option
@@ -133,6 +142,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     seed: int,
     alone: bool,
     output: str,
+    whole: bool = False,
 ) -> None:
     """Compute and print a plan for SNAPSHOT or the live cluster, without changing anything.
 
@@ -147,11 +157,14 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"
         raise click.UsageError(f"expected either SNAPSHOT or --live, got {given}")
+    check_whole(whole=whole, live=live)
     whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
     if consolidate:
         _refuse_with_consolidate({"--order": order, "--price": price, "--solver": solver, "--no-curve": alone or None})
         search = Search(namespace=namespace, seed=seed, most_nodes=max_nodes, time_limit=time_limit)
-        _consolidate(snapshot, whence, search, given=None if policy is None else given_policy(policy), output=output)
+        _consolidate(
+            snapshot, whence, search, given=None if policy is None else given_policy(policy), whole=whole, output=output
+        )
         return
     if max_nodes is not None:
         raise click.UsageError("--max-nodes needs --consolidate")
@@ -159,7 +172,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     chosen = live_policy(whence, policy) if live else given_policy(policy)
     wanted = with_plan_overrides(_runnable_here(chosen), changes)
     taken = live_snapshot(whence, wanted, installed=chosen.installed) if snapshot is None else _read(snapshot)
-    _plan(taken, wanted, namespace=namespace, seed=seed, curve=not alone, output=output)
+    _plan(taken.as_whole() if whole else taken, wanted, namespace=namespace, seed=seed, curve=not alone, output=output)
 
 
 def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curve: bool, output: str) -> None:
@@ -217,15 +230,15 @@ def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
             raise click.UsageError(f"{name} applies to plans for pending pods, not to --consolidate")
 
 
-def _consolidate(
-    path: Path | None, whence: ClusterAccess, search: Search, *, given: ChosenPolicy | None, output: str
+def _consolidate(  # options, by keyword
+    path: Path | None, whence: ClusterAccess, search: Search, *, given: ChosenPolicy | None, whole: bool, output: str
 ) -> None:
     with ExitStack() as stack:
         if path is None:
             api = stack.enter_context(cluster_connection(whence.kubeconfig))
             inputs, chosen = read_cluster(api, stack, namespace=whence.namespace, given=given)
         else:
-            inputs, chosen = read_files([path], stack, given=given)
+            inputs, chosen = read_files([path], stack, given=given, whole=whole)
         chosen.announce()
         with progress("reading the nodes' use"):
             use = inputs.source.of_nodes(DEFAULT_PAST_DAYS * 86400.0, lambda _: None) if needs_use(inputs) else None

@@ -145,3 +145,9 @@ def raw_lease(name: str, *, namespace: str = "bayplan-system", holder: str = "so
     """Return a Lease."""
     spec = {"holderIdentity": holder, "leaseDurationSeconds": 15} | spec
     return raw_object("coordination.k8s.io/v1", "Lease", name, namespace=namespace, spec=spec)
+
+
+def raw_dump(objects: Sequence[Raw]) -> Raw:
+    """Return what `kubectl get sa,... -A` prints. Its ServiceAccounts show that no namespace was left out."""
+    accounts = [raw_object("v1", "ServiceAccount", "default", namespace=name) for name in ("default", "kube-system")]
+    return {"apiVersion": "v1", "kind": "List", "items": [*objects, *accounts]}

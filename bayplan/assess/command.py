@@ -29,6 +29,7 @@ from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.options import (
     DEFAULT_NAMESPACE,
     POLICY_NAME,
+    check_whole,
     duration,
     html_option,
     in_writable_folder,
@@ -36,6 +37,7 @@ from bayplan.options import (
     kubeconfig_unless_files_option,
     namespace_option,
     refuse_overwriting,
+    whole_option,
 )
 from bayplan.policy import checked_prometheus_url
 from bayplan.policy_choice import ChosenPolicy, given_policy
@@ -86,6 +88,7 @@ class _NoPrometheus(click.ClickException):
     type=click.Choice([one.value for one in Layout]),
     help="Layout to advise and estimate for. Default: the one that suits the cluster.",
 )
+@whole_option
 @html_option
 @kubeconfig_unless_files_option
 @namespace_option
@@ -110,6 +113,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     policy_name: Path | None = None,
     layout: str | None = None,
     namespace: str = DEFAULT_NAMESPACE,
+    whole: bool = False,
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
@@ -128,6 +132,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         )
     if cloud_auth is not None and prometheus_url is None:
         raise click.UsageError("--cloud-auth needs --prometheus-url")
+    check_whole(whole=whole, live=not files)
     _check_policy_file(write_policy, html)
     refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
     prometheus = None
@@ -138,9 +143,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
     given = None if policy_name is None else given_policy(policy_name)
     with ExitStack() as stack:
-        inputs, chosen = _read(
-            files, ClusterAccess(kubeconfig=kubeconfig, namespace=namespace), stack, prometheus=prometheus, given=given
-        )
+        whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
+        inputs, chosen = _read(files, whence, stack, prometheus=prometheus, given=given, whole=whole)
         asked = None if layout is None else Layout(layout)
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
     policy = write_policy_text(assessment, prometheus)
@@ -176,19 +180,20 @@ def _print(assessment: Assessment, output: str, *, policy: str, commands: list[s
         echo(*screen_lines(assessment, commands))
 
 
-def _read(
+def _read(  # options, by keyword
     files: Sequence[Path],
     whence: ClusterAccess,
     stack: ExitStack,
     *,
     prometheus: Prometheus | None,
     given: ChosenPolicy | None,
+    whole: bool,
 ) -> tuple[AssessInputs, ChosenPolicy]:
     """Read the files or the cluster, and choose the policy to judge it by."""
     try:
         if files:
             paths = [_STANDARD_INPUT if str(one) == "-" else one for one in files]
-            return read_files(paths, stack, given=given, prometheus=prometheus)
+            return read_files(paths, stack, given=given, prometheus=prometheus, whole=whole)
         api, namespace = stack.enter_context(cluster_connection(whence.kubeconfig)), whence.namespace
         inputs, chosen = read_cluster(api, stack, namespace=namespace, given=given, prometheus=prometheus)
         inputs = with_server_version(inputs, api)
@@ -214,6 +219,7 @@ def _invocation(
 
     arguments = [*map(str, files), *(("--past", duration_text(past)) if typed("past") else ())]
     arguments += ["--layout", layout] if layout else []
+    arguments += ["--whole"] if typed("whole") else []
     if prometheus is not None:
         arguments += ["--prometheus-url", prometheus.url]
         arguments += ["--cloud-auth", prometheus.cloud_auth] if prometheus.cloud_auth else []

@@ -79,7 +79,9 @@ def prometheus_inputs(cluster: Cluster, use: UseSource, url: str, unknown: list[
     return AssessInputs(cluster=cluster, source=use, basis="prometheus", prometheus_url=url, unknown=unknown)
 
 
-def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheus | None) -> AssessInputs:
+def read_saved(
+    paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheus | None, whole: bool = False
+) -> AssessInputs:
     """Read kubectl's output or a snapshot, and use the given Prometheus, or else saved metrics or the requests.
 
     Raises:
@@ -91,7 +93,7 @@ def read_saved(paths: Sequence[Path], stack: ExitStack, *, prometheus: Prometheu
         raise BadSnapshot(str(errors)) from errors
     inputs = _find_saved_use(snapshot, objects, stack, prometheus=prometheus)
     inputs = replace(inputs, surroundings=Surroundings.of_files(objects))
-    return with_snapshot(inputs, snapshot, keep_load=prometheus is None)
+    return with_snapshot(inputs, snapshot.as_whole() if whole else snapshot, keep_load=prometheus is None)
 
 
 def _find_saved_use(

@@ -20,15 +20,20 @@ from sources.snapshots.snapshot import Snapshot
 
 
 def read_files(
-    paths: Sequence[Path], stack: ExitStack, *, given: ChosenPolicy | None, prometheus: Prometheus | None = None
+    paths: Sequence[Path],
+    stack: ExitStack,
+    *,
+    given: ChosenPolicy | None,
+    prometheus: Prometheus | None = None,
+    whole: bool = False,
 ) -> tuple[AssessInputs, ChosenPolicy]:
-    """Read kubectl's output or a snapshot.
+    """Read kubectl's output or a snapshot. With `whole`, signs of missing pods are ignored.
 
     Raises:
         QueryError: the given Prometheus cannot be used.
     """
     with progress("reading the files"):
-        return read_saved(paths, stack, prometheus=prometheus), given or default_choice()
+        return read_saved(paths, stack, prometheus=prometheus, whole=whole), given or default_choice()
 
 
 def read_cluster(

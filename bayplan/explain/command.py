@@ -16,7 +16,15 @@ from bayplan.explain import answers
 from bayplan.explain.inputs import Inputs, LiveInputs, SavedInputs
 from bayplan.explain.printing import render
 from bayplan.live import cluster_connection
-from bayplan.options import DEFAULT_NAMESPACE, namespace_option, offline_kubeconfig_option, output_option, policy_option
+from bayplan.options import (
+    DEFAULT_NAMESPACE,
+    check_whole,
+    namespace_option,
+    offline_kubeconfig_option,
+    output_option,
+    policy_option,
+    whole_option,
+)
 from bayplan.terminal import echo, echo_document, progress
 from sources.runtime import COLLECTOR
 
@@ -54,6 +62,7 @@ class _SubjectChoice(click.Choice[str]):
     is_eager=True,
     help="Work offline from a file saved by `bayplan snapshot save`, or from kubectl's output.",
 )
+@whole_option
 @policy_option
 @click.option("--kind", help="Kind of the workload, if several workloads share the name.")
 @click.option(
@@ -73,6 +82,7 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
     kubeconfig: Path | None,
     namespace: str,
     output: str,
+    whole: bool = False,
 ) -> None:
     """Explain Bayplan's decisions. Read-only; uses your credentials.
 
@@ -97,7 +107,8 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
         echo(f"warning: -n is Bayplan's namespace; leave -n out unless Bayplan runs in {namespace}", err=True)
     if kind is not None and subject != "workload":
         raise click.UsageError(f"--kind applies only to `explain workload`, not `explain {subject}`")
-    with _inputs(snapshot, kubeconfig, namespace=namespace, policy=policy) as inputs:
+    check_whole(whole=whole, live=snapshot is None)
+    with _inputs(snapshot, kubeconfig, namespace=namespace, policy=policy, whole=whole) as inputs:
         match subject:
             case "pod":
                 found = answers.explain_pod(inputs, *parts)
@@ -117,7 +128,9 @@ def explain(  # noqa: PLR0913  # one parameter an option, all by keyword
 
 
 @contextmanager
-def _inputs(snapshot: Path | None, kubeconfig: Path | None, *, namespace: str, policy: Path | None) -> Iterator[Inputs]:
+def _inputs(
+    snapshot: Path | None, kubeconfig: Path | None, *, namespace: str, policy: Path | None, whole: bool
+) -> Iterator[Inputs]:
     if snapshot is None:
         # Failed queries are part of the answer; without a handler they would also go to standard error.
         logging.getLogger("sources.signals").addHandler(logging.NullHandler())
@@ -131,6 +144,8 @@ def _inputs(snapshot: Path | None, kubeconfig: Path | None, *, namespace: str, p
             saved = read_snapshot(snapshot)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
+    if whole:
+        saved = saved.as_whole()
     if saved.partial:  # also where the object that is asked for is among the missing
         echo(f"warning: {saved.partial}", err=True)
     yield SavedInputs(saved, namespace=namespace, policy=policy)

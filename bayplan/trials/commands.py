@@ -14,7 +14,7 @@ import click
 from bayplan.exits import BadSnapshot, Exit, NotInstalled, exit_on_bad_policy
 from bayplan.interrupts import interruptible, stop_on_signals
 from bayplan.logs import LogFormat, LogLevel, set_up_logging
-from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting
+from bayplan.options import POLICY_NAME, html_option, output_option, refuse_overwriting, whole_option
 from bayplan.policy_choice import given_policy
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
@@ -120,6 +120,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
 @_compare_option
 @_enforce_option
 @click.option("--keep-schedulers", is_flag=True, help="Do not treat other schedulers' pods as if they were enrolled.")
+@whole_option
 @_seed_option
 @html_option
 @output_option
@@ -133,6 +134,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     seed: int,
     html: Path | None,
     output: str,
+    whole: bool = False,
 ) -> None:
     """Replay a recording to see what a policy would have done.
 
@@ -144,7 +146,7 @@ def replay(  # noqa: PLR0913  # one argument an option, as click has it
     policies = [_named_policy(one, enforce=enforce) for one in (policy, compare) if one is not None]
     try:
         with progress(f"reading {file}"):
-            recording = read_recording(file)
+            recording = read_recording(file, whole=whole)
     except SnapshotErrors as errors:
         raise BadSnapshot(str(errors)) from errors
     report = TrialReport(

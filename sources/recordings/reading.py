@@ -78,8 +78,8 @@ class Recording:
         return float(self.times[-1])
 
 
-def read_recording(path: Path) -> Recording:
-    """Read a recording, or anything that `read_snapshot` reads.
+def read_recording(path: Path, *, whole: bool = False) -> Recording:
+    """Read a recording, or anything that `read_snapshot` reads. With `whole`, signs of missing pods are ignored.
 
     Raises:
         SnapshotErrors: the file cannot be read, is invalid or exceeds a limit.
@@ -92,7 +92,7 @@ def read_recording(path: Path) -> Recording:
     if _HEADER.match(content):
         recording = _RecordingParser(file).parse(io.BytesIO(content))
     else:
-        recording = _from_snapshot(content, path)
+        recording = _from_snapshot(content, path, whole=whole)
     nodes = set(recording.snapshot.cluster.nodes)
     pods = set(recording.snapshot.cluster.pods)
     _check_limits(file, nodes=len(nodes), pods=len(pods))
@@ -103,14 +103,14 @@ def read_recording(path: Path) -> Recording:
     return recording
 
 
-def _from_snapshot(content: bytes, path: Path) -> Recording:
+def _from_snapshot(content: bytes, path: Path, *, whole: bool) -> Recording:
     file = str(path)
     try:
         saved = read_snapshot(path) if path.is_dir() else snapshot_in(content, path)
     except SnapshotErrors as errors:
         first = SnapshotProblem(file, "", "neither a recording (no header line) nor a valid snapshot")
         raise SnapshotErrors([first, *errors.flaws]) from errors
-    if saved.partial:
+    if saved.partial and not whole:
         _refuse(file, f"a replay needs every pod. {saved.partial}")
     snapshot = replace(for_recording(saved), lacks=saved.lacks)
     header = _validated(RecordingHeader, {"start": snapshot.cluster.now, "step": _SNAPSHOT_STEP}, file)

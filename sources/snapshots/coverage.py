@@ -11,13 +11,15 @@ from dataclasses import dataclass
 from typing import Final
 
 from policies.values.cluster import Cluster
+from policies.values.enrolment import ENROLLED
 from policies.values.formatting import name_some
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
-from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, field_at, text_at
+from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, Raw, field_at, text_at
 
 KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
 # Every namespace has a ServiceAccount, so this output is known to be whole even if only one namespace has pods.
 _WITH_PROOF: Final = KUBECTL_GET.replace(" -A", ",sa -A")
+_ADVICE: Final = "Pass --whole if no pod is missing, or save the whole cluster with"
 _SYSTEM: Final = "kube-system"
 _PUBLIC: Final = "kube-public"
 _LEASES: Final = "kube-node-lease"
@@ -27,6 +29,19 @@ _POD_METRICS: Final = "PodMetrics.metrics.k8s.io"
 _CHURN: Final = 0.02  # the share of pods that may come or go while the lists are saved
 _METRICS_CHURN: Final = 0.2  # metrics outlive their pods, and are saved by another command
 _MOST_NAMED: Final = 4
+# The prefixes of labels that admission gives to pods of any workload, so that all pods may have them.
+_ADMITTED: Final = (
+    "topology.kubernetes.io/",  # the API server copies these from the node, by default since 1.35
+    "topology.k8s.io/",
+    "failure-domain.beta.kubernetes.io/",
+    "kubernetes.io/hostname",
+    "eks.amazonaws.com/fargate-profile",
+    "security.istio.io/",
+    "service.istio.io/",
+    "topology.istio.io/",
+    "linkerd.io/",
+    ENROLLED,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,15 +59,11 @@ class _Saved:
         kinds = self.objects.keys() - {_POD_METRICS}
         return {name for kind in kinds for name in self.texts(kind, "metadata", "namespace")}
 
-    def has_kubelets(self) -> bool:
-        """Return whether the nodes run containers. Simulated ones, such as KWOK's, need no system pods."""
-        return any("://" in one for one in self.texts("Node", "status", "nodeInfo", "containerRuntimeVersion"))
-
 
 def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
     """Say which namespaces' pods were saved, why others seem to be missing, and how to save them; or return None."""
     if not cluster.pods:
-        return f"The files hold no pods. Save the whole cluster with `{KUBECTL_GET}`."
+        return f"The files hold no pods. {_ADVICE} `{KUBECTL_GET}`."
     listed = frozenset(text_at(raw, "metadata", "name") for raw in objects.get("Namespace", ()))
     saved = _Saved(objects, cluster, frozenset(pod.namespace for pod in cluster.pods.values()), listed)
     for sign in _SIGNS:
@@ -60,7 +71,7 @@ def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
             names = name_some(sorted(saved.with_pods), most=_MOST_NAMED)
             seen = f"the namespace{'s' if len(saved.with_pods) > 1 else ''} {names}"
             command = _WITH_PROOF if len(saved.with_pods) == 1 else KUBECTL_GET
-            return f"The files hold pods of {seen} only, and {why}. Save the whole cluster with `{command}`."
+            return f"The files hold pods of {seen} only, and {why}. {_ADVICE} `{command}`."
     return None
 
 
@@ -90,7 +101,7 @@ def _too_few_lists(saved: _Saved) -> str | None:
 
 def _chosen_namespaces(saved: _Saved) -> str | None:
     """Notice a must-gather or a support bundle of some namespaces, which has the Namespace objects of only those."""
-    if saved.listed and _PUBLIC not in saved.listed and saved.has_kubelets():
+    if saved.listed and _PUBLIC not in saved.listed:
         return f"leave out other namespaces, such as {_PUBLIC}"
     return None
 
@@ -114,16 +125,22 @@ def _counts(saved: _Saved) -> Iterator[tuple[str, int, bool, int]]:
                 is_known = ref is not None and traits_of(ref) is DEPLOYMENT
                 above = ref.name if ref and is_known else pod.owner.name.rpartition("-")[0]
                 found[DEPLOYMENT.name, pod.namespace, above] += 1
+    for kind, raw, counted, ready in _counting_controllers(saved):
+        namespace, name = raw["metadata"]["namespace"], raw["metadata"]["name"]
+        if counted > (present := found[kind, namespace, name]):
+            yield f"{kind} {namespace}/{name}", counted, ready, present
+
+
+def _counting_controllers(saved: _Saved) -> Iterator[tuple[str, Raw, int, bool]]:
+    """Yield each saved controller that counts pods: its kind, itself, its count, and whether any is Ready."""
     # During a rollout, a Deployment's count is steadier than those of its ReplicaSets.
     replicated = DEPLOYMENT if saved.objects.get(f"{DEPLOYMENT.name}.apps") else REPLICA_SET
     for kind in (replicated, STATEFUL_SET, DAEMON_SET):
         fields = ("currentNumberScheduled", "numberReady") if kind.per_node else ("replicas", "readyReplicas")
         for raw in saved.objects.get(f"{kind.name}.apps", ()):
-            namespace, name = raw["metadata"]["namespace"], raw["metadata"]["name"]
             counted, ready = (field_at(raw, "status", one) for one in fields)
-            present = found[kind.name, namespace, name]
-            if isinstance(counted, int) and counted > present and not raw["metadata"].get("deletionTimestamp"):
-                yield f"{kind.name} {namespace}/{name}", counted, bool(ready), present
+            if isinstance(counted, int) and counted > 0 and not raw["metadata"].get("deletionTimestamp"):
+                yield kind.name, raw, counted, bool(ready)
 
 
 def _metrics_without_pods(saved: _Saved) -> str | None:
@@ -150,16 +167,12 @@ def _volumes_without_claims(saved: _Saved) -> str | None:
 def _one_namespace(saved: _Saved) -> str | None:
     if len(saved.with_pods) > 1 or saved.listed == saved.with_pods or len(saved.with_objects()) > 1:
         return None
-    # The API server always returns `nodeInfo`. Nodes without it are of a made-up cluster, which is what its file says.
-    is_made_up = any(field_at(raw, "status", "nodeInfo") is None for raw in saved.objects.get("Node", ()))
-    if is_made_up and not saved.listed and _SYSTEM not in saved.with_pods:
-        return None
     lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
     return None if lists.count([]) > 1 else "seem to have been saved without -A"
 
 
 def _no_system_pods(saved: _Saved) -> str | None:
-    if _SYSTEM in saved.with_pods or not saved.has_kubelets():
+    if _SYSTEM in saved.with_pods:
         return None
     # OpenShift has namespaces of its own for system pods, and EKS Auto Mode runs them outside of Kubernetes.
     is_auto = "auto" in saved.texts("Node", "metadata", "labels", "eks.amazonaws.com/compute-type")
@@ -180,11 +193,23 @@ def _selected(saved: _Saved) -> str | None:
         bare = ready - {pod.node for pod in pods}
         if bare and 2 * len(bare) >= len(ready):
             return f"not even a DaemonSet's pod on {len(bare):,} of {len(ready):,} Ready nodes"
-    if saved.has_kubelets() and len(saved.with_pods) > 1:
+    if len(saved.with_pods) > 1:
         for key, value in next(iter(pods)).labels.items():
-            if all(pod.labels.get(key) == value for pod in pods):
+            if all(pod.labels.get(key) == value for pod in pods) and _may_be_selector(saved, key, value):
                 return f"seem to have been selected by the label {key}={value}"
     return None
+
+
+def _may_be_selector(saved: _Saved, key: str, value: str) -> bool:
+    """Return whether a label that all saved pods have may be why they were saved."""
+    # A controller without the label was not selected by it. If pods had been, the counts would have shown it.
+    if any(field_at(raw, "metadata", "labels", key) != value for _, raw, _, _ in _counting_controllers(saved)):
+        return False
+    if key.startswith(_ADMITTED):  # unless there are nodes, as in another zone, whose pods would have another value
+        used = {pod.node for pod in saved.cluster.pods.values()}
+        empty = (node for node in saved.cluster.nodes.values() if node.ready and node.name not in used)
+        return any(node.labels.get(key, value) != value for node in empty)
+    return True
 
 
 _SIGNS: Final = (

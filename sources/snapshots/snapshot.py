@@ -45,6 +45,10 @@ class Snapshot:
         """Whether any node has a score."""
         return any(one.scores for one in self.standings.values())
 
+    def as_whole(self) -> "Snapshot":
+        """Return it for a user who says that no pod is missing, whatever the signs."""
+        return replace(self, partial=None)
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SnapshotDocument:

@@ -27,7 +27,7 @@ from sources.snapshots.from_objects import snapshot_from_objects
 from sources.snapshots.kubectl import parse_objects
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
 from tests.builders import HOUR, NOW
-from tests.raw import raw_node, raw_object, raw_pdb, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_pdb, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
@@ -52,7 +52,7 @@ TROUBLED = [
 
 
 def listed(objects):
-    return json.dumps({"apiVersion": "v1", "kind": "List", "items": objects})
+    return json.dumps(raw_dump(objects))
 
 
 def pod_metrics(**cores):

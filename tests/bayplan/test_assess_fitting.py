@@ -9,7 +9,7 @@ from bayplan.cli import main
 from policies.model.loading import load
 from sources.prometheus.responses import Series
 from tests.builders import NOW
-from tests.raw import raw_node, raw_object, raw_pod, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_pod, raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
 
@@ -65,7 +65,7 @@ def assess(tmp_path, monkeypatch):
         monkeypatch.setattr(f"sources.prometheus.client.PrometheusSource.{method}", lambda *_: answer)
 
     def run(objects, *options):
-        (file := tmp_path / "saved.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+        (file := tmp_path / "saved.json").write_text(json.dumps(raw_dump(objects)))
         words = ["assess", str(file), "-ojson", "--past=1h", *options]
         found = json.loads(CliRunner().invoke(main, words, catch_exceptions=False).stdout)
         assert load(found["policy"], file="p").policy.eviction.mode == "observe"

@@ -16,7 +16,7 @@ from sources.kube.decode_fields import rfc3339
 from sources.prometheus.client import PrometheusSource
 from sources.snapshots.reading import read_snapshot
 from tests.builders import NOW, make_node
-from tests.raw import raw_lease, raw_node, raw_object, raw_pod, raw_workload
+from tests.raw import raw_dump, raw_lease, raw_node, raw_object, raw_pod, raw_workload
 from tests.released import running
 from tests.sources.http_fake import Reply
 
@@ -284,7 +284,7 @@ def test_consolidation_counts_saved_metrics(monkeypatch, used, emptied):
         for name in LOADS
     ]
     objects = [*map(raw_node, LOADS), *raw_workload("web", nodes=[*LOADS]), *metrics]
-    Path("dump.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    Path("dump.json").write_text(json.dumps(raw_dump(objects)))
 
     found = answer("plan solve dump.json --consolidate --time-limit 1s")["consolidation"]
 

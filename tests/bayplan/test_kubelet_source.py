@@ -15,7 +15,7 @@ from sources.recordings.format import query_digests
 from sources.signals.opening import keeps_reader
 from tests.descheduler.site import Process, Site
 from tests.descheduler.site import policy as enforcing
-from tests.raw import raw_node, raw_workload
+from tests.raw import raw_dump, raw_node, raw_workload
 from tests.released.running import Cluster
 from tests.sources.http_fake import serve
 from tests.sources.kube.connections import kubeconfig
@@ -113,7 +113,7 @@ def test_assess_recommends_the_kubelets_up_to_their_limit(tmp_path, monkeypatch,
     monkeypatch.setattr(layout, "MAX_NODES", most)
     saved, written = tmp_path / "saved.json", tmp_path / "policy.yaml"
     objects = [raw_node("n1"), raw_node("n2"), *raw_workload("web", nodes=("n1", "n2"))]
-    saved.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    saved.write_text(json.dumps(raw_dump(objects)))
 
     result = CliRunner().invoke(main, ["assess", str(saved), "--write-policy", str(written)])
 

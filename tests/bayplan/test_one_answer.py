@@ -15,7 +15,7 @@ from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.test_installed_policy import QUICK_START, answer, bayplan, site  # noqa: F401  # a fixture
 from tests.builders import NOW
 from tests.descheduler.consolidation.clusters import cluster_of
-from tests.raw import raw_node, raw_object, raw_workload
+from tests.raw import raw_dump, raw_node, raw_object, raw_workload
 from tests.sources.http_fake import Reply
 
 NODES = ("n1", "n2", "n3")
@@ -62,7 +62,7 @@ def pod_metrics(cpu):
 
 
 def dump(path, *objects):
-    listed = {"apiVersion": "v1", "kind": "List", "items": list(objects)}
+    listed = raw_dump(objects)
     content = (yaml.safe_dump(listed) if path.endswith("yaml") else json.dumps(listed)).encode()
     Path(path).parent.mkdir(exist_ok=True)
     Path(path).write_bytes(gzip.compress(content) if path.endswith("gz") else content)

@@ -12,7 +12,7 @@ from policies.values.pods import MOVE_FOR_LOAD
 from policies.values.surges import SURGE
 from simulator.cluster import deployment
 from simulator.kube.objects import merged
-from tests.raw import raw_claim, raw_volume
+from tests.raw import raw_claim, raw_dump, raw_volume
 from tests.simulator.shop import Shop
 
 MAIN = {"name": "main", "image": "shop", "readinessProbe": {"tcpSocket": {"port": 80}}}
@@ -43,7 +43,7 @@ def save(spec=None, *, kind="Deployment", opt_in=None, injected=(), labels=None,
     for pod in pods:
         pod["spec"]["volumes"] = [*pod["spec"].get("volumes", ()), *injected]
         pod["metadata"]["labels"] |= labels or {}
-    Path("saved.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
+    Path("saved.json").write_text(json.dumps(raw_dump(objects)))
     return f"shop/{pods[0]['metadata']['name']}"
 
 

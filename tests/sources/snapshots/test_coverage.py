@@ -9,6 +9,7 @@ from click.testing import CliRunner
 from bayplan.cli import main
 from bayplan.exits import Exit
 from policies.values.pods import Owner
+from simulator.kube.objects import merged
 from tests.builders import NOW
 from tests.raw import raw_claim, raw_namespace, raw_node, raw_object, raw_pod, raw_volume, raw_workload
 from tests.sources.snapshots.test_kubectl import listed, read
@@ -23,6 +24,14 @@ PROXY = raw_pod("proxy", namespace="kube-system", node="n1", owner=Owner("Daemon
 METRICS = [raw_object("metrics.k8s.io/v1beta1", "PodMetrics", f"cart-{at}", namespace="shop") for at in range(3)]
 BOUND = raw_volume() | {"spec": {"claimRef": {"namespace": "shop"}}, "status": {"phase": "Bound"}}
 LABELLED = [raw_pod(name, namespace=name, labels={"team": "a"}) for name in ("kube-system", "shop")]
+REGION, ZONE = "topology.kubernetes.io/region", "topology.kubernetes.io/zone"
+ADMITTED = (REGION, ZONE, "eks.amazonaws.com/fargate-profile", "security.istio.io/tlsMode", "bayplan.dev/enrolled")
+PODS, CONTROLLERS = [*DNS[2:], *WEB[2:]], [*DNS[:2], *WEB[:2]]
+ELSEWHERE = raw_node("n4", patch={"metadata": {"labels": {ZONE: "b"}}})
+
+
+def labelled(objects, *keys):
+    return [merged(one, {"metadata": {"labels": dict.fromkeys(keys, "a")}}) for one in objects]
 
 
 def get(*objects):
@@ -48,6 +57,9 @@ PARTIAL = {
     "no system pods": (get(*WEB, *CART), "the cluster's own pods"),
     "one node's pods": (get(PROXY, WEB[2]), "on 2 of 3 Ready nodes"),
     "a label": (get(*LABELLED), "the label team=a"),
+    "a label beside the region": (get(*labelled(PODS, REGION, "unit")), "the label unit=a"),
+    "a label of the controllers too": (get(*labelled([*PODS, *CONTROLLERS], "team")), "the label team=a"),
+    "one of two zones": (get(*labelled(PODS, ZONE), ELSEWHERE), f"the label {ZONE}=a"),
     "an error": (dump([], [], DNS) + "Error from server (Forbidden): pods is forbidden", "kubectl reported an error"),
 }
 WHOLE = {
@@ -58,6 +70,9 @@ WHOLE = {
     "a bundle": dump(WEB, [], [], DNS, CART, beside=NAMESPACES),
     "a pod that came meanwhile": get(*DNS, *WEB[:-1]),
     "the metrics of a pod that went": get(*DNS, *WEB, METRICS[0]),
+    **{f"{key} on every pod": get(*labelled(PODS, key)) for key in ADMITTED},
+    "any label, if the controllers miss no pod": get(*labelled(PODS, "example.com/injected"), *CONTROLLERS),
+    "an empty zone, if the controllers miss no pod": get(*labelled(PODS, ZONE), ELSEWHERE, *CONTROLLERS),
     "OpenShift": get(*NAMESPACES, *WEB, *raw_workload("dns", namespace="openshift-dns")),
 }
 
@@ -67,6 +82,7 @@ def test_missing_pods_are_noticed(content, why, tmp_path):
     partial = read(tmp_path, content).partial
 
     assert why in partial
+    assert "Pass --whole if" in partial
     assert partial.endswith(" -A -o json`.")
 
 
@@ -75,10 +91,22 @@ def test_a_whole_cluster_is_not_called_partial(content, tmp_path):
     assert read(tmp_path, content).partial is None
 
 
+@pytest.mark.parametrize("info", [None, {"containerRuntimeVersion": "kwok-v0.7.0"}])
+@pytest.mark.parametrize("objects", [WEB, [*WEB, *CART], LABELLED, [*NAMESPACES[:2], *DNS, *WEB]])
+def test_what_the_nodes_run_makes_no_difference(info, objects, tmp_path):
+    nodes = [merged(one, {"status": {"nodeInfo": info}}) for one in NODES]
+
+    partial = read(tmp_path, json.dumps(listed([*nodes, *objects]))).partial
+
+    assert partial is not None
+    assert partial == read(tmp_path, get(*objects)).partial
+
+
 @pytest.fixture
 def bayplan(tmp_path, monkeypatch):
     """Run a command on files with a pending pod, and with only one of cart's three."""
-    monkeypatch.setattr("bayplan.plan_solve.stop_on_signals", lambda *_: threading.Event())
+    for module in ("plan_solve", "trials.commands"):
+        monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", lambda *_: threading.Event())
     monkeypatch.setattr("sources.snapshots.from_objects._taken_at", lambda *_: NOW)
     (tmp_path / "part.json").write_text(get(*WEB, *CART[:3], *raw_workload("new", nodes=(None,))))
     (tmp_path / "policy").write_text(
@@ -88,7 +116,7 @@ def bayplan(tmp_path, monkeypatch):
     def run(command):
         words = [*command.split(), str(tmp_path / "part.json"), "--policy", str(tmp_path / "policy"), "-o", "json"]
         result = CliRunner().invoke(main, words, catch_exceptions=False)
-        assert "the namespaces default and shop only" in result.stderr
+        assert ("the namespaces default and shop only" in result.stderr) != ("--whole" in command)
         return result.exit_code or json.loads(result.stdout)
 
     return run
@@ -111,3 +139,25 @@ def test_explain_judges_neither_room_nor_missing_replicas(bayplan):
     assert [(one["destination"], one["rails"]) for one in node["pods"]] == [(None, [])] * 2
     assert "destinations, podAffinity, topologySpread" in node["missing"]
     assert pending["pending"]["plans"][0].startswith("not judged")
+
+
+def test_every_command_takes_the_users_word_that_no_pod_is_missing(bayplan, monkeypatch):
+    monkeypatch.setattr("sources.recordings.reading.SNAPSHOT_DURATION", 30)
+    assessed, fewer = bayplan("assess --whole"), bayplan("plan solve --consolidate --whole")
+
+    assert assessed["partial"] is None
+    assert assessed["consolidation"]["nodes"] == fewer["consolidation"]["nodes"]
+    assert "--whole" in assessed["next"][0]
+    assert "partial" not in bayplan("plan solve --no-curve --whole")
+    assert bayplan("explain node n1 --whole --snapshot")["drain"]["roomChecked"]
+    assert bayplan("replay --whole")["runs"][0]["totals"]["pendingAtEnd"] == 0
+
+
+@pytest.mark.parametrize("command", ["assess", "plan solve --live", "explain node n1"])
+def test_whole_is_refused_for_a_live_cluster(command, tmp_path):
+    (empty := tmp_path / "kubeconfig").touch()
+
+    result = CliRunner().invoke(main, [*command.split(), "--whole", f"--kubeconfig={empty}"])
+
+    assert result.exit_code == 2
+    assert "--whole applies to saved files" in result.stderr

@@ -79,6 +79,7 @@ def _result(run: _Run, size: ClusterSize, source: str, *, within: bool | None = 
 def _assess(stage: BenchEnvironment, file: Path, *options: str) -> _Run:
     answer, began = file.with_suffix(".answer"), time.monotonic()
     command = [str(BAYPLAN), "assess", str(file), "-ojson", f"--html={stage.run.folder / file.stem}.html", *options]
+    command.append("--whole")  # the cluster has no system pods
     with answer.open("wb") as output, subprocess.Popen(command, stdout=output, env={**os.environ, **DIRECT}) as process:
         _, status, usage = os.wait4(process.pid, 0)
     if status:
