@@ -7,8 +7,9 @@ import pytest
 from descheduler import evictor
 from descheduler.evictor import AnswerKind, ApiEvictor, RecordingEvictor, last_check_for, still_runs
 from descheduler.process.leader_election import Elector, LeaseSettings
-from policies.values.evictions import RecordState
+from policies.values.evictions import RecordState, Refusal
 from policies.values.pods import Phase, Pod
+from policies.values.surges import DETACHED, Detachment
 from simulator.kube.faults import Delayed, Fail, LostAnswer, LostRequest, Unconnected
 from simulator.kube.objects import Failure
 from simulator.kube.server import ApiServer
@@ -323,3 +324,20 @@ def test_accepted_and_observed_become_their_states() -> None:
     assert evictor.EvictionAnswer(AnswerKind.ACCEPTED).state is RecordState.ACCEPTED
     assert evictor.EvictionAnswer(AnswerKind.OBSERVED).state is RecordState.OBSERVED
     assert str(evictor.EvictionAnswer(AnswerKind.ACCEPTED)) == "201 accepted"
+
+
+@pytest.mark.parametrize(("rail", "kind"), [("paused", AnswerKind.NOT_CALLED), ("unreadable", AnswerKind.NOT_REACHED)])
+def test_controls_are_asked_before_the_call(server, put_pod, rail, kind):
+    answer = ApiEvictor(server, barred=lambda: None, halted=lambda _: Refusal(rail, "")).evict(put_pod())
+
+    assert (answer.kind, verbs(server)) == (kind, ["get pods"])
+
+
+@pytest.mark.parametrize(
+    ("marks", "labels", "text"),
+    [(None, {DETACHED: "abc"}, "detached"), (Detachment(template_hash="abc"), {}, "given back")],
+)
+def test_a_pod_whose_marks_have_changed_is_vetoed(marks, labels, text):
+    answer = evictor.check_unchanged(raw_pod(labels=labels), make_pod(detached=marks))
+
+    assert str(answer) == f"vetoed meanwhile: default/web-0 was {text}"

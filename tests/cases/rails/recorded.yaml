@@ -17,3 +17,6 @@
 - name: chosen already by another rule of this cycle
   victims: [web-0]
   refused: default/web-0 was already chosen in this cycle
+- name: a refused attempt does not bind an observing run either
+  observing: true
+  records: [{pod: web-0, ago: 5000, state: Refused}]

@@ -8,3 +8,7 @@
 - name: the policy allows all of them to be away
   policy: {maxUnusableNodes: 100%}
   nodes: [{name: n1, cordoned: true}, {name: n2, cordoned: true}]
+- name: nodes that are left out count on neither side
+  nodes: [{name: n1}, {name: n2, cordoned: true}, {name: n3, labels: {kubernetes.io/os: windows}}]
+  refused: 1 of 2 nodes
+  scope: cluster

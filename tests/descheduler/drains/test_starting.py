@@ -3,11 +3,16 @@
 import pytest
 
 from descheduler.drains.starting import SharedReads, SurgeStarter
+from policies.model.drains import Drains
+from policies.values.drains import Drainer
 from policies.values.surges import DETACHED, SURGE, TEMPLATE_HASH
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure, merged
+from sources.kube.api import ServerError
 from sources.kube.decode_pods import decode_lean_pod
 from tests.builders import NOW
 from tests.policies.drains.cases import MARKS, POD, make_hold
-from tests.raw import raw_object, raw_pod
+from tests.raw import raw_node, raw_object, raw_pod
 
 
 @pytest.fixture
@@ -70,3 +75,37 @@ def test_reads_are_shared_briefly_and_never_for_pods(server, clock, path, pause,
         clock.advance(pause)
 
     assert len(list(server.calls)) == reads
+
+
+def test_pod_that_would_lose_its_cilium_identity_is_not_detached(server, detach, monkeypatch):
+    monkeypatch.setattr("descheduler.moves.obstacles.runs_cilium", lambda _: True)
+    server.put(raw_object("networking.k8s.io/v1", "NetworkPolicy", "all", spec={"podSelector": {}}))
+
+    assert "Cilium identity" in detach()
+
+
+def test_only_a_denied_patch_is_an_obstacle(server, detach):
+    for status in (403, 409, 500):
+        server.faults.add(Fail(Failure(status, "", "no")), method="PATCH")
+
+    assert "the patch was refused" in detach()
+    assert detach() is None
+    with pytest.raises(ServerError):
+        detach()
+
+
+@pytest.mark.parametrize(
+    ("node", "field", "drainer"),
+    [
+        ("n1", "f:unschedulable", Drainer.KUBECTL),
+        ("n1", "f:taints", Drainer.UNKNOWN),
+        ("n1", None, Drainer.UNKNOWN),
+        ("n2", "f:unschedulable", Drainer.UNKNOWN),
+    ],
+)
+def test_drainer_is_told_by_who_set_the_cordon(server, clock, node, field, drainer):
+    entries = field and [{"manager": "kubelet"}, {"manager": "kubectl", "fieldsV1": {"f:spec": {field: {}}}}]
+    server.put(merged(raw_node(node), {"metadata": {"managedFields": entries}}))
+    starter = SurgeStarter(server, clock=clock, namespace="bayplan-system", leads=lambda: True)
+
+    assert starter.read_drainer(make_hold(), Drains()) is drainer

@@ -280,3 +280,46 @@ def unready_with(*conditions, containers=()):
 )
 def test_only_a_faultless_second_copy_of_a_single_replica_stands_by(changes, stood_by):
     assert next_step(record(left=0), state(**changes)).surge.stood_by is stood_by
+
+
+@pytest.mark.parametrize(
+    ("surge", "changes", "expected"),
+    [
+        ({}, {}, (SurgePhase.LANDED, None)),
+        ({"stalled": False}, {}, None),
+        ({"cause": Cause.NOT_READY}, {}, None),
+        ({"deadline": NOW}, {}, None),
+        ({}, {"new": UNREADY}, None),
+        ({}, {"old": {"detached": None}}, None),
+        ({}, {"observing": True}, None),
+        ({}, {"old": UNREADY}, (SurgePhase.GIVING_BACK, Cause.POD_ENDED)),
+        ({"cause": Cause.POD_ENDED}, {}, None),
+        ({"cause": Cause.POD_ENDED}, {"observing": True}, (SurgePhase.GIVING_BACK, Cause.HALTED)),
+    ],
+)
+def test_stalled_undo_turns_back_only_if_its_stop_was_lifted_in_time(surge, changes, expected):
+    before = moves.in_phase(record(), SurgePhase.GIVING_BACK, **{"cause": Cause.HALTED, "stalled": True} | surge)
+
+    step = next_step(before, state(**changes))
+
+    assert (None if step == before else (step.surge.phase, step.surge.cause)) == expected
+
+
+@pytest.mark.parametrize(
+    ("replicas", "added", "wanted", "new", "expected"),
+    [
+        (1, 0, 1, UNREADY, (0, None)),
+        (1, 0, 2, UNREADY, (1, None)),
+        (1, 0, 3, UNREADY, (0, None)),
+        (1, 0, 2, PENDING, (0, None)),
+        (0, 0, 1, UNREADY, (0, None)),  # the size was not recorded
+        (1, 1, 3, UNREADY, (2, Cause.WORKLOAD_CHANGED)),
+        (1, 1, 3, {"ready_since": NOW}, (2, None)),
+    ],
+)
+def test_replicas_that_are_added_one_by_one_end_the_surge(replicas, added, wanted, new, expected):
+    before = moves.in_phase(record(), SurgePhase.DETACHED, replicas=replicas, added=added)
+
+    surge = next_step(before, state(new=new, workload={"wanted": wanted})).surge
+
+    assert (surge.added, surge.cause) == expected

@@ -9,9 +9,9 @@ from hypothesis import strategies as st
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history
-from policies.eviction.rails.history import check_cool_down
+from policies.eviction.rails.history import check_cool_down, check_resting, helped
 from policies.model.eviction import CoolDown
-from policies.values.evictions import EvictionRecord, Landing
+from policies.values.evictions import Benefit, EvictionRecord, Landing, Verdict
 from tests.builders import HOUR, NOW
 from tests.policies.situations import make_calm_cluster, make_candidate, make_policy, make_record, make_situation
 
@@ -115,3 +115,21 @@ def test_a_move_whose_outcome_says_nothing_neither_helped_nor_failed(landing: La
 
     assert not history.helped(record)
     assert not history.is_unhelpful(record)
+
+
+def judged(verdict, ago=100):
+    benefit = verdict and Benefit(verdict=verdict, at=NOW - 10, final=True)
+    return make_record(f"web-{ago}", ago=ago, landing=Landing.MOVED, before={"headroom": -0.1}, benefit=benefit)
+
+
+@pytest.mark.parametrize("verdict", [None, *Verdict])
+def test_judged_move_ends_the_back_off_only_if_it_helped(verdict):
+    assert helped(judged(verdict)) is (verdict in {None, Verdict.HELPED})
+
+
+@pytest.mark.parametrize(("helped_ago", "rests"), [(300, True), (150, False), (50, False)])
+def test_only_moves_since_the_last_helpful_one_make_a_rule_rest(helped_ago, rests):
+    records = judged(Verdict.HELPED, helped_ago), judged(Verdict.IN_VAIN, 200), judged(Verdict.IN_VAIN, 100)
+    context = make_situation(policy=make_policy(rest_after=2), records=records)
+
+    assert (check_resting(make_candidate(), context) is not None) is rests

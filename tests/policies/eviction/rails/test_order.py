@@ -7,14 +7,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.order import first_plan_refusal, under_plan, under_plan_rules
+from policies.eviction.rails.order import RAILS, Hold, first_plan_refusal, under_plan, under_plan_rules
 from policies.model.eviction import Limit
 from policies.model.plan import Plan, PlanEviction
 from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Victim
 from policies.values.pods import Pod
-from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.situations import make_candidate, make_policy, make_record, make_replicas, make_situation
 
 WEB = WorkloadRef("Deployment", "default", "web")
@@ -131,3 +131,16 @@ def test_only_what_plans_have_of_their_own_is_replaced(floor: int, age: float, m
     assert (changed.eviction.min_ready_replicas, changed.eviction.min_pod_age) == (floor, age)
     assert changed.eviction.limits == policy.plan.eviction.limits
     assert changed.eviction.victims_per_node == max(1, most)
+
+
+@pytest.mark.parametrize(("wanted", "lasts"), [(None, True), (2, True), (3, False)])
+def test_floor_holds_for_good_only_without_a_spare_replica(wanted, lasts):
+    (rail,) = (one for one in RAILS if one.name == "ready-floor")
+    context = make_situation(make_cluster([], [make_pod()], [make_workload(wanted=wanted)]))
+
+    assert (rail.hold_on(make_candidate(), context) is Hold.LASTING) is lasts
+
+
+@pytest.mark.parametrize(("disruptions", "victims"), [(0, 1), (1, 1), (7, 7)])
+def test_all_of_a_plans_victims_may_leave_one_node(disruptions, victims):
+    assert under_plan_rules(make_plan_policy(max_disruptions=disruptions)).eviction.victims_per_node == victims

@@ -1,0 +1,137 @@
+"""Each check of the `Mover` by itself, without a cycle that would have refused the move earlier."""
+
+import pytest
+
+from descheduler.evictor import AnswerKind
+from descheduler.moves.evicting import draft_record
+from policies.model.drains import Drains
+from policies.values.controls import Pause
+from policies.values.drains import HoldPhase
+from policies.values.evictions import RecordState, Refusal
+from policies.values.surges import MOVE, Cause, SurgePhase
+from simulator.kube.faults import Fail, Unconnected
+from simulator.kube.objects import Failure, merged
+from sources.kube.decode_pods import decode_lean_pod
+from sources.kube.holds import HoldStore
+from sources.kube.leases import encode_pause
+from tests.descheduler.acts import victim
+from tests.descheduler.site import OWN
+from tests.descheduler.surging import layout, pods, single
+from tests.policies.drains.cases import make_hold
+
+
+class Move:
+    """The recorded surge of a single replica."""
+
+    def __init__(self):
+        self.site = site = single()
+        site.rights = None
+        self.process = site.process()
+        self.mover = self.process.cycle.moves.mover
+        chosen = victim(decode_lean_pod(pods(site)[0]))
+        self.candidate, self.draft = chosen.candidate, draft_record(chosen, policy_hash="")
+        prepared = self.mover.prepare(self.draft, self.candidate)
+        self.record = self.process.keeper.write(prepared, name=prepared.name, state=RecordState.INTENT)
+
+    def start(self, barred=None):
+        """Try to detach the pod, and return whether that was done."""
+        self.record, answer = self.mover.start(self.record, self.candidate, barred=lambda: barred)
+        return answer.kind is AnswerKind.DETACHED
+
+    def finish(self, recheck=lambda *_: None):
+        """Return the phase after the step that should evict the pod."""
+        assert self.start()
+        self.process.pause(35)
+        self.record = self.mover.advance(self.record, recheck=recheck)
+        return self.record.surge.phase
+
+
+@pytest.fixture
+def move():
+    return Move()
+
+
+def pause(move):
+    move.site.server.put(encode_pause(Pause(by="ops"), OWN))
+
+
+def veto(move):
+    move.site.server.put(merged(pods(move.site)[0], {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}}))
+
+
+def test_dry_run_tries_the_mark_that_the_patch_sets(move):
+    assert move.start()
+
+    tried, real = (call.body["metadata"]["annotations"][MOVE] for call in move.site.server.calls.of("patch", "pods"))
+    assert tried == real
+
+
+@pytest.mark.parametrize(
+    ("change", "barred"), [(pause, None), (veto, None), (lambda _: None, Refusal("lease", "lost"))]
+)
+def test_last_checks_keep_the_pod_attached(move, change, barred):
+    change(move)
+
+    assert (move.start(barred), layout(move.site)) == (False, ["n1"])
+
+
+@pytest.mark.parametrize(("conflicts", "detached"), [(2, True), (3, False)])
+def test_conflicts_are_retried(move, conflicts, detached):
+    move.site.server.faults.add(Fail(Failure(409, "Conflict", "")), method="PATCH", path="*/pods/*", times=conflicts)
+
+    assert move.start() is detached
+
+
+@pytest.mark.parametrize(("path", "rail"), [("*/services", "no-surge"), ("*/deployments*", "unreadable")])
+def test_nothing_is_prepared_on_an_earlier_read(move, path, rail):
+    move.site.server.faults.add(Unconnected(), path=path, times=9)
+
+    assert move.mover.prepare(move.draft, move.candidate).rail == rail
+
+
+@pytest.mark.parametrize("ended", [False, True])
+def test_ended_surge_or_former_leader_makes_no_request(move, ended):
+    if ended:
+        assert move.finish() is SurgePhase.DONE
+    else:
+        assert move.start()
+        move.site.clock.advance(60)
+    before = len(list(move.site.server.calls))
+
+    assert move.mover.advance(move.record, recheck=lambda *_: None) == move.record
+    assert len(list(move.site.server.calls)) == before
+
+
+@pytest.mark.parametrize("change", [pause, veto, lambda move: setattr(move.process, "stopped", True)])
+def test_change_after_the_rails_were_asked_prevents_the_eviction(move, change):
+    assert (move.finish(lambda *_: change(move)), move.site.evictions()) == (SurgePhase.LANDED, [])
+
+
+@pytest.mark.parametrize(
+    ("hold", "kept"),
+    [({}, True), ({"age": 269}, True), ({"age": 270}, False), ({"phase": HoldPhase.PASSING}, False), (None, False)],
+)
+def test_undo_waits_for_a_hold_that_counts_on_the_replacement(move, hold, kept):
+    site = move.site
+    site.policy = site.policy.model_copy(update={"drains": Drains(enabled=True)})
+    assert move.start()
+    if hold is not None:
+        began = site.clock.now() - hold.get("age", 0)
+        HoldStore(site.server, OWN).begin(make_hold(pod_uid=move.record.pod_uid, requested_at=began, **hold), over=None)
+
+    move.mover.give_back(move.record, Cause.HALTED, "")
+
+    assert ("n1 detached" in layout(site)) is kept
+
+
+def test_overdue_surge_is_undone_although_holds_are_unreadable(move):
+    site = move.site
+    site.policy = site.policy.model_copy(update={"drains": Drains(enabled=True)})
+    assert move.start()
+    site.clock.advance(move.record.surge.deadline - site.clock.now())
+    move.process.elector.step()
+    site.server.faults.add(Unconnected(), path="*/evictionholds/*", times=9)
+
+    move.mover.give_back(move.record, Cause.HALTED, "")
+
+    assert layout(site) == ["n1"]
