@@ -18,24 +18,30 @@ from tests.nodes import guide
 
 pytestmark = [pytest.mark.long_installation, pytest.mark.needs(ENROLMENT), pytest.mark.timeout(600)]
 
-RELEASE = "119573ae"
+RELEASES = ("119573ae", "7c76374b")  # the last one without the extended fence, and the newest
+GREETING = "this is the released code"
+RELEASE = "released"  # its folder, and its images' tag
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
 INSTALL = (
     f"helm install bayplan {RELEASE}/deploy/chart -n {NAMESPACE} --create-namespace --set kubelets=unverified "
     f"--set image.tag={RELEASE},extender.replicas=1,descheduler.replicas=1 "
     "--set policy.eviction.mode=enforce --set 'policy.scope.namespaces.include={shop}'"
 )
-# The changelog asks for the extended fence, whose pods the release cannot give back.
+# The changelog asks for the extended fence, whose pods 119573ae cannot give back.
 UPGRADE = guide.command(guide.UPGRADE, "helm upgrade").replace("NEW_TAG", "new") + " --set surge.fence=extended"
 
 
-@pytest.fixture
-def installation(binaries, tmp_path):
+@pytest.fixture(params=RELEASES)
+def installation(binaries, tmp_path, request):
     (folder := tmp_path / RELEASE).mkdir()
-    archive = subprocess.check_output(["git", "archive", RELEASE], cwd=guide.ROOT)  # noqa: S607
+    archive = subprocess.check_output(["git", "archive", request.param], cwd=guide.ROOT)  # noqa: S607
     subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)  # noqa: S607
+    with (folder / "bayplan/__init__.py").open("a") as source:
+        source.write(f"import sys; print({GREETING!r}, file=sys.stderr)\n")
     with hosted_cluster(binaries) as cluster, cluster.shop():
         cluster.kubelets.releases[RELEASE] = folder
+        if request.param != "119573ae":  # later ones undo their surges on SIGTERM, which would leave none to finish
+            cluster.kubelets.grace_seconds = 0
         cluster.plane.kubectl("label", "namespace", SHOP, "bayplan.dev/enroll=true")
         cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu-")
         yield Installation(cluster, guide.Checkout(tmp_path, cluster.plane))
@@ -114,8 +120,10 @@ def tags(cluster, container):
 
 
 def runs_the_release(installation):
-    """Tell by a field that `/readyz` has gained since."""
-    return ["resources" in one for one in installation.readiness().values()] == [False, False]
+    """Tell by the line that was added to it, since a release may answer just as this checkout does."""
+    running = installation.cluster.kubelets.running
+    logs = [pod.programs[name].log for name in ("extender", "descheduler") for pod in running(name)]
+    return [GREETING in one.read_text() for one in logs] == [True, True]
 
 
 def gaps(changes):
