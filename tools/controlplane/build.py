@@ -24,6 +24,8 @@ _KUBERNETES = re.compile(r"^\s*k8s\.io/kubernetes (v(\d+)\.(\d+)\.\S+)", re.MULT
 _GO = re.compile(r"^go (\d+)\.(\d+)(?:\.(\d+))?", re.MULTILINE)
 
 _GO_VERSION_OUTPUT = re.compile(r"\bgo(\d+)\.(\d+)(?:\.(\d+))?")
+_NO_DEBUG_INFO = "-gcflags=all=-dwarf=false"  # the linker would drop it anyway
+_RARE_COLLECTIONS = {"GOGC": "400", "GOMEMLIMIT": "2GiB"}  # the compiler spends much of its time on garbage
 Version = tuple[int, int, int]
 
 Say = Callable[[str], None]
@@ -87,7 +89,7 @@ def link_flags(go_mod: str) -> str:
 
 def build_command(source: Source, *, go: Path, flags: str, into: Path, package: str = "") -> list[str]:
     """Return the command that builds one program; it runs in the folder of the program's module."""
-    fixed = ["build", "-trimpath", "-buildvcs=false", "-ldflags", flags]
+    fixed = ["build", "-trimpath", "-buildvcs=false", _NO_DEBUG_INFO, "-ldflags", flags]
     return [str(go), *fixed, "-o", str(into / source.name), package or f"./cmd/{source.name}"]
 
 
@@ -196,7 +198,7 @@ def ensure(say: Say = print, *, cache: Path | None = None, target: BuildTarget =
     if wanted.complete:
         return wanted
     root.mkdir(parents=True, exist_ok=True)
-    with only_builder(root / "build.lock", say):
+    with only_builder(Path(f"{wanted.folder}.lock"), say):
         if not wanted.complete:
             _build_all(target, wanted.folder, root, say)
     return wanted
@@ -263,7 +265,7 @@ def run_go(command: list[str], module: Path) -> None:
         BuildError: it failed.
     """
     # GOTOOLCHAIN=local: the Go that was found builds, it does not fetch another one.
-    environment = os.environ | {"CGO_ENABLED": "0", "GOTOOLCHAIN": "local", "GOWORK": "off"}
+    environment = _RARE_COLLECTIONS | os.environ | {"CGO_ENABLED": "0", "GOTOOLCHAIN": "local", "GOWORK": "off"}
     done = subprocess.run(
         command, cwd=module, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False
     )

@@ -1,6 +1,6 @@
 """The control plane of each supported Kubernetes version: from conda-forge where it has one, else from Go modules.
 
-All share the newest one's etcd and KWOK.
+All share one etcd and KWOK, which are built without the newest Kubernetes if that is not there yet.
 """
 
 import os
@@ -20,8 +20,12 @@ _COMPILED: Final = {
     "1.36": ("1.36.8", "h1:qDZI4QYc3t2Uzh7VvNDrTanpG2lw+P6MwpWVZMU8WaA="),
 }
 VERSIONS: Final = (*_PACKAGED, *_COMPILED, NEWEST)
-_SHARED: Final = ("etcd", "kwok")
-_OWN: Final = tuple(one.name for one in build.PROGRAMS if one.name not in _SHARED)
+_SHARED: Final = build.BuildTarget(
+    title="etcd and KWOK",
+    modules=build.MODULES,
+    programs=tuple(one for one in build.PROGRAMS if one.name in {"etcd", "kwok"}),
+)
+_OWN: Final = tuple(one.name for one in build.PROGRAMS if one not in _SHARED.programs)
 _MODULE: Final = "k8s.io/kubernetes"
 _QUICK: Final = "-gcflags=all=-l -dwarf=false"  # compiles sooner, and no benchmark runs on these
 
@@ -48,15 +52,18 @@ def current(version: str) -> build.Binaries:
 
 def ensure(version: str, say: build.Say = print) -> build.Binaries:
     """Return a version's programs, fetching or building them first if they are not in the cache."""
-    newest, wanted = build.ensure(say), current(version)
+    if version == NEWEST:
+        return build.ensure(say)
+    newest, wanted = build.current(), current(version)
     if wanted.complete:
         return wanted
+    shared = newest if newest.complete else build.ensure(say, target=_SHARED)
     with build.only_builder(Path(f"{wanted.folder}.lock"), say):
         if not wanted.complete:
             with tempfile.TemporaryDirectory(prefix=".building-", dir=wanted.folder.parent) as name:
                 programs = (_fetch if version in _PACKAGED else _compile)(version, Path(name), say)
-                for shared in _SHARED:  # no symbolic links, since containers mount only this folder
-                    (programs / shared).hardlink_to(newest.path(shared))
+                for one in _SHARED.programs:  # no symbolic links, since containers mount only this folder
+                    (programs / one.name).hardlink_to(shared.path(one.name))
                 shutil.rmtree(wanted.folder, ignore_errors=True)
                 programs.rename(wanted.folder)
     return wanted
