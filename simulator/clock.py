@@ -27,13 +27,11 @@ class ManualClock:
 
     def now(self) -> float:
         """Return Unix seconds."""
-        with self._lock:
-            return self._wall
+        return self._wall
 
     def monotonic(self) -> float:
         """Return the seconds since the clock was created."""
-        with self._lock:
-            return self._elapsed
+        return self._elapsed
 
     def call_after(self, seconds: float, action: Callable[[], None]) -> None:
         """Run `action` once the clock has advanced by `seconds`. With 0, it runs on the next advance."""

@@ -8,6 +8,7 @@ ambiguous.
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any, Final, NoReturn
 
 import yaml
@@ -17,6 +18,7 @@ from policies.values.formatting import printable
 
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")  # a YAML escape can produce one, but it cannot be encoded
 MAX_YAML_DEPTH: Final = 40  # far beyond any policy; keeps a hostile file from exhausting the stack
+_LONGEST_CACHED: Final = 32_768  # characters; a tree takes many times the memory of its text
 _CORE: Final = (
     ("bool", r"true|True|TRUE|false|False|FALSE", "tTfF"),
     ("null", r"~|null|Null|NULL|", ["~", "n", "N", ""]),
@@ -150,10 +152,19 @@ def parse_yaml_document(text: str, *, file: str, kind: str = "Policy") -> YamlDo
 def parse_yaml_documents(text: str, *, file: str) -> list[YamlDocument]:
     """Parse the documents of a policy file. There is at least one, and empty ones beside others are skipped."""
     try:
-        roots = [root for root in yaml.compose_all(text, _Loader) if not _is_blank(root)]
+        roots = _compose_cached(text) if len(text) <= _LONGEST_CACHED else _compose(text)
     except yaml.YAMLError as error:
         return [YamlDocument(file=file, problems=[_syntax(error, file, text)])]
     return [_document(root, file=file, kind="Policy") for root in roots] or [parse_yaml_document("", file=file)]
+
+
+def _compose(text: str) -> tuple[yaml.Node, ...]:
+    """Return the trees of the documents that are not empty. Callers only read them, and build data of their own."""
+    return tuple(root for root in yaml.compose_all(text, _Loader) if not _is_blank(root))
+
+
+# Parsing is most of a policy's loading time, and commands load one preset again and again.
+_compose_cached: Final = lru_cache(maxsize=8)(_compose)
 
 
 def _is_blank(node: yaml.Node) -> bool:

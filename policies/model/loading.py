@@ -12,7 +12,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
-from functools import reduce
+from functools import cache, lru_cache, reduce
 from operator import getitem
 from types import NoneType
 from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
@@ -241,6 +241,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     )
 
 
+@cache
 def load_preset(name: str) -> LoadedPolicy:
     """Return a preset as a policy."""
     return load(preset_text(name), file=f"{name}.yaml")
@@ -408,7 +409,12 @@ def policy_to_dict(policy: Policy) -> dict[str, Any]:
 
 def dump(policy: Policy) -> str:
     """Return the whole policy, defaults included, as YAML that loads back to the same policy."""
-    return yaml.dump(policy_to_dict(policy), Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=110)
+    return _json_as_yaml(json.dumps(policy_to_dict(policy)))
+
+
+@lru_cache(maxsize=4)  # writing YAML is slow, and each worker process is sent the same policy
+def _json_as_yaml(text: str) -> str:
+    return yaml.dump(json.loads(text), Dumper=_Dumper, sort_keys=False, allow_unicode=True, width=110)
 
 
 def yaml_text(settings: Mapping[str, Any]) -> str:

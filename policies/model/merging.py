@@ -13,7 +13,6 @@ from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
     YamlDocument,
-    parse_yaml_document,
     parse_yaml_documents,
     value_at,
 )
@@ -168,7 +167,7 @@ def _resources_of(source: str) -> dict[str, Any]:
 
 
 def _read_preset(name: str) -> dict[str, Any]:
-    settings: dict[str, Any] = parse_yaml_document(preset_text(name), file=name).data
+    settings: dict[str, Any] = parse_yaml_documents(preset_text(name), file=name)[0].data
     return settings
 
 

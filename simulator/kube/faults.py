@@ -218,6 +218,8 @@ class Faults:
 
     def take(self, call: RecordedCall) -> InjectedFault | None:
         """Return the fault for this call, if any, and decrement its remaining count."""
+        if not self._rules:
+            return None
         method = "WATCH" if call.verb == "watch" else call.method
         with self._lock:
             for rule in self._rules:
