@@ -23,6 +23,7 @@ INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources webhook
 CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching)
+PYTEST_UNIT = $(BIN)/pytest -n auto --dist worksteal $(addprefix --ignore=tests/,e2e evaluation kernels nodes)
 # pytest, with one retry for tests in which only a wait timed out.
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying
 # Debian packages of the tests and the demonstration: the program that shows that each is there, and its package.
@@ -33,13 +34,64 @@ DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:pro
 unexport PYTHONDONTWRITEBYTECODE
 
 .PHONY: help
-help: ## show this help
-	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/^([a-z0-9-]+):.*## (.*)/\1|\2/' \
-		| while IFS='|' read -r name text; do printf '  %-22s %s\n' "$$name" "$$text"; done
+help:
+	@awk -F ':.*## ' '/^##@ / { printf "%s%s\n", groups++ ? "\n" : "", substr($$0, 5) } \
+		/^[a-z0-9-]+:.*## / { printf "  %-22s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
+##@ Every day
+
+.PHONY: demo
+demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
+	@mkdir -p build
+	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
 
 .PHONY: test
-test: lint imports ## run lint, import and type checks, and the unit tests (no cluster needed)
+test: lint imports ## run lint, import and type checks, and the quick unit tests (no cluster, no root)
 	@$(MAKE) --no-print-directory -j2 types unit
+
+.PHONY: format
+format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
+	$(BIN)/ruff check --fix
+	$(BIN)/ruff format
+
+.PHONY: docs
+docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
+	$(BIN)/python -m bayplan.reference
+	$(BIN)/python -m bayplan.doctor.crds
+	$(BIN)/python -m bayplan.chart_schema
+	deploy/refresh-policies
+	deploy/refresh-chart
+
+.PHONY: e2e
+e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the end-to-end tests on a real control plane (KUBERNETES=1.32 to 1.37)
+	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
+	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
+
+##@ Parts of `make test`
+
+.PHONY: lint
+lint: $(INSTALLED) ## check style and formatting with ruff
+	$(BIN)/ruff check
+	$(BIN)/ruff format --check
+
+.PHONY: imports
+imports: $(INSTALLED) ## check the package layering with import-linter
+	$(BIN)/lint-imports
+
+.PHONY: types
+types: $(INSTALLED) ## type-check the source with mypy (strict)
+	nice -n 19 $(BIN)/mypy $(CHECKED) # beside the tests, it uses the time in which they wait
+
+.PHONY: unit
+unit: $(INSTALLED) ## run the quick unit tests
+	$(PYTEST_UNIT) -m 'not slow and not promtool' --durations=5 $(ARGS)
+
+##@ Longer tests without a cluster
+
+.PHONY: test-slow
+test-slow: $(INSTALLED) ## run the other unit tests: long simulated runs, and those that need promtool
+	@$(MAKE) --no-print-directory debian-packages DEBIAN=promtool:prometheus
+	$(PYTEST_UNIT) -m 'slow or promtool' $(ARGS)
 
 .PHONY: test-deep
 test-deep: $(INSTALLED) ## run the property tests with many more examples and fresh seeds (1 hour)
@@ -83,10 +135,11 @@ coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thr
 	$(BIN)/coverage json -q -o build/coverage.json
 	$(BIN)/python -m tests.coverage_floors build/coverage.json
 
-.PHONY: e2e
-e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the end-to-end tests on a real control plane (KUBERNETES=1.32 to 1.37)
-	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
-	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
+##@ On a real control plane
+
+.PHONY: demo-cluster
+demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
+	$(BIN)/python -m demo
 
 INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')
@@ -131,23 +184,12 @@ e2e-karpenter: $(INSTALLED) debian-packages build-control-plane ## run the drain
 	$(BIN)/python -m controlplane.karpenter
 	$(PYTEST_SIDE_BY_SIDE) -m 'e2e and karpenter' tests/e2e
 
-.PHONY: e2e-savings
-e2e-savings: $(INSTALLED) debian-packages build-control-plane ## measure how Karpenter consolidates 50 nodes, alone and with Bayplan (about an hour); filter with ONLY=WORD
-	$(BIN)/python -m controlplane.karpenter v1.15.2
-	$(BIN)/pytest -n 2 -rfEP -m 'e2e and savings' -k '$(ONLY)' tests/e2e/test_savings.py
-
-.PHONY: e2e-node-upgrade
-e2e-node-upgrade: $(INSTALLED) debian-packages build-control-plane ## drain 20 nodes in turn, with and without Bayplan (25 min)
-	$(BIN)/pytest -rfEP -m 'e2e and node_upgrade' tests/e2e
-
-.PHONY: e2e-landings
-e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where steered replacements land among 50 and 500 nodes; filter with ONLY=WORD
-	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_landings.py
-
 .PHONY: e2e-rollouts
 e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests with Argo Rollouts (2 min, and 5 to build it)
 	$(BIN)/python -m controlplane.rollouts
 	$(BIN)/pytest -m 'e2e and rollouts' tests/e2e
+
+##@ On real nodes
 
 .PHONY: e2e-nodes-short
 e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
@@ -161,14 +203,7 @@ e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs r
 e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel, on an idle machine (hours); filter with ONLY=WORD
 	$(BIN)/pytest -rfEP -m kernels -k '$(ONLY)' tests/kernels
 
-.PHONY: demo
-demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
-	@mkdir -p build
-	$(DEMO)/bin/bayplan demo --picture build/demo.svg --html build/demo.html
-
-.PHONY: demo-cluster
-demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
-	$(BIN)/python -m demo
+##@ Figures and pictures
 
 .PHONY: bench
 bench: $(INSTALLED) chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
@@ -179,39 +214,24 @@ evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 
 	$(BIN)/python -m evaluation $(ARGS)
 	$(if $(ARGS),,$(BIN)/pytest -n auto --dist worksteal tests/evaluation)
 
-.PHONY: unit
-unit: $(INSTALLED) ## run the unit tests, except those of `make evaluate`
-	$(BIN)/pytest -n auto --dist worksteal --ignore tests/evaluation
+.PHONY: e2e-savings
+e2e-savings: $(INSTALLED) debian-packages build-control-plane ## measure how Karpenter consolidates 50 nodes, alone and with Bayplan (about an hour); filter with ONLY=WORD
+	$(BIN)/python -m controlplane.karpenter v1.15.2
+	$(BIN)/pytest -n 2 -rfEP -m 'e2e and savings' -k '$(ONLY)' tests/e2e/test_savings.py
 
-.PHONY: lint
-lint: $(INSTALLED) ## check style and formatting with ruff
-	$(BIN)/ruff check
-	$(BIN)/ruff format --check
+.PHONY: e2e-node-upgrade
+e2e-node-upgrade: $(INSTALLED) debian-packages build-control-plane ## drain 20 nodes in turn, with and without Bayplan (25 min)
+	$(BIN)/pytest -rfEP -m 'e2e and node_upgrade' tests/e2e
 
-.PHONY: format
-format: $(INSTALLED) ## format the code and apply ruff's automatic fixes
-	$(BIN)/ruff check --fix
-	$(BIN)/ruff format
-
-.PHONY: types
-types: $(INSTALLED) ## type-check the source with mypy (strict)
-	nice -n 19 $(BIN)/mypy $(CHECKED) # beside the tests, it uses the time in which they wait
-
-.PHONY: imports
-imports: $(INSTALLED) ## check the package layering with import-linter
-	$(BIN)/lint-imports
-
-.PHONY: docs
-docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (unit tests fail if they are stale)
-	$(BIN)/python -m bayplan.reference
-	$(BIN)/python -m bayplan.doctor.crds
-	$(BIN)/python -m bayplan.chart_schema
-	deploy/refresh-policies
-	deploy/refresh-chart
+.PHONY: e2e-landings
+e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where steered replacements land among 50 and 500 nodes; filter with ONLY=WORD
+	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_landings.py
 
 .PHONY: screenshots
 screenshots: $(INSTALLED) chromium demo ## regenerate the screenshots in docs/
 	$(BIN)/python -m demo.screenshots
+
+##@ Releasing
 
 .PHONY: images
 images: ## build both images into build/images, without a container engine or registry (needs root)
@@ -246,6 +266,8 @@ lint-workflows: $(UV) $(ACTIONLINT) ## check the GitHub workflows and the releas
 	$(ACTIONLINT) -shellcheck $(dir $(ACTIONLINT))shellcheck
 	$(dir $(ACTIONLINT))shellcheck .ci/check-dist deploy/images/push
 	$(TOOL) zizmor@$(ZIZMOR_VERSION) --offline --quiet --strict-collection .github
+
+##@ Setting up (the other targets do it for you) and cleaning
 
 .PHONY: build-control-plane
 build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (about 10 minutes)

@@ -1,14 +1,17 @@
 """What holds for every test: how wide it prints, how it logs, how Hypothesis searches, when garbage is collected."""
 
+import fcntl
 import gc
 import logging
 import os
+import shutil
 
 import pytest
 from hypothesis import HealthCheck, settings
 
 # pytest-xdist gives its workers a terminal of 80 columns, in which what is printed would be broken into lines.
 os.environ.pop("COLUMNS", None)
+os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # as the command `bayplan` does: its other threads only spin
 
 # A loaded machine is no failure: the deadline and the speed check measure the machine, pytest-timeout stops what hangs.
 _ALWAYS = settings(deadline=None, print_blob=True, suppress_health_check=[HealthCheck.too_slow])
@@ -38,6 +41,12 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.import_plugin("tests.skips")
 
 
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    """Skip what needs promtool where that is missing. `make test-slow` installs it."""
+    if item.get_closest_marker("promtool") and not shutil.which("promtool"):
+        pytest.skip("promtool (Debian package prometheus) is not on this machine")
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_collection():
     """Keep the garbage collector off the test modules, whose millions of objects live until the end."""
@@ -48,6 +57,16 @@ def pytest_collection():
         gc.freeze()
         gc.set_threshold(20_000)
         gc.enable()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector):
+    """Let one worker at a time import a test module, so that the others find its bytecode and need not compile it."""
+    if not isinstance(collector, pytest.Module):
+        return (yield)
+    with collector.path.open() as module:
+        fcntl.flock(module, fcntl.LOCK_EX)
+        return (yield)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -11,7 +11,7 @@ from typing import cast
 
 import yaml
 
-from simulator.kube.objects import Raw
+from simulator.kube.objects import Raw, copied
 from simulator.kube.rbac import Rights, rights_of
 
 DEPLOY = Path(__file__).resolve().parents[1] / "deploy"
@@ -43,6 +43,11 @@ def _parsed(text: str) -> list[Raw]:
 
 def rendered(layout: str, *components: str) -> list[Raw]:
     """Return the objects of a layout, with components of deploy/components added."""
+    return copied(_rendered(layout, *components))
+
+
+@cache
+def _rendered(layout: str, *components: str) -> list[Raw]:
     objects = _folder(DEPLOY / layout, [])
     for name in components:
         objects = _folder(DEPLOY / "components" / name, list(objects.values()))

@@ -6,12 +6,12 @@ import pytest
 import yaml
 
 from tests.manifests import DEPLOY, documents
-from tests.policies.test_presets import NEEDS_PROMTOOL, run_promtool
+from tests.policies.test_presets import run_promtool
 
 RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheus-rule.yaml").read_text())
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize(
     ("alert", "series"),
     [
@@ -26,7 +26,7 @@ def test_the_first_error_fires_the_alert(alert, series, tmp_path):
     check_alert(alert, {"series": series, "values": "_x5 1+0x80"}, tmp_path)
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize(
     ("alert", "series", "values"),
     [
@@ -43,7 +43,7 @@ def test_the_webhooks_state_fires_the_alert(alert, series, values, tmp_path):
     check_alert(alert, {"series": series, "values": values}, tmp_path)
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize(
     ("alert", "series", "values"),
     [

@@ -8,7 +8,7 @@ import yaml
 
 from policies.model.loading import load
 from sources.signals.queries import all_queries
-from tests.policies.test_presets import NEEDS_PROMTOOL, policy, run_promtool
+from tests.policies.test_presets import policy, run_promtool
 from tests.sources.signals.test_real_kernel import FOLDER as KERNELS
 from tests.sources.signals.test_real_kernel import SPAN, as_input
 
@@ -35,7 +35,7 @@ def test_each_rule_is_a_query_of_the_preset():
     assert not rules
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 def test_a_real_kernel_reads_the_same_either_way(tmp_path):
     recorded = json.loads((KERNELS / "growth.json").read_text())
     (tmp_path / "rules.yaml").write_text(
@@ -66,7 +66,7 @@ def test_page_cache_is_recorded_with_the_memory_that_it_is_subtracted_from():
     assert [one["record"] for one in memory_rules()] == names
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize(
     ("cache", "fresh"), [("1 1 1", True), ("1 1 _", False), ("_ _ _", True)], ids=["recorded", "behind", "not scraped"]
 )

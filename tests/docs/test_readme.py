@@ -1,6 +1,7 @@
 """README.md names the versions and commands that the repository really has."""
 
 import re
+import subprocess
 from pathlib import Path
 
 import pytest
@@ -61,6 +62,15 @@ def test_every_make_target_that_a_page_names_exists() -> None:
     named = {name for page in pages for name in re.findall(r"(?:`|^ {4})make ([a-z0-9-]+)", page, flags=re.MULTILINE)}
 
     assert {"demo-cluster", "test", "e2e"} <= named <= targets
+
+
+def test_make_shows_five_everyday_targets_first_and_the_others_in_groups():
+    printed = subprocess.check_output(["/usr/bin/env", "make", "--no-print-directory"], cwd=ROOT, text=True)
+
+    first, *others = (re.findall(r"(?m)^  (\S+)", group) for group in printed.split("\n\n"))
+
+    assert first == ["demo", "test", "format", "docs", "e2e"]
+    assert 0 < max(map(len, others)) <= 15
 
 
 def test_quick_start_asks_for_objects_and_events_that_exist() -> None:

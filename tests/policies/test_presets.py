@@ -1,7 +1,6 @@
 """The presets: loadable, explained line by line, in observe mode, with queries that Prometheus understands."""
 
 import re
-import shutil
 import subprocess
 from pathlib import Path
 from typing import Any
@@ -17,10 +16,6 @@ from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
 
 CASES = yaml.safe_load((Path(__file__).parents[1] / "cases" / "preset_queries.yaml").read_text())
-PROMTOOL = shutil.which("promtool")
-NEEDS_PROMTOOL = pytest.mark.skipif(
-    PROMTOOL is None, reason="promtool (Debian package prometheus) is not on this machine"
-)
 WARNINGS = {
     "cadvisor-resctrl-perf": [],
     "cautious": [],
@@ -174,12 +169,12 @@ def test_a_selector_reaches_every_metric_of_every_query(name: str) -> None:
 
 def run_promtool(*arguments: str, folder: Path) -> str:
     """Run promtool and return what it says, empty when it is content."""
-    command = [str(PROMTOOL), *arguments]
+    command = ["promtool", *arguments]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=20, check=False)
     return "" if done.returncode == 0 else done.stdout + done.stderr
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize("selector", [None, 'cluster="prod-eu"'])
 @pytest.mark.parametrize("name", WARNINGS)
 def test_prometheus_can_parse_every_query(name: str, selector: str | None, tmp_path: Path) -> None:
@@ -190,7 +185,7 @@ def test_prometheus_can_parse_every_query(name: str, selector: str | None, tmp_p
     assert run_promtool("check", "rules", "rules.yaml", folder=tmp_path) == ""
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 def test_a_query_that_prometheus_cannot_parse_is_found(tmp_path: Path) -> None:
     rules = [{"record": "check:q", "expr": "sum by (instance (up)"}]
     (tmp_path / "rules.yaml").write_text(yaml.safe_dump({"groups": [{"name": "queries", "rules": rules}]}))
@@ -198,7 +193,7 @@ def test_a_query_that_prometheus_cannot_parse_is_found(tmp_path: Path) -> None:
     assert "could not parse expression" in run_promtool("check", "rules", "rules.yaml", folder=tmp_path)
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize("case", CASES, ids=[case["name"] for case in CASES])
 def test_query_makes_of_raw_series_what_it_should(case: dict[str, Any], tmp_path: Path) -> None:
     preset, resource, field = case["query"]

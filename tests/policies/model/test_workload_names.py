@@ -1,7 +1,6 @@
 """Workloads of every length of name find their use, by the presets' queries, saved copies of them and the kubelets."""
 
 import re
-import shutil
 import subprocess
 
 import numpy as np
@@ -57,7 +56,7 @@ def test_saved_copy_asks_what_the_preset_asks(preset):
     assert saved(preset).queries("cpu") == now
 
 
-@pytest.mark.skipif(not shutil.which("promtool"), reason="promtool (Debian package prometheus) is not on this machine")
+@pytest.mark.promtool
 def test_prometheus_agrees_at_every_length(tmp_path):
     series, names = [], []
     for length in range(1, 254):

@@ -16,7 +16,7 @@ from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_node
-from tests.policies.test_presets import NEEDS_PROMTOOL, policy, run_promtool
+from tests.policies.test_presets import policy, run_promtool
 from tests.sources.kubelet.fake import POLICY
 
 FOLDER = Path(__file__).parents[2] / "cases" / "kernels"
@@ -35,7 +35,7 @@ def as_input(series, *, start):
     return {"series": f"{{{labels}}}", "values": " ".join(samples.get(second, "_") for second in range(SPAN + 1))}
 
 
-@NEEDS_PROMTOOL
+@pytest.mark.promtool
 @pytest.mark.parametrize("story", EXPECTED)
 def test_queries_of_recommended(story, tmp_path):
     recorded, queries = read(story), all_queries(policy("recommended"))
