@@ -2,35 +2,52 @@
 
 from collections import Counter
 
+import pytest
+
+from descheduler.drains.keeper import HoldKeeper
 from descheduler.moves import detaching, undoing
 from evaluation.crashes.runs import run
+from policies.drains import answers
 from policies.eviction import moves
 
 
+def test_one_run_holds_a_drain_through_failures():
+    result = run(2)
+
+    assert result.findings == ()
+    assert result.counts["holds"] > 0
+
+
+@pytest.mark.slow
 def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
     runs = [run(seed) for seed in range(1, 11)]
 
     counts = sum((one.counts for one in runs), Counter())
-    assert [finding for one in runs for finding in one.findings] == []
+    assert [finding for one in runs for finding in (*one.findings, *one.known)] == []
     assert {"surges evicted", "surges given back", "killed before", "killed after", "no answer"} <= counts.keys()
+    assert {"drained pods that left replaced", "holds cancelled", "webhook: killed before"} <= counts.keys()
+    assert counts["failures that hit the hold keeper"] > 0
 
 
 def finds(words):
     return any(words in finding for seed in range(1, 7) for finding in run(seed).findings)
 
 
+@pytest.mark.slow
 def test_runs_notice_a_pod_that_is_not_given_back(monkeypatch):
     monkeypatch.setattr(detaching, "attach", lambda *_, **__: True)
 
     assert finds("is still detached")
 
 
+@pytest.mark.slow
 def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
     monkeypatch.setattr(undoing, "find_risk", lambda *_: None)
 
     assert finds("expected the replacement")
 
 
+@pytest.mark.slow
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
     monkeypatch.setattr(moves, "_why_waiting", lambda new, *_: None if new else (moves.Cause.NOT_CREATED, ""))
     monkeypatch.setattr(moves, "last_refusal", lambda *_: None)
@@ -39,6 +56,21 @@ def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
     assert finds("Ready pods left, expected")
 
 
+@pytest.mark.slow
+def test_runs_notice_a_drained_pod_that_is_let_go_too_early(monkeypatch):
+    monkeypatch.setattr(answers, "why_waiting", lambda *_: None)
+
+    assert finds("was let through")
+
+
+@pytest.mark.slow
+def test_runs_notice_holds_that_nobody_advances(monkeypatch):
+    monkeypatch.setattr(HoldKeeper, "look", lambda _: None)
+
+    assert finds("EvictionHold")
+
+
+@pytest.mark.slow
 def test_interrupted_swaps_leave_no_gap_and_no_plan_open():
     runs = [run(seed, swaps=True) for seed in (1, 2)]
 

@@ -13,14 +13,15 @@ from simulator.services import policy_file
 
 @pytest.mark.slow
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("seed", [23, 20])  # one for each fence; both consolidate
-def test_all_features_together_keep_their_promises(seed):
+@pytest.mark.parametrize(("seed", "holds"), [(23, False), (20, True)])  # one for each fence; both consolidate
+def test_all_features_together_keep_their_promises(seed, holds):
     pair = run_pair(seed, minutes=8)
 
     found = [*pair.findings, *pair.setbacks()]
     assert not found, "\n".join((*pair.story, *found))
     assert any(relief.regular and name in pair.together.reliefs for name, relief in pair.alone.reliefs.items())
     assert any(line.endswith("is closed") for line in pair.together.story)
+    assert (pair.counts["holds"] > 0) == holds
 
 
 def test_soak_has_every_rule():

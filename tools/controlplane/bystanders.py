@@ -4,8 +4,9 @@ A ReplicaSet does not say why it deletes a pod. So the auditor counts: from the 
 at rest after it, it may delete only as many of the earlier pods as its owner has scaled it down by.
 """
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
+from controlplane.findings import Finding, Violation
 from controlplane.objects import Object
 from controlplane.observer import (
     Key,
@@ -16,13 +17,14 @@ from controlplane.observer import (
     is_healthy,
     replica_set_of,
 )
+from controlplane.surges import is_marked_for_drain
 
 
 @dataclass(slots=True, kw_only=True)
 class _Account:
-    """The pod that left a ReplicaSet, the UIDs of all its pods at that time, and how many of those may be deleted."""
+    """The pods that left a ReplicaSet, the UIDs of its pods when the first did, and how many of those may go."""
 
-    moved: str
+    moved: list[str]
     earlier: frozenset[str]
     allowed: int
 
@@ -32,7 +34,7 @@ class BystanderReplay:
     """Finds the pods that a ReplicaSet deleted because of a surge, although they were not its replacement."""
 
     state: ReplayedState
-    findings: list[str] = field(default_factory=list)
+    findings: list[Finding] = field(default_factory=list)
     _accounts: dict[Key, _Account] = field(default_factory=dict)
 
     def changed(self, before: Object, change: ObjectRevision) -> None:
@@ -45,23 +47,27 @@ class BystanderReplay:
             return
         if change.gone or "deletionTimestamp" in after["metadata"]:
             if key in self._accounts and self._surplus(key) and not condition(after, "DisruptionTarget"):
-                self._charge(before, self._accounts[key])
+                self._charge(replace(change, body=before), self._accounts[key])
         elif replica_set_of(after) is None:
             earlier = frozenset(pod["metadata"]["uid"] for pod in self._pods(key))
-            self._accounts[key] = _Account(moved=metadata["name"], earlier=earlier, allowed=self._surplus(key))
+            # A drain surges several pods at once, and the replacement of one is no bystander to the next.
+            if not (is_marked_for_drain(after) and key in self._accounts):
+                self._accounts[key] = _Account(moved=[], earlier=earlier, allowed=self._surplus(key))
+            self._accounts[key].moved.append(metadata["name"])
 
-    def _charge(self, pod: Object, account: _Account) -> None:
-        name = pod["metadata"]["name"]
-        if pod["metadata"]["uid"] not in account.earlier or (name == account.moved and not is_healthy(pod)):
+    def _charge(self, seen: ObjectRevision, account: _Account) -> None:
+        pod, name = seen.body, seen.body["metadata"]["name"]
+        if pod["metadata"]["uid"] not in account.earlier or (name in account.moved and not is_healthy(pod)):
             return
         if account.allowed:
             account.allowed -= 1
         else:
-            self.findings.append(f"{name} was deleted when {account.moved} was given back, expected the replacement")
+            text = f"{name} was deleted when {' or '.join(account.moved)} was given back, expected the replacement"
+            self.findings.append(Finding(text, Violation.WRONG_VICTIM, seen))
 
     def _is_at_rest(self, key: Key, account: _Account) -> bool:
-        moved = self.state.find("Pod", key[1], account.moved)
-        detached = moved is not None and is_active_pod(moved) and replica_set_of(moved) is None
+        moved = (self.state.find("Pod", key[1], name) for name in account.moved)
+        detached = any(pod is not None and is_active_pod(pod) and replica_set_of(pod) is None for pod in moved)
         return not detached and not self._surplus(key)
 
     def _pods(self, key: Key) -> list[Object]:

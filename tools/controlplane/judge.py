@@ -14,6 +14,7 @@ from typing import Any, Self
 
 from controlplane.bystanders import BystanderReplay
 from controlplane.cluster import ControlPlane
+from controlplane.findings import Finding
 from controlplane.objects import Object
 from controlplane.observer import (
     REPLICATED,
@@ -111,7 +112,8 @@ class AuditRules:
     be covered by a PodDisruptionBudget, so that the check cannot pass vacuously. `users` may evict pods but not delete
     them. Evictions by `outsiders`, such as a drain's, are not held to the limits or the floor. A surge counts against
     the limits from its start, and may keep a pod detached for `longest_surge` seconds. Evicting its replacement to undo
-    it is no further move.
+    it is no further move. A drain has waited for the pods in `held`, by UID: they may surge for it beyond the limits,
+    and stay detached for `longest_hold` seconds more.
     """
 
     workload: int = 1
@@ -125,6 +127,8 @@ class AuditRules:
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
     longest_surge: float = math.inf
+    held: frozenset[str] = frozenset()
+    longest_hold: float = 0.0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -214,12 +218,17 @@ def _evicted(pod: Object) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class AuditResult:
-    """The violations found, one sentence each, with the evictions and the number of budget checks made."""
+    """The violations found, with the evictions and the number of budget checks made."""
 
-    findings: tuple[str, ...]
+    violations: tuple[Finding, ...]
     evictions: tuple[AuditedEviction, ...]
     budgets_judged: int
     surges: tuple[AuditedSurge, ...] = ()
+
+    @property
+    def findings(self) -> tuple[str, ...]:
+        """The violations, one sentence each."""
+        return tuple(one.text for one in self.violations)
 
     def __str__(self) -> str:
         return f"{len(self.evictions)} evictions, {self.budgets_judged} checked against a PDB"
@@ -232,7 +241,7 @@ def audit_evictions(
     replay = _Replay()
     excused = frozenset(call.uid for call in _granted(calls) if call.user in rules.outsiders)
     calls = [call for call in calls if call.user not in rules.outsiders]
-    surges, bystanders = SurgeReplay(replay.state, excused), BystanderReplay(replay.state)
+    surges, bystanders = SurgeReplay(replay.state, excused, rules.held), BystanderReplay(replay.state)
     for change in changes:
         metadata = change.body["metadata"]
         if before := replay.state.find(change.kind, metadata.get("namespace", ""), metadata["name"]):
@@ -243,19 +252,23 @@ def audit_evictions(
     replay.evictions = [eviction for eviction in replay.evictions if eviction.uid not in excused]
     known = {uid for uids in replay.uids.values() for uid in uids}
     withdrawn = {uid for surge in surges.surges for uid in surge.withdrawn}
-    findings = [
+    chosen = [surge for surge in surges.surges if not surge.for_drain]
+    unlimited = withdrawn | {surge.uid for surge in surges.surges if surge.for_drain and surge.end == "evicted"}
+    findings: list[Finding | str] = [
         *replay.findings,
         *_twice(calls, replay.uids),
         *_deleted(calls, rules),
-        *_over_limits([call for call in calls if call.uid not in withdrawn], replay, surges.surges, rules),
-        *surges.findings(longest=rules.longest_surge),
+        *_over_limits([call for call in calls if call.uid not in unlimited], replay, chosen, rules),
+        *surges.gaps,
+        *surges.leftovers(longest=rules.longest_surge, longest_hold=rules.longest_hold),
         *bystanders.findings,
         *_under_floor([one for one in replay.evictions if one.was_ready or one.uid not in withdrawn], rules),
         *_unseen(calls, replay, known),
         *_unbudgeted(replay, rules),
         *_missing_replicas(replay.state, rules),
     ]
-    return AuditResult(tuple(findings), tuple(replay.evictions), len(replay.judged), tuple(surges.surges))
+    violations = tuple(Finding(one) if isinstance(one, str) else one for one in findings)
+    return AuditResult(violations, tuple(replay.evictions), len(replay.judged), tuple(surges.surges))
 
 
 def _granted(calls: Sequence[AuditedRequest]) -> list[AuditedRequest]:

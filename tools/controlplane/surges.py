@@ -5,8 +5,9 @@ A surge is recognised by what happens to the pod, not by Bayplan's records. No c
 
 import math
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
+from controlplane.findings import Finding, Violation
 from controlplane.objects import Object
 from controlplane.observer import (
     Key,
@@ -18,6 +19,7 @@ from controlplane.observer import (
     replica_set_of,
 )
 
+_LAG = 6.0  # seconds in which a lost pod reaches its ReplicaSet's status, its Deployment, and that one's other sets
 _HASH = "pod-template-hash"
 _MARKS = ("bayplan.dev/detached", f"{_HASH}.bayplan.dev/detached", "bayplan.dev/move", "bayplan.dev/move-deadline")
 
@@ -28,6 +30,7 @@ class AuditedSurge:
 
     `end` is `evicted`, `given back` or `deleted`, and empty while the pod is detached. `earlier` has the UIDs of the
     workload's pods at the start, and `withdrawn` those of the later pods that Bayplan evicted to undo the surge.
+    A surge `for_drain` was not Bayplan's choice, so no limit applies to it.
     """
 
     pod: str
@@ -40,16 +43,22 @@ class AuditedSurge:
     end: str = ""
     earlier: frozenset[str] = frozenset()
     withdrawn: frozenset[str] = frozenset()
+    for_drain: bool = False
 
 
 @dataclass
 class SurgeReplay:
-    """Follows the pods of a replay. Evictions of the pods in `excused`, by UID, were not made by Bayplan."""
+    """Follows the pods of a replay. Evictions of the pods in `excused`, by UID, were not made by Bayplan.
+
+    `held` has the pods for which a drain has waited.
+    """
 
     state: ReplayedState
     excused: frozenset[str] = frozenset()
+    held: frozenset[str] = frozenset()
     surges: list[AuditedSurge] = field(default_factory=list)
-    gaps: list[str] = field(default_factory=list)
+    gaps: list[Finding] = field(default_factory=list)
+    _drained: list[tuple[Key, float]] = field(default_factory=list)  # when outsiders evicted Ready pods
 
     def pod_changed(self, before: Object, change: ObjectRevision) -> None:
         """Judge a change of a pod; `state` does not have it yet."""
@@ -61,10 +70,12 @@ class SurgeReplay:
         if change.gone or not is_active_pod(after):
             reason = condition(after, "DisruptionTarget").get("reason")
             evicted = reason == "EvictionByEvictionAPI" and uid not in self.excused
+            if uid in self.excused and is_healthy(before):
+                self._drained.append((workload, change.at))
             if surge is not None:
                 surge.end, surge.ended = "evicted" if evicted else "deleted", change.at
             if evicted and surge is not None:
-                self._check_gap(before, "evicted", least=min(surge.wanted, self._least(workload)))
+                self._check_gap(replace(change, body=before), "evicted", least=min(surge.wanted, self._least(workload)))
             elif evicted:
                 self._note_withdrawal(uid, workload)
             elif (
@@ -73,27 +84,34 @@ class SurgeReplay:
                 and is_healthy(before)
                 and after["status"].get("phase") != "Failed"
             ):
-                self._check_surplus(before, workload)
+                self._check_surplus(replace(change, body=before), workload)
         elif surge is None and _HASH in _labels(before) and _HASH not in _labels(after):
             wanted = self._deployment(workload).get("spec", {}).get("replicas", 0)
             name, node = before["metadata"]["name"], before["spec"].get("nodeName", "")
             earlier = frozenset(pod["metadata"]["uid"] for pod in self.state.members(workload))
             self.surges.append(
                 AuditedSurge(
-                    pod=name, uid=uid, node=node, workload=workload, wanted=wanted, began=change.at, earlier=earlier
+                    pod=name,
+                    uid=uid,
+                    node=node,
+                    workload=workload,
+                    wanted=wanted,
+                    began=change.at,
+                    earlier=earlier,
+                    for_drain=uid in self.held and is_marked_for_drain(after),
                 )
             )
         elif surge is not None and replica_set_of(after):
             surge.end, surge.ended = "given back", change.at
 
-    def findings(self, *, longest: float) -> Iterator[str]:
-        """Yield the gaps, the pods that are still detached or marked, and those detached for over `longest` seconds."""
-        yield from self.gaps
+    def leftovers(self, *, longest: float, longest_hold: float) -> Iterator[str]:
+        """Yield the pods that are still detached or marked, and those detached for too many seconds."""
         for surge in self.surges:
+            limit = longest + (longest_hold if surge.uid in self.held else 0.0)
             if not surge.end:
                 yield f"{surge.pod} is still detached"
-            elif surge.ended - surge.began > longest:
-                yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {longest:g} s"
+            elif surge.ended - surge.began > limit:
+                yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {limit:g} s"
         for (kind, _, name), pod in self.state.objects.items():
             keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
             if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
@@ -104,17 +122,25 @@ class SurgeReplay:
             if surge.workload == workload and not surge.end and uid not in surge.earlier:
                 surge.withdrawn |= {uid}
 
-    def _check_surplus(self, pod: Object, workload: Key) -> None:
+    def _check_surplus(self, seen: ObjectRevision, workload: Key) -> None:
         """Judge a ReplicaSet's deletion of a Ready pod, which a pod that was given back may have caused."""
-        if sizes := [surge.wanted for surge in self.surges if surge.workload == workload]:
-            self._check_gap(pod, "deleted", least=min(*sizes, self._least(workload)))
+        surges, since = [surge for surge in self.surges if surge.workload == workload], seen.at - _LAG
+        if not surges:
+            return
+        least = min(*(surge.wanted for surge in surges), self._least(workload))
+        if not any(surge.end == "given back" and surge.ended >= since for surge in surges):
+            # A rollout still counts on the pods that a drain has just taken.
+            least -= sum(key == workload and at >= since for key, at in self._drained)
+        self._check_gap(seen, "deleted", least=least)
 
-    def _check_gap(self, pod: Object, verb: str, *, least: int) -> None:
+    def _check_gap(self, seen: ObjectRevision, verb: str, *, least: int) -> None:
+        pod = seen.body
         workload = self.state.workload(pod)
         members = [] if workload is None else self.state.members(workload)
         left = sum(is_healthy(one) for one in members if one["metadata"]["uid"] != pod["metadata"]["uid"])
         if left < least:
-            self.gaps.append(f"{pod['metadata']['name']} was {verb} with {left} Ready pods left, expected {least}")
+            text = f"{pod['metadata']['name']} was {verb} with {left} Ready pods left, expected {least}"
+            self.gaps.append(Finding(text, Violation.GAP, seen))
 
     def _least(self, workload: Key) -> int:
         """Return the Ready pods that a Deployment must keep: all, or during a rollout what its strategy says."""
@@ -133,6 +159,12 @@ class SurgeReplay:
 
     def _deployment(self, workload: Key) -> Object:
         return self.state.objects.get(workload) or {}
+
+
+def is_marked_for_drain(pod: Object) -> bool:
+    """Return whether a detached pod's mark names a hold rather than a move."""
+    mark: str = (pod["metadata"].get("annotations") or {}).get("bayplan.dev/move", "")
+    return mark.endswith(f"/hold-{pod['metadata']['uid']}")
 
 
 def _labels(body: Object) -> dict[str, str]:

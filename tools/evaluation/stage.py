@@ -185,9 +185,9 @@ class Stage:
         """Let the pods and nodes age for `after` seconds, then start Bayplan."""
         self.run(10)
         self.clock.advance(after - 10)
-        self._policy = policy_file(policy)
+        self.policy = policy_file(policy)
         if extender:
-            self.cluster.install_extender(self._policy)
+            self.cluster.install_extender(self.policy)
         self.start_descheduler()
 
     def start_descheduler(self) -> None:
@@ -195,7 +195,7 @@ class Stage:
         cluster, self._alive = self.cluster, f"descheduler-{len(self.users)}"
         self.users.append(self._alive)
         cluster.descheduler = SimulatedDescheduler(
-            self.server, cluster.scraper, self._policy, seed=len(self.users), pace=cluster.solve_pace, name=self._alive
+            self.server, cluster.scraper, self.policy, seed=len(self.users), pace=cluster.solve_pace, name=self._alive
         )
         self.on_start(cluster.descheduler)
 

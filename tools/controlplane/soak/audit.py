@@ -5,6 +5,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
+from controlplane.findings import Finding
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import AuditedRequest, ObjectRevision
 from controlplane.soak.leftovers import left_behind
@@ -21,13 +22,15 @@ class SoakRules:
     """What must hold. Times are in seconds.
 
     `limits` is keyed by `AuditedMove.budget`, and `rule_limits` by rule. `users` are Bayplan's, and `outsiders` others
-    who evict. `longest_open` bounds how long a node may be closed, and a plan or record unfinished.
+    who evict. `longest_open` bounds how long a node may be closed, and a plan, record or hold unfinished. `held` has
+    the UIDs of the pods for which a drain has waited.
     """
 
     limits: Mapping[str, Sequence[Limit]]
     rule_limits: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
+    held: frozenset[str] = frozenset()
     longest_pending: float = 60.0
     no_return_within: float = 3600.0
     longest_surge: float = 900.0
@@ -36,10 +39,15 @@ class SoakRules:
 
 @dataclass(frozen=True, slots=True)
 class SoakAudit:
-    """The violations found, one sentence each, and all of Bayplan's moves."""
+    """The violations found, and all of Bayplan's moves."""
 
-    findings: tuple[str, ...]
+    violations: tuple[Finding, ...]
     moves: tuple[AuditedMove, ...]
+
+    @property
+    def findings(self) -> tuple[str, ...]:
+        """The violations, one sentence each."""
+        return tuple(one.text for one in self.violations)
 
 
 def audit_soak(
@@ -55,18 +63,19 @@ def audit_soak(
         users=rules.users,
         outsiders=rules.outsiders,
         longest_surge=rules.longest_surge,
+        held=rules.held,
     )
     granted = (call for call in calls if call.subresource == "eviction" and call.granted)
     audit = audit_evictions(changes, calls, basic)
     withdrawn = {uid for surge in audit.surges for uid in surge.withdrawn}
-    moves = trace_moves(changes, evicted={call.uid for call in granted if call.user in rules.users} - withdrawn)
-    findings = (
-        *audit.findings,
+    evicted = {call.uid for call in granted if call.user in rules.users} - withdrawn
+    moves = trace_moves(changes, evicted=evicted, held=rules.held)
+    others = (
         *(f"{move}, expected a record" for move in moves if move.done and move.rule == NO_RULE),
         *over_limits(moves, rules.limits),
         *over_rule_limits(moves, rules.rule_limits),
-        *sent_back(moves, within=rules.no_return_within),
         *pending_beside_room(changes, longest=rules.longest_pending, until=until),
         *left_behind(changes, longest=rules.longest_open),
     )
-    return SoakAudit(findings, tuple(moves))
+    returns = sent_back(moves, within=rules.no_return_within)
+    return SoakAudit((*audit.violations, *returns, *map(Finding, others)), tuple(moves))

@@ -1,4 +1,4 @@
-"""Closed nodes, plans and records must end. `controlplane.surges` checks the same of detached pods."""
+"""Closed nodes, plans, records and holds must end. `controlplane.surges` checks the same of detached pods."""
 
 from collections.abc import Iterator, Sequence
 from typing import Final
@@ -10,6 +10,7 @@ CLOSED_TAINT: Final = "status-taint.cluster-autoscaler.kubernetes.io/bayplan"
 _CLOSED_MARKS: Final = frozenset({"bayplan.dev/closed-by", "bayplan.dev/closed-until"})
 _ENDS_OF_PLANS: Final = frozenset({"Completed", "TimedOut", "Aborted"})
 _ENDS_OF_SURGES: Final = frozenset({"Done", "Undone", "Abandoned", "Observed"})
+_ENDS_OF_HOLDS: Final = frozenset({"Done", "Cancelled"})
 
 
 def is_open(kind: str, body: Object) -> bool:
@@ -23,6 +24,8 @@ def is_open(kind: str, body: Object) -> bool:
             return status.get("phase") not in _ENDS_OF_PLANS
         case "EvictionRecord":
             return "surge" in status and status["surge"].get("phase") not in _ENDS_OF_SURGES
+        case "EvictionHold":
+            return status.get("phase") not in _ENDS_OF_HOLDS
     return False
 
 

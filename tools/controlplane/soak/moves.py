@@ -5,13 +5,15 @@ Moves are read from what happens to pods. Bayplan's records and plans only say w
 
 import math
 from collections.abc import Container, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from typing import Final, Literal
 
+from controlplane.findings import Finding, Violation
 from controlplane.objects import Object
 from controlplane.observer import Key, ObjectRevision, ReplayedState, controller, is_active_pod, replica_set_of
 from controlplane.soak.leftovers import is_open
+from controlplane.surges import is_marked_for_drain
 
 SINGLE: Final = "single"
 PLAN: Final = "plan"
@@ -36,7 +38,8 @@ class AuditedMove:
     """An eviction by Bayplan, or a surge. `ended` is infinite while it lasts, and `done` says that the pod was evicted.
 
     `budget` is `SINGLE`, `PLAN` or `CONSOLIDATION`. `earlier` is the move of which this pod was the replacement.
-    `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`.
+    `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`. `seen` has the pod
+    as it was when the move began.
     """
 
     pod: str
@@ -47,6 +50,7 @@ class AuditedMove:
     asked_by: str
     budget: str
     earlier: "AuditedMove | None"
+    seen: ObjectRevision
     ended: float = math.inf
     done: bool = False
     target: str = ""
@@ -68,6 +72,7 @@ def clock(at: float) -> str:
 @dataclass
 class _Tracer:
     evicted: Container[str]
+    held: Container[str]
     state: ReplayedState = field(default_factory=ReplayedState)
     moves: list[AuditedMove] = field(default_factory=list)
     records: dict[str, Object] = field(default_factory=dict)  # their specs by pod UID, like the next two
@@ -100,24 +105,26 @@ class _Tracer:
         uid, after = before["metadata"]["uid"], change.body
         if change.gone or not is_active_pod(after):
             move = self.surging.pop(uid, None)
-            if move is None and uid in self.evicted:
-                move = self._begin(before, change.at)
+            if move is None and uid in self.evicted and not is_marked_for_drain(before):
+                move = self._begin(replace(change, body=before))
             if move is not None:
                 move.ended, move.done = change.at, uid in self.evicted
         elif replica_set_of(before) and not replica_set_of(after):
-            self.surging[uid] = self._begin(before, change.at)
+            if not (uid in self.held and is_marked_for_drain(after)):
+                self.surging[uid] = self._begin(replace(change, body=before))
         elif replica_set_of(after) and uid in self.surging:
             self.surging.pop(uid).ended = change.at
 
-    def _begin(self, pod: Object, at: float) -> AuditedMove:
-        metadata = pod["metadata"]
+    def _begin(self, seen: ObjectRevision) -> AuditedMove:
+        pod, metadata = seen.body, seen.body["metadata"]
         record = self.records.get(metadata["uid"], {})
         rule, evidence = record.get("rule", NO_RULE), record.get("evidence") or ()
         move = AuditedMove(
             pod=metadata["name"],
             workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),
             source=pod["spec"].get("nodeName", ""),
-            began=at,
+            began=seen.at,
+            seen=seen,
             rule=rule,
             asked_by=next((key.removeprefix(_FOR_RULE) for key in evidence if key.startswith(_FOR_RULE)), rule),
             budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if self._is_planned(metadata["uid"]) else SINGLE,
@@ -140,9 +147,14 @@ def _seat(pod: Object) -> str:
     return f"{metadata['namespace']}/{owner['name'] if owner.get('kind') == 'ReplicaSet' else metadata['name']}"
 
 
-def trace_moves(changes: Sequence[ObjectRevision], *, evicted: Container[str]) -> list[AuditedMove]:
-    """Return the moves in the order of their start. `evicted` has the UIDs of the pods that Bayplan evicted."""
-    tracer = _Tracer(evicted)
+def trace_moves(
+    changes: Sequence[ObjectRevision], *, evicted: Container[str], held: Container[str]
+) -> list[AuditedMove]:
+    """Return the moves in the order of their start. A surge for a drain is none.
+
+    `evicted` has the UIDs of the pods that Bayplan evicted, and `held` of those for which a drain has waited.
+    """
+    tracer = _Tracer(evicted, held)
     for change in changes:
         tracer.step(change)
     return tracer.moves
@@ -171,12 +183,13 @@ def _exceeded(move: AuditedMove, peers: Sequence[AuditedMove], limits: Sequence[
             yield f"{move}: {count} moves within {limit.window:g} s in the {place}; {name} is {limit.most}"
 
 
-def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[str]:
+def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[Finding]:
     """Yield each move whose replacement landed on a node that the pod, or a predecessor, was moved off lately."""
     for move in moves:
         earlier = move if move.done else None
         while earlier is not None and move.began - earlier.ended < within:
             if earlier.done and earlier.source == move.target:
-                yield f"{move}, " + ("where it was" if earlier is move else f"although {earlier}")
+                text = f"{move}, " + ("where it was" if earlier is move else f"although {earlier}")
+                yield Finding(text, Violation.SENT_BACK, move.seen)
                 break
             earlier = earlier.earlier

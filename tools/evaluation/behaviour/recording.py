@@ -1,7 +1,8 @@
-"""One run as text: API writes, refusals and solver problems as they occur, then the records and plans."""
+"""One run as text: API writes, refusals and solver problems as they occur, then the records, plans and holds."""
 
 import dataclasses
 import json
+import math
 import random
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -10,6 +11,7 @@ from typing import Any, Final
 from unittest import mock
 
 from evaluation.behaviour.scenes import scene_of
+from evaluation.crashes.drains import DRAIN
 from evaluation.stage import Stage, app_of
 from simulator.kube.faults import RecordedCall, Serve
 from simulator.kube.objects import Raw
@@ -52,6 +54,11 @@ class Recording:
         stage.on_call = self._note_call
         stage.on_start = lambda descheduler: descheduler.on_cycle(self._note_cycle)
         stage.server.join(self)
+        stage.server.faults.add(self, user=DRAIN, times=math.inf)
+
+    def meet(self, call: RecordedCall, serve: Serve, **_: Any) -> ApiResponse:  # noqa: ANN401  # the fault protocol
+        """Note a drain's request, and the webhook's refusal."""
+        return self._note_call(call, serve)
 
     def react(self, change: StoreChange, writer: object) -> None:  # noqa: ARG002  # the controller protocol
         """Note where a pod is bound, which is what the extender decides."""
@@ -78,8 +85,13 @@ class Recording:
             yield
 
     def note_stored(self) -> None:
-        """Note the records and plans as they are at the end."""
-        for plural, kinds in (("evictionrecords", _kinds_of_record), ("placementplans", _kinds_of_plan)):
+        """Note the records, plans and holds as they are at the end."""
+        stored = {
+            "evictionrecords": _kinds_of_record,
+            "placementplans": _kinds_of_plan,
+            "evictionholds": _kinds_of_hold,
+        }
+        for plural, kinds in stored.items():
             for raw in self._stage.server.all(plural):
                 self._note(f"stored {_text(raw)}")
                 self.occurred.update(kinds(raw))
@@ -122,6 +134,10 @@ def _kinds_of_record(raw: Raw) -> Iterator[str]:
 
 def _kinds_of_plan(raw: Raw) -> Iterator[str]:
     yield f"plan: {raw['spec'].get('trigger')}, {(raw.get('status') or {}).get('phase')}"
+
+
+def _kinds_of_hold(raw: Raw) -> Iterator[str]:
+    yield f"hold: {raw['status']['phase']} {raw['status'].get('cause', '')}".strip()
 
 
 def record(seed: int) -> Recording:

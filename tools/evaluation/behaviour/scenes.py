@@ -4,6 +4,9 @@ import random
 from collections.abc import Callable, Sequence
 from typing import Final
 
+from evaluation.crashes.drains import Drainer
+from evaluation.crashes.fences import Fence
+from evaluation.crashes.webhooks import Webhooks
 from evaluation.stage import CORES, FURTHER_RULES, HOST, ZONE, Stage, make_node, recommended
 from simulator.autoscaling.nodes import NodeGroup
 from simulator.cluster import budget
@@ -277,6 +280,26 @@ def ailing(stage: Stage, dice: random.Random) -> None:
     _play(stage, dice, 120, {"rules": rules, "slos": [_OBJECTIVE]}, _sometimes(dice, 0.6, _UNLIMITED))
 
 
+def drain(stage: Stage, dice: random.Random) -> None:
+    """A drain is held, cancelled or timed out. Its node may be overloaded too, and the descheduler may die."""
+    nodes = _add_nodes(stage, dice, dice.randint(3, 4))
+    _overload(stage, dice, nodes)
+    _scatter(stage, dice, nodes, apps=3)
+    if dice.randrange(3):
+        stage.set_load("hog", 0.5)
+    Fence(stage.server, extended=True)
+    drains = {"drains": {"enabled": True, "deadline": "30s", "longDeadline": "1m"}}
+    stage.install(recommended(_BRISK, drains, _sometimes(dice, 0.1, {"eviction": {"mode": "observe"}})), after=_AGE)
+    drainer = Drainer(stage.server)
+    drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=dice.choice((0, 0.1)))
+    stage.run(dice.choice((2, 20)))
+    drainer.drain(nodes[0], timeout=dice.choice((10, 80, 80)), by_hand=dice.randrange(3) > 0)
+    stage.run(dice.choice((2, 8)))
+    if dice.randrange(2):
+        _disturb(stage, dice, {"pod": {"name": "web"}, "node": nodes[1]}, extender=True)
+    stage.run(110)
+
+
 def _everything(stage: Stage, dice: random.Random, mode: str) -> None:
     nodes = _add_nodes(stage, dice, 5)
     _overload(stage, dice, nodes[:3])
@@ -320,6 +343,8 @@ _SCENES: Final[Sequence[Scene]] = (
     observing,
     misplaced,
     consolidation,
+    drain,
+    drain,
 )
 
 

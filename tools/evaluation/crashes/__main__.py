@@ -1,12 +1,13 @@
-"""Kill the descheduler at random writes while it surges, and audit each run. Exits with 1 if anything is found."""
+"""Kill the services at random writes during surges and drains. Exits with 1 if a finding has no known cause."""
 
 import argparse
-import logging
 import sys
-from collections import Counter
 from collections.abc import Sequence
+from functools import partial
 
 from evaluation.crashes.runs import run
+from evaluation.known.tally import Tally
+from evaluation.seeds import play_seeds
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -16,20 +17,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--seed", type=int, default=1, help="seed of the first run (default: 1)")
     parser.add_argument("--swaps", action="store_true", help="reserve destinations, and make pods trade places")
     parser.add_argument("--log", action="store_true", help="print the services' logs")
+    parser.add_argument("--jobs", type=int, help="runs at once (default: one per core)")
     given = parser.parse_args(arguments)
-    logging.basicConfig(level=logging.INFO if given.log else logging.CRITICAL)
-    counts: Counter[str] = Counter()
-    failed = 0
-    for seed in range(given.seed, given.seed + given.runs):
-        result = run(seed, swaps=given.swaps)
-        counts += result.counts
-        failed += bool(result.findings)
-        for finding in result.findings:
-            print(f"seed {seed}: {finding}", flush=True)
-    for name, count in sorted(counts.items()):
-        print(f"{count:7,} {name}")
-    print(f"{failed:,} of {given.runs:,} runs had findings")
-    return 1 if failed else 0
+    seeds, tally = range(given.seed, given.seed + given.runs), Tally()
+    for seed, result in play_seeds(partial(run, swaps=given.swaps), seeds, jobs=given.jobs, log=given.log):
+        tally.add(seed, result.findings, result.known, result.counts)
+    return tally.finish()
 
 
 if __name__ == "__main__":

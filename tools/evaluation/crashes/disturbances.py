@@ -1,22 +1,20 @@
 """What owners, operators and bad luck do to a Deployment while one of its pods is being moved."""
 
-import contextlib
 import random
 from collections import Counter
 from functools import partial
 from typing import Final
 
+from evaluation.crashes.drains import Drainer
 from evaluation.crashes.late_undos import LateUndos, is_detaching
 from simulator.cluster import SimulatedCluster
-from simulator.controllers.standard import NODES, set_ready
+from simulator.controllers.standard import set_ready
 from simulator.controllers.workloads import DEPLOYMENTS, active
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw
-from simulator.kube.store import StoreChange, controller_of, key_of
+from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, is_ready, with_condition
-from sources.kube.api import ApiError
 
-DRAIN: Final = "kubectl-drain"
 LASTS: Final = 40.0  # seconds until whatever is temporary has passed
 _SHARE: Final = 0.6  # of the surges that are disturbed
 _LATE_SHARE: Final = 0.4  # of the surges whose replacement is Ready, that are undone
@@ -25,10 +23,11 @@ _LATE_SHARE: Final = 0.4  # of the surges whose replacement is Ready, that are u
 class Disturbances:
     """Disturbs surges within seconds of their start. Each Deployment is in a namespace of its own name."""
 
-    def __init__(self, cluster: SimulatedCluster, dice: random.Random) -> None:
+    def __init__(self, cluster: SimulatedCluster, dice: random.Random, drainer: Drainer) -> None:
         self.counts: Counter[str] = Counter()
         self.stopped = False
         self._cluster, self._server, self._dice = cluster, cluster.server, dice
+        self._drainer = drainer
         self._failing: set[str] = set()
         self._late = LateUndos(
             cluster.server,
@@ -40,7 +39,7 @@ class Disturbances:
             "harmless edit": self._annotate,
             "rollout": self._roll_out,
             "scaling": self._scale,
-            "drain": self._drain,
+            "drain during a surge": self._drain,
             "failing probe": self._fail_probe,
             "failing start": self._fail_starts,
             "full quota": self._fill_quota,
@@ -86,24 +85,7 @@ class Disturbances:
     def _drain(self, app: str, pod: Raw) -> None:
         nodes = [one["spec"].get("nodeName") for one in self._server.all("pods", app)]
         node = self._dice.choice([pod["spec"]["nodeName"], *filter(None, nodes)])
-        self._cordon(node, cordoned=True)
-        for after in range(1, int(LASTS), 5):
-            self._cluster.clock.call_after(after, partial(self._evict_all, node))
-        self._cluster.clock.call_after(LASTS, partial(self._cordon, node, cordoned=False))
-
-    def _cordon(self, node: str, *, cordoned: bool) -> None:
-        with self._server.writing() as writer:
-            writer.patch(NODES, ("", node), {"spec": {"unschedulable": cordoned}})
-
-    def _evict_all(self, node: str) -> None:
-        """Evict as `kubectl drain` does, which refuses a pod without a controller."""
-        for pod in active(self._server.all("pods")):
-            if pod["spec"].get("nodeName") == node and controller_of(pod):
-                namespace, name = key_of(pod)
-                body = {"metadata": {"name": name}, "deleteOptions": {"preconditions": {"uid": pod["metadata"]["uid"]}}}
-                with contextlib.suppress(ApiError):  # a PodDisruptionBudget
-                    path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
-                    self._server.connect(DRAIN).request("POST", path, body=body)
+        self._drainer.drain(node, timeout=LASTS)
 
     def _fail_probe(self, app: str, _pod: Raw) -> None:
         if ready := [*filter(is_ready, active(self._server.all("pods", app)))]:

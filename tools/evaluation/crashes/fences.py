@@ -16,10 +16,10 @@ _EXTENDED_READS: Final = frozenset({"horizontalpodautoscalers", "validatingadmis
 
 
 class Fence:
-    """Installs the fence of a run: the extended one for even seeds."""
+    """Installs the fence of a run. Drains can be held only under the extended one."""
 
-    def __init__(self, server: ApiServer, seed: int) -> None:
-        self._extended = seed % 2 == 0
+    def __init__(self, server: ApiServer, *, extended: bool) -> None:
+        self._extended = extended
         marks = {"bayplan.dev/fence": "extended"} if self._extended else {}
         policy = manifest("validatingadmissionpolicies", name="bayplan-surge")
         server.put(merged(policy, {"metadata": {"annotations": marks}}))

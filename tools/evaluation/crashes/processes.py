@@ -1,6 +1,7 @@
 """A succession of deschedulers, each of which dies or freezes at a random write."""
 
 import random
+import threading
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -9,16 +10,19 @@ from math import inf
 from typing import Final
 
 from controlplane.observer import AuditedRequest
-from simulator.clock import ManualClock
+from evaluation.known.evidence import AuditedWrite
+from simulator.clock import CooperativeThreads, ManualClock
 from simulator.cluster import SimulatedCluster
 from simulator.kube.faults import RecordedCall, Serve
+from simulator.kube.server import ApiServer
 from simulator.services import SimulatedDescheduler
 from sources.kube.api import ApiResponse, TimedOut, Unreachable
 from sources.policy_file import PolicyFile
 
 LONGEST_OUTAGE: Final = 40.0  # seconds from a death until the successor starts, and of a freeze
 _FATES: Final = ("killed before", "killed after", "no answer", "no answer, then killed", "request lost", "frozen")
-_MOVING: Final = frozenset({"pods", "evictionrecords", "placementplans"})
+_MOVING: Final = frozenset({"pods", "evictionrecords", "placementplans", "evictionholds"})
+_KEEPER: Final = "holds"  # the name of its thread
 MOST_WRITES: Final = 12
 
 
@@ -26,16 +30,21 @@ MOST_WRITES: Final = 12
 class RequestLog:
     """A pass-through fault that keeps what an audit log would of the evictions and deletions of pods.
 
-    `admit` may refuse a call first.
+    `admit` may refuse a call first. `writes` says who changed a pod or a hold, and when that call was sent.
     """
 
+    server: ApiServer
     admit: Callable[[RecordedCall], None]
     requests: list[AuditedRequest] = field(default_factory=list)
+    writes: list[AuditedWrite] = field(default_factory=list)
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:  # noqa: ARG002
         """Serve the call, and log it if it succeeds."""
         self.admit(call)
+        version = self.server.version
         answer, target = serve(), call.target
+        if target.kind.plural in {"pods", "evictionholds"} and self.server.version > version:
+            self.writes.append(AuditedWrite(user=call.user, revision=version + 1, sent=call.at))
         if call.resource == "pods/eviction" or (call.verb, call.resource) == ("delete", "pods"):
             options = (call.body or {}).get("deleteOptions") or {}
             request = AuditedRequest(
@@ -55,16 +64,40 @@ class RequestLog:
         return answer
 
 
+class _KeeperThread:
+    """Gives the hold keeper a thread, as in production, so that the cluster goes on while one of its calls hangs."""
+
+    def __init__(self, process: SimulatedDescheduler, clock: ManualClock) -> None:
+        self.turns = CooperativeThreads(clock)
+        self._busy = False
+        if (keeper := process.process.holds) is not None:
+            self._keeper, self._look = keeper, keeper.look
+            keeper.look = self._start  # type: ignore[method-assign]  # the simulator would call it in its own thread
+
+    def _start(self) -> None:
+        if not self._busy and self._keeper.reflector.values():
+            self._busy = True
+            self.turns.start(_KEEPER, self._run)
+
+    def _run(self) -> None:
+        self._look()
+        self._busy = False
+
+
 @dataclass(kw_only=True)
 class _Life:
     process: SimulatedDescheduler
+    keeper: _KeeperThread
     writes_left: int
     dead: bool = False
     frozen: bool = False
 
 
 class Deschedulers:
-    """Starts a descheduler, and a successor for each that fails, under one of `policies`; the first has the first."""
+    """Starts a descheduler, and a successor for each that fails, under one of `policies`; the first has the first.
+
+    `on_policy` hears the policy of each successor.
+    """
 
     def __init__(
         self,
@@ -78,6 +111,7 @@ class Deschedulers:
         self._most_writes = most_writes
         self.counts: Counter[str] = Counter()
         self.immortal = False
+        self.on_policy: Callable[[PolicyFile], None] = lambda _: None
         self.lives: dict[str, _Life] = {}
         self._cluster, self._policies, self._dice, self._log = cluster, policies, dice, log
         cluster.server.faults.add(self, user="descheduler-*", times=inf)
@@ -95,6 +129,7 @@ class Deschedulers:
         """End all processes; nothing that they do on their way out reaches the cluster."""
         for life in self.lives.values():
             life.dead = True
+            life.keeper.turns.close()
             life.process.close()
 
     def meet(self, call: RecordedCall, serve: Serve, *, clock: ManualClock, timeout: float) -> ApiResponse:
@@ -111,6 +146,9 @@ class Deschedulers:
     def _fail(self, life: _Life, serve: Serve, timeout: float) -> ApiResponse:
         fate, wait = self._dice.choice(_FATES), life.process.process.setting.stop.wait
         self.counts[fate] += 1
+        if threading.current_thread().name == _KEEPER:
+            self.counts["failures that hit the hold keeper"] += 1
+            wait = life.keeper.turns.stop.wait
         life.writes_left = self._dice.randint(1, self._most_writes)
         if fate == "frozen":
             life.frozen, life.writes_left = True, 0
@@ -143,4 +181,6 @@ class Deschedulers:
         process = SimulatedDescheduler(
             cluster.server, cluster.scraper, policy, seed=cluster.seed, pace=cluster.solve_pace, name=name
         )
-        self.lives[name] = _Life(process=process, writes_left=self._dice.randint(1, self._most_writes))
+        self.on_policy(policy)
+        keeper = _KeeperThread(process, cluster.clock)
+        self.lives[name] = _Life(process=process, keeper=keeper, writes_left=self._dice.randint(1, self._most_writes))

@@ -11,13 +11,21 @@ from typing import Final
 
 import yaml
 
+from controlplane.findings import Finding
+from controlplane.holds import HOLD_KINDS, HoldRules, audit_holds, held_pods
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
+from controlplane.soak.leftovers import is_open
+from controlplane.surges import AuditedSurge
 from evaluation.crashes.autoscalers import MemoryAutoscalers
-from evaluation.crashes.disturbances import DRAIN, LASTS, Disturbances
+from evaluation.crashes.disturbances import LASTS, Disturbances
+from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.fences import Fence
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
+from evaluation.crashes.webhooks import Webhooks
+from evaluation.known.causes import KnownFinding, triage
+from evaluation.known.evidence import Evidence
 from policies.eviction.reservations import landed_on
 from simulator.clock import ManualClock
 from simulator.cluster import SimulatedCluster, budget, deployment, node
@@ -45,15 +53,21 @@ _WINDOW: Final = 60
 _AUDITED: Final = frozenset({"Pod", "ReplicaSet", "Deployment", "PodDisruptionBudget"})
 # A surge may outlast its deadline by the outages of several deschedulers in a row.
 _LONGEST_SURGE: Final = _LANDING_TIMEOUT + 4 * LONGEST_OUTAGE
+_HOLDS: Final = HoldRules(deadline=45, long_deadline=90, longest_stall=30)
+_LONGEST_HOLD: Final = _HOLDS.long_deadline + 90  # a drainer's silence is believed after 90 s
+_DRAIN_TIMEOUTS: Final = (5, 20, 120, 120)  # the short ones cancel their drain
+_FAILING_NOTES: Final = 0.1  # of the webhook's writes
+_RECORDED: Final = _AUDITED | HOLD_KINDS | {"EvictionRecord"}
 _PDBS: Final = (None, None, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAvailable": "50%"})
 
 
 @dataclass(frozen=True, slots=True)
 class CrashRun:
-    """What the auditor found in a run, and counts of what happened in it."""
+    """What the auditor found in a run, and counts of what happened in it. `findings` are those of no known cause."""
 
     seed: int
     findings: tuple[str, ...]
+    known: tuple[KnownFinding, ...]
     counts: Counter[str]
 
 
@@ -75,7 +89,8 @@ class _History:
     changes: list[ObjectRevision]
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
-        if change.kind.name in _AUDITED and change.now["metadata"]["namespace"].startswith("app-"):
+        own = change.kind.name in _AUDITED and not change.now["metadata"]["namespace"].startswith("app-")
+        if change.kind.name in _RECORDED and not own:
             gone = change.type == "DELETED"
             self.changes.append(ObjectRevision(change.version, change.kind.name, change.now, gone, self.clock.now()))
 
@@ -84,15 +99,19 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
     """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
 
     With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
+    Even seeds have the extended fence, and hold drains, except with `swaps`, which those would crowd out.
     """
-    policy, tick = partial(_policy, swaps=swaps), _PLAN_TICK if swaps else _TICK
+    extended = seed % 2 == 0
+    holding = extended and not swaps
+    policy, tick = partial(_policy, swaps=swaps, drains=holding), _PLAN_TICK if swaps else _TICK
     most_writes = _SWAP_WRITES if swaps else MOST_WRITES
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
     with closing(SimulatedCluster(seed=seed, machine=Machine(cores=_CORES), loads=loads, solve_pace=pace)) as cluster:
         server, history = cluster.server, _History(cluster.clock, [])
-        log, autoscalers = RequestLog(Fence(server, seed).admit), MemoryAutoscalers(server)
-        disturbances, lag = Disturbances(cluster, dice), dice.choice((0.0, 0.3, 2.0))
+        log, autoscalers = RequestLog(server, Fence(server, extended=extended).admit), MemoryAutoscalers(server)
+        drainer = Drainer(server)
+        disturbances, lag = Disturbances(cluster, dice, drainer), dice.choice((0.0, 0.3, 2.0))
         workloads = (_Lagging(one, lag) for one in (Deployments(), ReplicaSets(), GarbageCollectorController()))
         kubelets = Kubelets(start_after=2.0, gets_ready=disturbances.gets_ready)
         others = kubelets, DisruptionController(), QuotaController(), cluster.kube_scheduler
@@ -107,22 +126,44 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
             server.faults.add(log, user=user, times=math.inf)
         successors = *[policy()] * 5, policy(mode="observe"), policy(paused=True), policy(surges=False)
         with closing(Deschedulers(cluster, successors, dice, log, most_writes=most_writes)) as deschedulers:
+            if holding:
+                deschedulers.on_policy = _hold_drains(server, drainer, policy(), dice).set_policy
             _advance(cluster, deschedulers, _TROUBLE, tick=tick)
             deschedulers.immortal = disturbances.stopped = True
             loads.surges = {}
-            ends = cluster.clock.monotonic() + _LONGEST_SURGE
+            ends = cluster.clock.monotonic() + _LONGEST_SURGE + _LONGEST_HOLD * holding
             while True:
                 _advance(cluster, deschedulers, LASTS, tick=tick)
-                audit = audit_evictions(
-                    history.changes, log.requests, _rules(frozenset({*deschedulers.lives, GIVE_BACK}))
-                )
-                unfinished = [*_unfinished(server)]
-                if not (audit.findings or unfinished) or cluster.clock.monotonic() >= ends:
+                unfinished, overdue = [*_unfinished(server)], cluster.clock.monotonic() >= ends
+                if (unfinished or drainer.busy) and not overdue:
+                    continue
+                rules = _rules(frozenset({*deschedulers.lives, GIVE_BACK}), held_pods(drainer.requests))
+                audit = audit_evictions(history.changes, log.requests, rules)
+                if overdue or not audit.findings:
                     break
-    counts = Counter(f"surges {surge.end or 'left detached'}" for surge in audit.surges)
+    holds = audit_holds(history.changes, drainer.requests, _HOLDS)
+    found = *audit.violations, *holds.findings, *map(Finding, unfinished)
+    findings, known = triage(found, Evidence(history.changes, drainer.requests, log.writes))
+    counts = Counter(map(_describe, audit.surges))
     counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
     counts += _count_moves(server) if swaps else Counter()
-    return CrashRun(seed, (*audit.findings, *unfinished), counts + deschedulers.counts + disturbances.counts)
+    counts += holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()
+    return CrashRun(seed, findings, known, counts + deschedulers.counts + disturbances.counts)
+
+
+def _describe(surge: AuditedSurge) -> str:
+    end = "drained or deleted" if surge.end == "deleted" else surge.end or "left detached"
+    return f"surges for drains {end}" if surge.for_drain else f"surges {end}"
+
+
+def _hold_drains(server: ApiServer, drainer: Drainer, policy: PolicyFile, dice: random.Random) -> Webhooks:
+    """Start the webhook, and schedule one drain beside those that disturb surges."""
+    webhooks = drainer.webhooks = Webhooks(server, policy, dice, failing=_FAILING_NOTES)
+    name, timeout, by_hand = dice.choice(_NODES), dice.choice(_DRAIN_TIMEOUTS), dice.choice((True, True, False))
+    server.clock.call_after(
+        dice.uniform(0, _TROUBLE - LASTS), partial(drainer.drain, name, timeout=timeout, by_hand=by_hand)
+    )
+    return webhooks
 
 
 def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: float, *, tick: float) -> None:
@@ -133,11 +174,10 @@ def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: flo
 
 
 def _unfinished(server: ApiServer) -> Iterator[str]:
-    for record in filter(_is_open, server.all("evictionrecords")):
-        yield f"the record {record['metadata']['name']} is still open"
-    for plan in map(decode_plan, server.all("placementplans")):
-        if not plan.phase.ended:
-            yield f"the plan {plan.name} is still open"
+    for kind in ("EvictionRecord", "PlacementPlan", "EvictionHold"):
+        for raw in server.peek(f"{kind.lower()}s"):
+            if is_open(kind, raw):
+                yield f"{kind} {raw['metadata']['name']} is still open"
 
 
 def _count_moves(server: ApiServer) -> Counter[str]:
@@ -148,12 +188,7 @@ def _count_moves(server: ApiServer) -> Counter[str]:
     return swaps + Counter(f"reserved moves landed on: {node}" for node in landings if node is not None)
 
 
-def _is_open(record: Raw) -> bool:
-    phase = (record["status"].get("surge") or {}).get("phase")
-    return phase not in {None, "Done", "Undone", "Abandoned", "Observed"}
-
-
-def _rules(users: frozenset[str]) -> AuditRules:
+def _rules(users: frozenset[str], held: frozenset[str]) -> AuditRules:
     return AuditRules(
         workload=_LIMITS["workload"],
         node=_LIMITS["node"],
@@ -162,6 +197,8 @@ def _rules(users: frozenset[str]) -> AuditRules:
         users=users,
         outsiders=frozenset({DRAIN}),
         longest_surge=_LONGEST_SURGE,
+        held=held,
+        longest_hold=_LONGEST_HOLD,
     )
 
 
@@ -214,7 +251,9 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 
 
 @cache
-def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool = False) -> PolicyFile:
+def _policy(
+    *, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool, drains: bool
+) -> PolicyFile:
     cpu = {"node": "node_cpu", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
         "mode": mode,
@@ -240,6 +279,12 @@ def _policy(*, mode: str = "enforce", paused: bool = False, surges: bool = True,
         "buoyancy": {"descheduleAfter": "15s"},
         "eviction": eviction,
     }
+    if drains:
+        policy["drains"] = {
+            "enabled": True,
+            "deadline": f"{_HOLDS.deadline}s",
+            "longDeadline": f"{_HOLDS.long_deadline}s",
+        }
     if swaps:
         policy |= {"rules": {"expectedOverload": {}}, "steering": {"reserveDestination": True}}
     return policy_file(yaml.safe_dump(policy))

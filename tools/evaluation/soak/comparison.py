@@ -4,10 +4,12 @@ Once an optional move has been made, other pods run on each node, so a single em
 optional features cost. Long soaks are therefore judged by their totals.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from statistics import mean, median
 from typing import Final, NamedTuple
 
+from evaluation.known.causes import KnownFinding
 from evaluation.soak.runs import CYCLE, Soak, run
 
 _TOLERANCE: Final = CYCLE + 1.0  # the cycles of two runs drift apart by fractions of a second
@@ -22,8 +24,18 @@ class SoakPair(NamedTuple):
 
     @property
     def findings(self) -> tuple[str, ...]:
-        """What the auditor found in either run."""
+        """What the auditor found in either run, of no known cause."""
         return (*self.together.findings, *(f"alone: {one}" for one in self.alone.findings))
+
+    @property
+    def known(self) -> tuple[KnownFinding, ...]:
+        """The findings of either run whose causes are known."""
+        return (*self.together.known, *(one._replace(text=f"alone: {one.text}") for one in self.alone.known))
+
+    @property
+    def counts(self) -> Counter[str]:
+        """What happened with every feature on."""
+        return self.together.counts
 
     @property
     def story(self) -> tuple[str, ...]:

@@ -4,7 +4,6 @@ The schedule depends on the seed alone, so that runs under different policies me
 late undos follow the surges, and they spare emergencies, whose relief is compared.
 """
 
-import contextlib
 import math
 import random
 from collections import Counter
@@ -13,16 +12,15 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
+from evaluation.crashes.drains import Drainer
 from evaluation.crashes.late_undos import LateUndos
 from evaluation.soak.setting import FIXED_NODES, NAMESPACES
 from evaluation.stage import CORES, GIB, HOST, Stage, app_of
 from simulator.controllers.standard import set_ready
-from simulator.kube.store import controller_of, key_of
+from simulator.kube.store import key_of
 from simulator.kube.writes import is_ready
 from simulator.samples import running
-from sources.kube.api import ApiError
 
-DRAIN: Final = "kubectl-drain"
 _STORM: Final = 900.0  # seconds in which every kind of disturbance begins once
 _LASTS: Final = 600.0  # seconds until most disturbances have passed
 _SETTLE_IN: Final = 330.0  # seconds until the pods of an emergency are old enough to move
@@ -31,6 +29,7 @@ _GUEST_GIB: Final = 6.0
 _NODE_GIB: Final = 4 * CORES
 _LIMITS: Final = {"load": 0.9, "memory": 0.95}  # of a node; at 90% of the cores, pressure lifts the score to 1
 _LATE_SHARE: Final = 0.15  # of the surges whose replacement is Ready, that are undone
+_DRAIN_TIMEOUTS: Final = (15, 360, 360, 360)  # the short one cancels its drain; the others outlast every deadline
 _EDIT_INTERVAL: Final = 45.0
 _SCRAPE_INTERVAL: Final = 15.0
 
@@ -58,11 +57,12 @@ class Emergency:
 class Disturbances:
     """Storms of disturbances, with calm between them in which optional features work. `story` tells what occurred."""
 
-    def __init__(self, stage: Stage, apps: Sequence[str]) -> None:
+    def __init__(self, stage: Stage, apps: Sequence[str], drainer: Drainer) -> None:
         self.story: list[tuple[float, str]] = []
         self.counts: Counter[str] = Counter()
         self.emergencies: list[Emergency] = []
         self._stage, self._apps, self._after = stage, apps, stage.clock.call_after
+        self._drainer = drainer
         self._passed_at = 0.0
 
     @property
@@ -236,21 +236,13 @@ class Disturbances:
             server.remove("pods", name, namespace)
 
     def _drain(self, dice: random.Random) -> None:
-        node = self._some_node(dice)
+        """Drain a node. During every third drain, the descheduler is killed."""
+        node, timeout = self._some_node(dice), dice.choice(_DRAIN_TIMEOUTS)
         self._tell(f"{node} is drained")
-        self._stage.patch("nodes", node, {"spec": {"unschedulable": True}})
-        for after in range(1, int(_LASTS / 2), 10):
-            self._later(after, partial(self._evict_all, node))
-        self._later(_LASTS / 2, partial(self._stage.patch, "nodes", node, {"spec": {"unschedulable": None}}))
-
-    def _evict_all(self, node: str) -> None:
-        """Evict as `kubectl drain` does, which refuses a pod without a controller."""
-        for pod in filter(controller_of, self._stage.pods(on=node)):
-            namespace, name = key_of(pod)
-            body = {"metadata": {"name": name}, "deleteOptions": {"preconditions": {"uid": pod["metadata"]["uid"]}}}
-            with contextlib.suppress(ApiError):  # a PodDisruptionBudget
-                path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
-                self._stage.server.connect(DRAIN).request("POST", path, body=body)
+        self._drainer.drain(node, timeout=timeout, by_hand=dice.randrange(3) > 0)
+        self._later(timeout, partial(self._tell, f"the drain of {node} is over"))
+        if dice.randrange(3) == 0:
+            self._later(dice.uniform(0, 20), partial(self._kill_descheduler, dice))
 
     def _spoil_node(self, dice: random.Random) -> None:
         stage, node = self._stage, self._some_node(dice)
@@ -266,6 +258,8 @@ class Disturbances:
     # ------------------------------------------------------------------ Bayplan
 
     def _kill_descheduler(self, dice: random.Random) -> None:
+        if self._stage.cluster.descheduler is None:
+            return
         self._tell("the descheduler is killed")
         self._stage.kill_descheduler()
         self._later(dice.uniform(1, 40), self._stage.start_descheduler)

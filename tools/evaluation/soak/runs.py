@@ -9,16 +9,22 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final
 
+from controlplane.holds import HOLD_KINDS, audit_holds, held_pods
 from controlplane.observer import ObjectRevision
 from controlplane.soak.audit import AUDITED_KINDS, SoakRules, audit_soak
 from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
 from evaluation.crashes.autoscalers import MemoryAutoscalers
+from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.fences import Fence
 from evaluation.crashes.late_undos import GIVE_BACK
 from evaluation.crashes.processes import RequestLog
-from evaluation.soak.disturbances import DRAIN, Disturbances, Emergency
-from evaluation.soak.setting import LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
+from evaluation.crashes.webhooks import Webhooks
+from evaluation.known.causes import KnownFinding, triage
+from evaluation.known.evidence import Evidence
+from evaluation.soak.disturbances import Disturbances, Emergency
+from evaluation.soak.replicas import UnevenReplicas
+from evaluation.soak.setting import HOLDS, LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
 from simulator.kube.store import StoreChange
@@ -31,6 +37,8 @@ _HEAD_START: Final = 70.0  # seconds until the first disturbance, so that it mee
 _SUSTAINED: Final = {"load": 180.0, "memory": 45.0}  # seconds for which the preset lets a node be over its limit
 _LONGEST_CALM: Final = 3600.0  # seconds in which the cluster must come to rest after the last disturbance
 _AUTOSCALED: Final = 3  # Deployments with an HPA on memory
+_FAILING_NOTES: Final = 0.02  # of the webhook's writes
+_RECORDED: Final = AUDITED_KINDS | HOLD_KINDS
 _URGENT_RULES: Final = frozenset({"expectedOverload", "buoyancy", "memory", "relief"})
 
 
@@ -53,7 +61,8 @@ class Relief:
 class Soak:
     """What the auditor found in a run, and what happened in it.
 
-    `reliefs` is keyed by emergency. `lost` has the pods that the kubelet evicted or the kernel killed for memory.
+    `findings` are those of no known cause. `reliefs` is keyed by emergency. `lost` has the pods that the kubelet
+    evicted or the kernel killed for memory.
     """
 
     findings: tuple[str, ...]
@@ -61,10 +70,11 @@ class Soak:
     lost: tuple[str, ...]
     counts: Counter[str]
     story: tuple[str, ...]
+    known: tuple[KnownFinding, ...] = ()
 
 
 class _History:
-    """Keeps what a watch would see, and tells of nodes, plans and refused relief."""
+    """Keeps what a watch would see, and tells of nodes, plans, holds and refused relief."""
 
     def __init__(self, stage: Stage) -> None:
         self.changes: list[ObjectRevision] = []
@@ -86,7 +96,7 @@ class _History:
 
     def react(self, change: StoreChange, writer: object) -> None:  # noqa: ARG002  # the controller protocol
         kind, raw, gone = change.kind.name, change.now, change.type == "DELETED"
-        if kind not in AUDITED_KINDS or (kind == "Pod" and not app_of(raw)):
+        if kind not in _RECORDED or (kind == "Pod" and not app_of(raw)):
             return
         self.changes.append(ObjectRevision(change.version, kind, raw, gone, self._clock.now()))
         key, begun = (kind, raw["metadata"]["name"]), not gone and is_open(kind, raw)
@@ -99,29 +109,39 @@ class _History:
         elif kind == "PlacementPlan" and changed:
             what = "begins" if begun else f"ends: {raw['status'].get('reason')}"
             self.story.append((self._clock.now(), f"a plan ({raw['spec']['trigger']}) {what}"))
+        elif kind == "EvictionHold" and changed:
+            what = "begins" if begun else f"ends: {raw['status'].get('message')}"
+            self.story.append((self._clock.now(), f"the hold of {raw['spec']['pod']['name']} {what}"))
 
 
 def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "extender") -> Soak:
-    """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened."""
+    """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
+
+    Every fourth seed has the basic fence, under which drains cannot be held.
+    """
+    extended = (seed + 1) % 4 != 0
+    holding = optional and extended
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
         stage.cluster.scraper.noise = 0.0  # or it would decide which run first sees a node pass its limit
-        log, autoscalers = RequestLog(Fence(stage.server, seed).admit), MemoryAutoscalers(stage.server)
-        history = _History(stage)
+        log = RequestLog(stage.server, Fence(stage.server, extended=extended).admit)
+        autoscalers, drainer, history = MemoryAutoscalers(stage.server), Drainer(stage.server), _History(stage)
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
         for user in (DRAIN, GIVE_BACK):
             stage.server.faults.add(log, user=user, times=math.inf)
         apps = populate(stage, dice)
-        disturbances = Disturbances(stage, apps)
+        disturbances = Disturbances(stage, apps, drainer)
         disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
         for app in dice.sample(apps, _AUTOSCALED):
             autoscalers.add(stage.namespaces[app], app, phase=dice.random())
         add_crowded_apps(stage, dice)
+        UnevenReplicas(stage, apps, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-        stage.install(policy(optional=optional, steering=steering), after=_AGE)
+        stage.install(policy(optional=optional, drains=holding, steering=steering), after=_AGE)
+        if holding:
+            drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=_FAILING_NOTES)
         autoscale(stage)
-        stage.run(60 * minutes)
-        while not disturbances.passed:
+        while stage.clock.monotonic() < _AGE + 60 * minutes or not disturbances.passed:
             stage.run(CYCLE)
         ends = stage.clock.now() + _LONGEST_CALM
         while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
@@ -131,17 +151,23 @@ def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "ex
             rule_limits=RULE_LIMITS if optional else {},
             users=frozenset({*stage.users, GIVE_BACK}),
             outsiders=frozenset({DRAIN}),
+            held=held_pods(drainer.requests),
         )
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
+    holds = audit_holds(history.changes, drainer.requests, HOLDS)
+    evidence = Evidence(history.changes, drainer.requests, log.writes, audit.moves)
+    findings, known = triage((*audit.violations, *holds.findings), evidence)
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
     story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
     return Soak(
-        findings=audit.findings,
+        findings=findings,
+        known=known,
         reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
         lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
         counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves)
         + autoscalers.counts
-        + disturbances.counts,
+        + disturbances.counts
+        + (holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()),
         story=tuple(f"{clock(at)} {text}" for at, text in story if at > START),
     )
 

@@ -6,6 +6,7 @@ from typing import Final
 
 import yaml
 
+from controlplane.holds import HoldRules
 from controlplane.soak.moves import CONSOLIDATION, PLAN, SINGLE, Limit
 from evaluation.stage import FURTHER_RULES, HOST, ZONE, Stage, make_node
 from simulator.autoscaling.nodes import NodeGroup
@@ -59,11 +60,13 @@ RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     "duplicates": (Limit("cluster", 3, 600),),
     "expectedOverload": (Limit("cluster", 4, 600),),
 }
+HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
-def policy(*, optional: bool, steering: str = "extender") -> str:
+def policy(*, optional: bool, drains: bool, steering: str = "extender") -> str:
     """Return `recommended` as it is shipped but enforcing, with or without every optional feature."""
-    return yaml.safe_dump(merged(merged(_ALONE, _OPTIONAL) if optional else _ALONE, STEERINGS[steering]))
+    chosen = merged(merged(_ALONE, _OPTIONAL) if optional else _ALONE, STEERINGS[steering])
+    return yaml.safe_dump(chosen | ({"drains": {"enabled": True}} if drains else {}))
 
 
 def _node(name: str, kind: int) -> Raw:

@@ -1,0 +1,112 @@
+"""The audit of held drains: each rule both respected and violated."""
+
+import pytest
+
+from controlplane.findings import Violation
+from tests.controlplane.draining import Script
+
+
+def surging():
+    return Script().hold("a").detach("a").start("new", ready=False)
+
+
+def both_surging(pods="ab"):
+    return Script(pods).hold("a").hold("b").detach("a").start("a2").detach("b").start("b2", ready=False)
+
+
+def full_quota():
+    return Script().edit("ResourceQuota", "pods", spec={"hard": {"pods": "0"}})
+
+
+def protected(pods):
+    return Script(pods).edit("PodDisruptionBudget", "web", spec={"selector": {}, "minAvailable": 1})
+
+
+def kinds(script):
+    return [one.kind for one in script.audit_holds().findings]
+
+
+IN_ORDER = {
+    "replaced": lambda: surging().probe("new", ready=True).ask("a"),
+    "unready, or unable to surge": lambda: Script().probe("a", ready=False).ask("a"),
+    "at the deadline": lambda: surging().retry("a", 85).wait(5).ask("a"),
+    "while nothing was held": lambda: surging().ask("a", guarded=False),
+    "as other replicas served": lambda: Script("ab").hold("a").note("a", cause="not-needed").ask("a"),
+    "as no pod could be created": lambda: full_quota().hold("a").note("a", cause="cannot-surge").ask("a"),
+    "as their hold could not be written": lambda: Script().retry("a", 20).ask("a"),
+    "as their drainer never waited": lambda: (
+        Script().hold("a").note("a", phase="Cancelled", drainer="unknown").ask("a")
+    ),
+}
+TOO_EARLY = {
+    "never held": lambda: Script().ask("a"),
+    "unready replacement": lambda: surging().ask("a"),
+    "short deadline for kubectl": lambda: surging().retry("a", 45).ask("a"),
+    "one replacement for two": lambda: both_surging().ask("a").ask("b"),
+    "only replica called needless": lambda: Script().hold("a").note("a", cause="not-needed").ask("a"),
+    "obstacle made up": lambda: Script("ab").hold("a").note("a", cause="cannot-surge").ask("a"),
+    "pause made up": lambda: surging().note("a", cause="halted").ask("a"),
+}
+
+
+@pytest.mark.parametrize("how", IN_ORDER)
+def test_pod_may_leave(how):
+    audit = IN_ORDER[how]().audit_holds()
+
+    assert (audit.findings, audit.counts[f"drained pods that left {how}"]) == ([], 1)
+
+
+@pytest.mark.parametrize("how", TOO_EARLY)
+def test_pod_must_not_leave(how):
+    assert kinds(TOO_EARLY[how]()) == [Violation.LET_THROUGH]
+
+
+def test_hold_ends_at_its_deadline():
+    assert kinds(surging().retry("a", 90)) == []
+    assert kinds(surging().retry("a", 120)) == [Violation.HELD_TOO_LONG]
+
+
+def test_leader_must_start_a_replacement():
+    assert kinds(Script().retry("a", 60, led=False)) == []
+    assert kinds(Script().retry("a", 60)) == [Violation.STALLED_DRAIN]
+
+
+def test_replaced_pod_must_be_let_go():
+    assert kinds(surging().probe("new", ready=True).retry("a", 60)) == [Violation.STALLED_DRAIN]
+
+
+def test_drain_may_hang_only_on_a_pdb_that_needs_the_pod():
+    assert kinds(protected("a").retry("a", 200, "refused")) == []
+    assert kinds(protected("ab").retry("a", 200, "refused")) == [Violation.STALLED_DRAIN]
+
+
+def test_open_hold_and_detached_pod_are_found():
+    assert {"a is still detached", "EvictionHold a is still unfinished"} <= {*surging().audit_moves().findings}
+
+
+def test_surges_for_a_drain_are_no_moves():
+    script = both_surging().probe("b2", ready=True).ask("a").ask("b")
+
+    audit = script.note("a", phase="Done").note("b", phase="Done").audit_moves()
+
+    assert (audit.findings, audit.moves) == ((), ())
+
+
+def test_mark_of_a_hold_excuses_nothing_unless_a_drain_asked():
+    assert len(Script().detach("a").audit_moves().moves) == 1
+
+
+@pytest.mark.parametrize(("victim", "wrong"), [("a2", False), ("b2", False), ("a", True), ("c", True)])
+def test_undoing_one_of_two_surges_may_cost_either_replacement(victim, wrong):
+    audit = both_surging("abc").give_back("a").adopt("a").delete(victim).audit_moves()
+
+    assert any(one.kind is Violation.WRONG_VICTIM for one in audit.violations) == wrong
+
+
+@pytest.mark.parametrize(("undone", "drained", "gap"), [(60, 1, False), (60, 30, True), (0, 1, True)])
+def test_controller_may_count_on_a_pod_that_was_just_drained(undone, drained, gap):
+    script = surging().give_back("a").adopt("a").delete("new").wait(undone)
+
+    audit = script.start("next").ask("next").wait(drained).delete("a").audit_moves()
+
+    assert any(one.kind is Violation.GAP for one in audit.violations) == gap

@@ -1,0 +1,122 @@
+"""A finding is known only by its cause, and only the others fail `make test-soak` and `make test-crashes`."""
+
+from collections import Counter
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from controlplane.findings import Finding
+from evaluation.crashes import __main__ as crashes
+from evaluation.crashes.runs import CrashRun
+from evaluation.known.causes import CAUSES, KnownFinding, triage
+from evaluation.known.evidence import Evidence
+from evaluation.soak import __main__ as soak
+from evaluation.soak.comparison import SoakPair
+from evaluation.soak.runs import Soak
+from tests.controlplane.draining import Script
+
+# Each of these plays a finding with its cause, or the same finding with the one deciding fact changed.
+
+
+def sibling_turns_unready(caused):
+    script = Script("ab").detach("a").start("new").probe("b", ready=caused).wait(1).give_back("a")
+    return script.wait(1).probe("b", ready=False).adopt("a").delete("b")
+
+
+def patch_is_held_up(caused):
+    script = Script().detach("a").start("new", ready=False).wait(5).probe("new", ready=True).wait(20)
+    return script.give_back("a").sent(ago=22 if caused else 18).adopt("a").delete("a")
+
+
+def two_are_given_back(caused):
+    script = Script("ab").detach("a").detach("b").start("a2").start("b2").give_back("a")
+    script = script.give_back("b").adopt("a") if caused else script.adopt("a").delete("a2").give_back("b")
+    return script.adopt("b").delete("a")
+
+
+def older_pod_is_named(caused):
+    script = Script("ab").delete("b").start("c").wait(1 if caused else 10).hold("a").detach("a").start("new")
+    script.note("a", startedAt=script.at, replacement={"uid": "c"})
+    return script.wait(50).give_back("a").adopt("a").delete("c")
+
+
+def surge_starts_again(caused):
+    script = Script("ab").hold("a").note("a", startedAt=100).wait(10).delete("b").start("c").wait(10).detach("a")
+    return script.note("a", startedAt=100 if caused else 120, replacement={"uid": "c"}).ask("a")
+
+
+def leader_looks_before_adoption(caused):
+    script = Script().hold("a").detach("a").give_back("a")
+    return (script if caused else script.adopt("a")).wait(1).note("a", cause="cannot-surge").adopt("a").ask("a")
+
+
+def plan_sends_back(caused):
+    spec = {"trigger": "periodic", "entries": [{"uid": "b", "target": "n3" if caused else "n1"}]}
+    script = Script().detach("a", mark="move").start("b").evict("a").wait(600).edit("PlacementPlan", "plan", spec=spec)
+    return script.detach("b", mark="move").start("c", node="n1").evict("b")
+
+
+CASES = {
+    sibling_turns_unready: "undo-race",
+    patch_is_held_up: "undo-race",
+    two_are_given_back: "undos-at-once",
+    older_pod_is_named: "older-replacement",
+    surge_starts_again: "older-replacement",
+    leader_looks_before_adoption: "awaiting-adoption",
+    plan_sends_back: "missed-target",
+}
+
+
+def traced(script):
+    """Return the causes of the findings about single events, whose words are taken away. None stands for unknown."""
+    audit = script.audit_moves()
+    found = [replace(one, text="") for one in (*audit.violations, *script.audit_holds().findings) if one.seen]
+    new, known = triage(found, Evidence(script.changes, script.requests, script.writes, audit.moves))
+    return {*(None for _ in new), *(one.cause for one in known)}
+
+
+@pytest.mark.parametrize("play", CASES)
+def test_finding_is_known_only_with_its_cause(play):
+    assert traced(play(caused=True)) == {CASES[play]}
+    assert traced(play(caused=False)) == {None}
+
+
+def test_finding_without_facts_is_never_known():
+    assert triage([Finding("a is still detached")], Evidence([])) == (("a is still detached",), ())
+
+
+def test_every_cause_has_a_case_and_is_documented():
+    manual = (Path(__file__).parents[2] / "docs/testing.md").read_text()
+
+    assert set(CASES.values()) == CAUSES.keys()
+    assert [name for name in CAUSES if f"| `{name}` |" not in manual] == []
+
+
+KNOWN = (KnownFinding("undo-race", "b was deleted"),)
+CALM = Soak(findings=(), reliefs={}, lost=(), counts=Counter(), story=())
+RESULTS = {
+    "crashes": lambda new: (crashes, CrashRun(1, new, KNOWN, Counter())),
+    "soak": lambda new: (soak, SoakPair(replace(CALM, findings=new, known=KNOWN), CALM)),
+    "soak alone": lambda new: (soak, SoakPair(CALM, replace(CALM, findings=new, known=KNOWN))),
+}
+
+
+def exit_code(monkeypatch, command, result):
+    monkeypatch.setattr(command, "play_seeds", lambda _, seeds, **__: [(seed, result) for seed in seeds])
+    return command.main(["--runs", "2"])
+
+
+@pytest.mark.parametrize("name", RESULTS)
+@pytest.mark.parametrize(("new", "code"), [((), 0), (("a is still detached",), 1)])
+def test_only_an_unknown_finding_fails(monkeypatch, capsys, name, new, code):
+    assert exit_code(monkeypatch, *RESULTS[name](new)) == code
+
+    printed = capsys.readouterr().out
+    assert "2 known findings: undo-race" in printed
+    assert ("seed 2: NEW: " in printed) == bool(new)
+
+
+def test_missed_goal_is_only_printed(monkeypatch, capsys):
+    assert exit_code(monkeypatch, soak, SoakPair(replace(CALM, lost=("shop/a",)), CALM)) == 0
+    assert "goal missed: 2 pods were lost" in capsys.readouterr().out

@@ -1,0 +1,27 @@
+"""What an auditor reports, with the facts from which its cause can be traced."""
+
+from dataclasses import dataclass, field
+from enum import Enum, auto
+
+from controlplane.observer import ObjectRevision
+
+
+class Violation(Enum):
+    """The promise that was broken. `OTHER` stands for all whose findings carry no facts."""
+
+    GAP = auto()
+    WRONG_VICTIM = auto()
+    SENT_BACK = auto()
+    LET_THROUGH = auto()
+    HELD_TOO_LONG = auto()
+    STALLED_DRAIN = auto()
+    OTHER = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """One violation. `seen` has the pod concerned as it was just before, with the revision and time of the event."""
+
+    text: str
+    kind: Violation = Violation.OTHER
+    seen: ObjectRevision | None = field(default=None, repr=False)

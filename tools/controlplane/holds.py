@@ -1,0 +1,238 @@
+"""The auditor's rules for held drains: a pod leaves only once it is replaced, and no drain waits in vain.
+
+They restate docs/drains.md, and judge the answers that a drainer got. An EvictionHold only says which exception
+Bayplan claims; the other objects must bear it out. No code is shared with Bayplan.
+"""
+
+import math
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from heapq import merge
+from typing import Final, Literal
+
+from controlplane.findings import Finding, Violation
+from controlplane.judge import count_healthy, covers, min_healthy
+from controlplane.objects import Object
+from controlplane.observer import Key, ObjectRevision, ReplayedState, condition, is_healthy, replica_set_of
+
+HOLD_KINDS: Final = frozenset({"EvictionHold", "Node", "ResourceQuota"})  # what is needed beside the workloads
+_SILENCE: Final = 45.0  # seconds without a retry, after which a request may belong to a new drain
+_WRITTEN_WITHIN: Final = 15.0  # seconds; a hold that takes longer to reach the cluster lets its pod go
+_ROUNDING: Final = 2.0  # the services know the server's time in whole seconds
+_MOST_ATTEMPTS: Final = 3
+_MOST_ADDED: Final = 2  # replicas that an HPA may add during a surge
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DrainRequest:
+    """A drainer's request to evict a pod, made after the write `revision`. The webhook holds, and a PDB refuses.
+
+    `guarded` says that a replica of the webhook ran, enforcing and not paused, and `led` that a leader ran.
+    """
+
+    pod: Object
+    revision: int
+    at: float
+    answer: Literal["granted", "held", "refused"]
+    guarded: bool = True
+    led: bool = True
+
+    @property
+    def uid(self) -> str:
+        """The pod's UID."""
+        return str(self.pod["metadata"]["uid"])
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HoldRules:
+    """The policy's two deadlines, and for how many seconds a drain may wait although nothing is left to wait for."""
+
+    deadline: float
+    long_deadline: float
+    longest_stall: float
+
+
+@dataclass(slots=True, kw_only=True)
+class _Wait:
+    """The requests of one drain for one pod."""
+
+    held_since: float = math.inf
+    asked_at: float = math.inf
+    stall: str = ""
+    stalled_since: float = math.inf
+
+
+@dataclass
+class HoldAudit:
+    """The `findings` about drains, and `counts` of the holds and of the ways in which pods left."""
+
+    rules: HoldRules
+    findings: list[Finding] = field(default_factory=list)
+    counts: Counter[str] = field(default_factory=Counter)
+    _state: ReplayedState = field(default_factory=ReplayedState)
+    _holds: dict[str, Object] = field(default_factory=dict)  # by the pod's UID, like the next four
+    _waits: dict[str, _Wait] = field(default_factory=dict)
+    _created: dict[str, float] = field(default_factory=dict)
+    _detached: dict[str, float] = field(default_factory=dict)
+    _excuses: dict[str, str] = field(default_factory=dict)
+    _spent: set[str] = field(default_factory=set)  # replacements for which a pod has left
+    _blocked: dict[str, float] = field(default_factory=dict)  # by namespace: until when no pod could be created
+    _reported: set[tuple[str, Violation]] = field(default_factory=set)
+
+    def changed(self, change: ObjectRevision) -> None:
+        """Follow a change of an object."""
+        body, metadata = change.body, change.body["metadata"]
+        before = self._state.find(change.kind, metadata.get("namespace", ""), metadata["name"])
+        self._state.apply(change)
+        if change.kind == "Pod":
+            self._created.setdefault(metadata["uid"], change.at)
+            if before and replica_set_of(before) and not replica_set_of(body):
+                self._detached[metadata["uid"]] = change.at
+        elif change.kind == "EvictionHold" and not change.gone:
+            self._hold_changed(before, body, change.at)
+        elif before and _blocks_pods(change.kind, before):
+            self._blocked[metadata["namespace"]] = change.at
+
+    def asked(self, request: DrainRequest) -> None:
+        """Judge the answer to a request."""
+        wait = self._waits.get(request.uid)
+        if wait is None or request.at - wait.asked_at >= _SILENCE:
+            wait = self._waits[request.uid] = _Wait()
+        wait.asked_at = request.at
+        if request.answer != "granted":
+            self._judge_delay(request, wait)
+        elif why := self._why_free(request) or self._why_let_through(request, wait):
+            self.counts[f"drained pods that left {why}"] += 1
+        else:
+            text = f"was let through with {len(self._serving(request.pod))} Ready pods left, expected a replacement"
+            self._report(request, Violation.LET_THROUGH, text)
+
+    def _hold_changed(self, before: Object | None, hold: Object, at: float) -> None:
+        uid, status, was = hold["metadata"]["name"], hold["status"], before["status"] if before else {}
+        self._holds[uid] = hold
+        if before is None or before["spec"]["requestedAt"] != hold["spec"]["requestedAt"]:
+            self.counts["holds"] += 1
+        if status["phase"] == "Cancelled" != was.get("phase"):
+            self.counts["holds cancelled"] += 1
+        if status.get("cause") != was.get("cause"):
+            self._excuses[uid] = self._verify_cause(hold, at)
+
+    def _verify_cause(self, hold: Object, at: float) -> str:
+        """Return what bears out a leader's decision to do without a replacement, or nothing."""
+        namespace, status = hold["spec"]["pod"]["namespace"], hold["status"]
+        pod = self._state.find("Pod", namespace, hold["spec"]["pod"]["name"])
+        if pod is None or status.get("cause") not in {"not-needed", "cannot-surge", "failed"}:
+            return ""
+        kinds = ("ResourceQuota", "ReplicaSet")
+        blocked = any(_blocks_pods(kind, one) for kind in kinds for one in self._state.of(kind, namespace))
+        if (at if blocked else self._blocked.get(namespace, -math.inf)) >= hold["spec"]["requestedAt"]:
+            return "as no pod could be created"
+        if not self._wanted(pod):
+            return "as their workload was scaled to zero"
+        if status["cause"] == "failed" and self._wanted(pod) > status["replicas"] + _MOST_ADDED:
+            return "as their workload kept growing"
+        unplaced = status["cause"] == "failed" and any(not one["spec"].get("nodeName") for one in self._siblings(pod))
+        spared = (status["cause"] == "not-needed" or unplaced) and self._serving(pod)
+        return "as other replicas served" if spared else ""
+
+    def _why_free(self, request: DrainRequest) -> str:
+        """Return why a pod leaves no gap that a hold could have prevented, or nothing."""
+        pod = request.pod
+        node = self._state.find("Node", "", pod["spec"]["nodeName"])
+        serves = is_healthy(pod) and node is not None and condition(node, "Ready").get("status") == "True"
+        if not serves or self._workload(pod)[0] != "Deployment":
+            return "unready, or unable to surge"
+        since = self._detached.get(request.uid, math.inf) - _ROUNDING
+        uids = (one["metadata"]["uid"] for one in self._serving(pod))
+        new = [uid for uid in uids if self._created[uid] >= since and uid not in self._spent]
+        if new:
+            self._spent.add(min(new, key=self._created.__getitem__))
+        return "replaced" if new or len(self._serving(pod)) >= self._wanted(pod) else ""
+
+    def _why_let_through(self, request: DrainRequest, wait: _Wait) -> str:
+        """Return the documented exception under which a pod leaves without a replacement, or nothing."""
+        if not request.guarded:
+            return "while nothing was held"
+        hold = self._holds.get(request.uid)
+        if hold is None or hold["status"]["phase"] == "Cancelled":
+            if request.at - wait.held_since >= _WRITTEN_WITHIN:
+                return "as their hold could not be written"
+            return "as their drainer never waited" if hold and _never_waited(hold) else ""
+        patient = hold["status"].get("drainer") == "kubectl"
+        longest = self.rules.long_deadline if patient else self.rules.deadline
+        if request.at + _ROUNDING >= hold["spec"]["requestedAt"] + longest:
+            return "at the deadline"
+        return self._excuses.get(request.uid, "")
+
+    def _judge_delay(self, request: DrainRequest, wait: _Wait) -> None:
+        if request.answer == "held":
+            wait.held_since = min(wait.held_since, request.at)
+            if (lasted := request.at - wait.held_since) > self.rules.long_deadline + _ROUNDING:
+                text = f"was still held after {lasted:.0f} s; the deadline is {self.rules.long_deadline:g} s"
+                self._report(request, Violation.HELD_TOO_LONG, text)
+        stall = self._find_stall(request)
+        if stall != wait.stall:
+            wait.stall, wait.stalled_since = stall, request.at
+        elif stall and (lasted := request.at - wait.stalled_since) > self.rules.longest_stall:
+            self._report(request, Violation.STALLED_DRAIN, f"kept its drain waiting for {lasted:.0f} s, {stall}")
+
+    def _find_stall(self, request: DrainRequest) -> str:
+        """Return why a refusal brings the drain no nearer to its end, or nothing."""
+        pod, state = request.pod, self._state
+        budgets = (one for one in state.of("PodDisruptionBudget", pod["metadata"]["namespace"]) if covers(one, pod))
+        spare = min((count_healthy(one, state) - min_healthy(one, state) for one in budgets), default=1)
+        if request.answer == "refused":
+            return "although its PDB could spare it" if spare > 0 else ""
+        if replica_set_of(pod):
+            return "and the leader started no replacement" if request.led and spare >= 0 else ""
+        whole = sum(bool(replica_set_of(one)) for one in self._serving(pod)) >= self._wanted(pod)
+        return "although its workload was whole without it" if whole else ""
+
+    def _workload(self, pod: Object) -> Key:
+        return self._state.workload(pod) or ("Pod", pod["metadata"]["namespace"], pod["metadata"]["name"])
+
+    def _wanted(self, pod: Object) -> int:
+        workload = self._state.objects.get(self._workload(pod))
+        return 0 if workload is None else int(workload["spec"].get("replicas", 1))
+
+    def _siblings(self, pod: Object) -> list[Object]:
+        members = self._state.members(self._workload(pod))
+        return [one for one in members if one["metadata"]["uid"] != pod["metadata"]["uid"]]
+
+    def _serving(self, pod: Object) -> list[Object]:
+        return [*filter(is_healthy, self._siblings(pod))]
+
+    def _report(self, request: DrainRequest, kind: Violation, text: str) -> None:
+        if (request.uid, kind) not in self._reported:
+            self._reported.add((request.uid, kind))
+            seen = ObjectRevision(request.revision, "Pod", request.pod, gone=False, at=request.at)
+            self.findings.append(Finding(f"{request.pod['metadata']['name']} {text}", kind, seen))
+
+
+def _blocks_pods(kind: str, body: Object) -> bool:
+    if kind == "ResourceQuota":
+        return bool(body["spec"]["hard"].get("pods") == "0")
+    return kind == "ReplicaSet" and "status" in body and condition(body, "ReplicaFailure").get("status") == "True"
+
+
+def _never_waited(hold: Object) -> bool:
+    asked_once = hold["status"].get("drainer") == "unknown" and not hold["spec"].get("retriedAt")
+    return bool(asked_once or hold["spec"].get("attempt", 1) >= _MOST_ATTEMPTS)
+
+
+def held_pods(requests: Sequence[DrainRequest]) -> frozenset[str]:
+    """Return the UIDs of the pods whose eviction was held."""
+    return frozenset(one.uid for one in requests if one.answer == "held")
+
+
+def audit_holds(changes: Sequence[ObjectRevision], requests: Sequence[DrainRequest], rules: HoldRules) -> HoldAudit:
+    """Replay the changes, and judge each request by the cluster as it was then."""
+    audit = HoldAudit(rules)
+    events: Sequence[Sequence[ObjectRevision | DrainRequest]] = changes, requests
+    for event in merge(*events, key=lambda one: one.revision):
+        if isinstance(event, DrainRequest):
+            audit.asked(event)
+        else:
+            audit.changed(event)
+    return audit

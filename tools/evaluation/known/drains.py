@@ -1,0 +1,17 @@
+"""Known ways in which a held drain goes wrong. `seen` is the drainer's request."""
+
+from controlplane.observer import ObjectRevision, replica_set_of
+from evaluation.known.evidence import Evidence, is_detached, uid_of
+
+
+def awaited_adoption(seen: ObjectRevision, evidence: Evidence) -> bool:
+    """The leader found that the pod cannot surge while it had been given back, but not yet adopted."""
+    uid = uid_of(seen.body)
+    verdict = next(
+        (one for one in evidence.holds(uid, seen) if one.body["status"].get("cause") == "cannot-surge"), None
+    )
+    if verdict is None:
+        return False
+    sent = evidence.write_of(verdict).sent
+    *_, pod = (one.body for one in evidence.of("Pod", verdict) if uid_of(one.body) == uid and one.at <= sent)
+    return not is_detached(pod) and not replica_set_of(pod)
