@@ -6,6 +6,8 @@ import pytest
 
 from policies.eviction import moves
 from policies.eviction.moves import MoveState, after_refusal, is_stray, last_refusal, next_step
+from policies.eviction.reservations import with_reservation
+from policies.model.eviction import Steering
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
 from policies.values.evictions import RecordState, Refusal
@@ -323,3 +325,19 @@ def test_replicas_that_are_added_one_by_one_end_the_surge(replicas, added, wante
     surge = next_step(before, state(new=new, workload={"wanted": wanted})).surge
 
     assert (surge.added, surge.cause) == expected
+
+
+@pytest.mark.parametrize(
+    ("by", "checked", "cause"),
+    [
+        ("webhook", ("n2",), None),
+        ("webhook", ("n3", "n2"), None),
+        ("webhook", ("n3",), Cause.BAD_NODE),
+        ("extender", ("n3",), None),
+    ],
+)
+def test_replacement_that_the_webhook_steers_must_land_on_a_checked_node(by, checked, cause):
+    policy = make_policy(surge=ON).model_copy(update={"steering": Steering(by=by, reserve_destination=True)})
+    before = with_reservation(record(destination=checked[0], alternatives=checked[1:]), make_pod("old"), policy)
+
+    assert next_step(before, state(policy=policy)).surge.cause is cause

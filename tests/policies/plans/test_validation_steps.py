@@ -6,7 +6,7 @@ from typing import Any
 from policies.plans.validation import validate_step
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan
-from tests.builders import make_node
+from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.plans.plan_builders import make_plan, the_paper, the_papers_plan, with_node, with_pods
 from tests.policies.plans.under_way import GONE, scaled
 from tests.policies.plans.validity import BARE, BOTH, allows, situation_of, two_moves
@@ -70,3 +70,15 @@ def test_a_step_looks_at_nothing_that_could_not_be_read() -> None:
     blind = replace(the_paper(), unreadable={"nodes": "timeout"})
 
     assert step(the_papers_plan(), blind) == "unreadable: nodes could not be read: timeout"
+
+
+def test_eviction_is_not_worth_it_once_only_a_pod_of_its_own_priority_waits():
+    high, peer = (
+        make_pod(name, node=None, owner=None, cpu=400, priority=at) for name, at in (("high", 9), ("peer", 0))
+    )
+    pods = [make_pod(cpu=900), make_pod("web-1", node="n2"), high, peer]
+    cluster = make_cluster([make_node("n1", cpu=1000), make_node("n2")], pods)
+    plan = make_plan(cluster, evict=["web-0"], place={"high": "n1", "peer": "n1"})
+
+    assert step(plan, cluster) is None
+    assert step(plan, with_pods(cluster, without=("high",))).startswith("plan-worth: ")
