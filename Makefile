@@ -105,6 +105,14 @@ test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the services during
 test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every feature on (over a processor hour; ARGS=--help)
 	$(BIN)/python -m evaluation.soak $(ARGS)
 
+.PHONY: test-mutants
+test-mutants: $(INSTALLED) ## mutate the code that permits evictions and holds; 95% of a sample must die (ARGS="--seed 2", RESUME=1)
+	$(UV) pip install --quiet --python $(BIN)/python --target build/mutmut --no-deps mutmut==3.10.0 libcst==1.10.0
+	$(if $(RESUME),,rm -rf build/mutants && mkdir build/mutants && cp -a $(PACKAGES) tools deploy docs pyproject.toml build/mutants)
+	cp -a tests build/mutants
+	cd build/mutants && PYTHONPATH=../mutmut ../../$(BIN)/python -m pytest -p tests.mutants.plugin -q --tb=no --timeout=0 \
+		-m 'not hypothesis' $(ARGS)
+
 .PHONY: record-behaviour
 record-behaviour: $(INSTALLED) ## record what the services do in 200 simulated runs, for `diff -r` (TO=FOLDER; ARGS=--help)
 	$(BIN)/python -m evaluation.behaviour $(or $(TO),build/behaviour) $(ARGS)

@@ -1,0 +1,22 @@
+# Mutants that change no behaviour, by function and change as a run prints them. The reasons are model-labelled.
+descheduler/plans/guard.py::GuardedEvictor._halted:
+  "candidate = Candidate(pod=pod, [-node=pod.node or '',-]{+node=pod.node,+} rule=rule_of(self.guard.plan), reason='') refusal":
+    A plan's victim always has a node.
+policies/drains/holds.py::_after_leaving:
+  "min(context.now, *(pod.ready_since or [-0.0-]{+1.0+} for pod in":
+    Both times are in 1970, before any hold.
+policies/drains/holds.py::_failures:
+  "new, workload = [-(context.cluster.pods.get(hold.replacement_uid or ''),-]{+(context.cluster.pods.get(hold.replacement_uid),+} _workload(hold, context)) if":
+    No pod has either UID.
+policies/drains/holds.py::why_waiting:
+  "if one.detached is [-None and one is not pod)-]{+None)+} if sum(map(is_steady, attached))":
+    It is called only for a detached pod, which the first condition leaves out.
+policies/eviction/moves.py::_stands_by:
+  "and (one.since or [-0.0)-]{+1.0)+} <= first_status for":
+    Both times are in 1970, before any pod's start.
+policies/eviction/rails/history.py::cool_down_seconds:
+  "if rest >= [-cool_down.max or cool_down.factor == 1:-]{+cool_down.max:+} break rest *=":
+    The loop then multiplies by 1.
+policies/eviction/rails/workload.py::check_template:
+  "else context.cluster.templates.get(pod.owner.uid) if [-pod.owner is None or-] template is None:":
+    A pod without an owner has no template.
