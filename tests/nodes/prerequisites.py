@@ -36,25 +36,26 @@ _PROMETHEUS = "10.96.0.90"
 def provided(cluster):
     """Add all that to three real nodes of `SHAPE` that have no scheduler."""
     version = cluster.plane.admin.get("/version")["gitVersion"]
-    import_images(cluster)
+    import_images(cluster.plane, cluster.nodes.values())
     _start_scheduler(cluster, version)
     with _dns(cluster), _node_exporter(cluster) as exporter:
         _start_prometheus(cluster, exporter)
         yield cluster
 
 
-def import_images(cluster):
-    """Give every node the images that an installation pulls."""
-    version = cluster.plane.admin.get("/version")["gitVersion"]
-    for name, archive in guide.images().items():
-        cluster.import_image(archive, name)
-        for node in cluster.nodes.values():
-            node.execute("ctr", "-n=k8s.io", "images", "tag", name, f"{name.rpartition(':')[0]}:{NEXT_TAG}")
-    cluster.import_program(software.current().workload.path("workload"), "registry.k8s.io/pause:3.10")
+def import_images(plane, nodes):
+    """Give these nodes the images that an installation pulls."""
+    version = plane.admin.get("/version")["gitVersion"]
+    pause = ProgramImage("registry.k8s.io/pause:3.10", software.current().workload.folder / "workload")
     # As root like the published image, or it could not read the host's keys.
-    program = cluster.plane.binaries.folder / "kube-scheduler"
-    image = ProgramImage(f"registry.k8s.io/kube-scheduler:{version}", program, user="0")
-    cluster.import_image(image.write(cluster.plane.run.folder / "image.tar"), image.name)
+    program = plane.binaries.folder / "kube-scheduler"
+    scheduler = ProgramImage(f"registry.k8s.io/kube-scheduler:{version}", program, user="0")
+    for node in nodes:
+        for name, archive in guide.images().items():
+            node.import_image(archive, name)
+            node.execute("ctr", "-n=k8s.io", "images", "tag", name, f"{name.rpartition(':')[0]}:{NEXT_TAG}")
+        for image in (pause, scheduler):
+            node.import_image(image.write(plane.run.folder / "image.tar"), image.name)
 
 
 def _start_scheduler(cluster, version):

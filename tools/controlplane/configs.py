@@ -1,29 +1,11 @@
-"""Configuration for the control plane: signing key, tokens, kubeconfig, scheduler profiles and audit policy."""
+"""Configuration for the control plane: tokens, kubeconfig, scheduler profiles and audit policy."""
 
-import base64
 import copy
-import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 import yaml
-
-# The order of the group of P-256 (FIPS 186-4, D.1.2.3): a private key is a number from 1 to order - 1.
-_P256_ORDER = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
-_KEY_BYTES = 32
-# RFC 5915, DER: SEQUENCE { INTEGER 1, OCTET STRING key, [0] { OID prime256v1 } }. The public half may be left out:
-# Go computes it. So no cryptography library is needed here.
-_DER_PREFIX = bytes.fromhex("3031020101" + "0420")
-_DER_SUFFIX = bytes.fromhex("a00a06082a8648ce3d030107")
-
-
-def make_signing_key() -> str:
-    """Return a new P-256 private key as PEM, to sign the ServiceAccount tokens of a throw-away cluster."""
-    number = 1 + secrets.randbelow(_P256_ORDER - 1)
-    text = base64.encodebytes(_DER_PREFIX + number.to_bytes(_KEY_BYTES, "big") + _DER_SUFFIX).decode().replace("\n", "")
-    lines = [text[start : start + 64] for start in range(0, len(text), 64)]
-    return "\n".join(["-----BEGIN EC PRIVATE KEY-----", *lines, "-----END EC PRIVATE KEY-----", ""])
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -99,8 +99,9 @@ class RealCluster:
             yield job | {"scheme": "https", **access}
 
     def _route_services(self) -> None:
-        """Let the control plane, which has no kube-proxy, reach ClusterIPs through a connected node."""
-        if connected := [node for name, node in self.nodes.items() if name not in self._cut_off]:
+        """Let the control plane, which has no kube-proxy, reach ClusterIPs through a connected node that has one."""
+        proxying = (node for node in self.nodes.values() if isinstance(node, NamespacedNode))
+        if connected := [node for node in proxying if node.name not in self._cut_off]:
             machine.execute(["ip", "route", "replace", "10.96.0.0/16", "via", connected[0].address])
 
 

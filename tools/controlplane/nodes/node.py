@@ -69,7 +69,11 @@ class RealNode(ABC):
         return program
 
     def _kubelet_command(self, flags: Sequence[str]) -> list[str]:
-        files = ("--config=/etc/kubernetes/kubelet.json", "--kubeconfig=/etc/kubernetes/kubelet.conf")
+        files = (
+            "--config=/etc/kubernetes/kubelet.json",
+            "--kubeconfig=/etc/kubernetes/kubelet.conf",
+            "--client-ca-file=/etc/kubernetes/pki/clients.crt",
+        )
         return ["kubelet", *files, f"--node-ip={self.address}", *flags]
 
     def _route_pods(self) -> None:
@@ -101,6 +105,7 @@ class RealNode(ABC):
             "cni/net.d/pods.conflist": json.dumps({"cniVersion": "0.4.0", "name": "pods", "plugins": [bridge]}),
             "containerd/certs.d/registry.invalid/hosts.toml": f'[host."http://{GATEWAY}:{images.REGISTRY_PORT}"]\n',
             "kubernetes/pki/ca.crt": kubernetes.ca_file(self._plane.run).read_text(),
+            "kubernetes/pki/clients.crt": kubernetes.kubelet_client_certificate(self._plane.run).read_text(),
             "kubernetes/kubelet.json": json.dumps(kubelet | self._kubelet_settings()),
             "kubernetes/kubelet.conf": self._kubeconfig(f"system:node:{self.name}"),
         }

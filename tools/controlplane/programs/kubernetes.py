@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from controlplane import configs
+from controlplane import configs, keys
 from controlplane.build import Binaries
 from controlplane.processes import Command, Program, RunSandbox
 from controlplane.waiting import http_ok
@@ -48,6 +48,11 @@ def ca_file(run: RunSandbox) -> Path:
     return run.subfolder("apiserver") / "apiserver.crt"
 
 
+def kubelet_client_certificate(run: RunSandbox) -> Path:
+    """Return the certificate that the API server shows to kubelets, for logs and forwarded ports."""
+    return run.folder / "kubelet-client.crt"
+
+
 def audit_log(run: RunSandbox) -> Path:
     """Return the file with one JSON line per audited request."""
     return run.folder / "audit.log"
@@ -60,7 +65,9 @@ def kube_apiserver(
 
     `controllers` says whether a controller-manager will run beside it.
     """
-    signing_key = run.write("service-accounts.key", configs.make_signing_key())
+    signing_key = run.write("service-accounts.key", keys.make_signing_key())
+    certificate, key = keys.make_client_certificate("kube-apiserver-kubelet-client", group="system:masters")
+    kubelet_client_certificate(run).write_text(certificate)
     arguments = [
         binaries.path("kube-apiserver"),
         f"--etcd-servers={etcd_endpoint(run)}",
@@ -74,6 +81,8 @@ def kube_apiserver(
         f"--service-account-signing-key-file={signing_key}",
         f"--service-account-key-file={signing_key}",
         f"--token-auth-file={run.write('tokens.csv', configs.token_file(users))}",
+        f"--kubelet-client-certificate={kubelet_client_certificate(run)}",
+        f"--kubelet-client-key={run.write('kubelet-client.key', key)}",
         "--authorization-mode=RBAC",
         "--service-cluster-ip-range=10.96.0.0/16",
         f"--audit-policy-file={run.write('audit-policy.yaml', configs.audit_policy())}",
