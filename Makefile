@@ -63,9 +63,8 @@ docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (
 	deploy/refresh-chart
 
 .PHONY: e2e
-e2e: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the end-to-end tests on a real control plane (KUBERNETES=1.32 to 1.37)
-	@# Two at a time, except those marked `alone` (tests/e2e/schedule.py).
-	$(PYTEST_RETRYING) -m e2e -n 2 --dist loadgroup --no-loadscope-reorder tests/e2e
+e2e: ## run the end-to-end tests on a real control plane (KUBERNETES=1.32 to 1.37)
+	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped
 
 ##@ Parts of `make test`
 
@@ -80,7 +79,7 @@ imports: $(INSTALLED) ## check the package layering with import-linter
 
 .PHONY: types
 types: $(INSTALLED) ## type-check the source with mypy (strict)
-	nice -n 19 $(BIN)/mypy $(CHECKED) # beside the tests, it uses the time in which they wait
+	$(BIN)/mypy $(CHECKED)
 
 .PHONY: unit
 unit: $(INSTALLED) ## run the quick unit tests
@@ -91,7 +90,7 @@ unit: $(INSTALLED) ## run the quick unit tests
 .PHONY: test-slow
 test-slow: $(INSTALLED) ## run the other unit tests: long simulated runs, and those that need promtool
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=promtool:prometheus
-	$(PYTEST_UNIT) -m 'slow or promtool' $(ARGS)
+	$(PYTEST_UNIT) -m 'slow or promtool' --timeout=600 $(ARGS)
 
 .PHONY: test-deep
 test-deep: $(INSTALLED) ## run the property tests with many more examples and fresh seeds (1 hour)
@@ -148,6 +147,19 @@ coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thr
 .PHONY: demo-cluster
 demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
 	$(BIN)/python -m demo
+
+AS_SHIPPED := $(addprefix tests/e2e/test_,as_shipped.py assess_commands.py)
+# Fewer garbage collections in the control plane and Prometheus, for twice their memory.
+e2e-features e2e-as-shipped e2e-installations: export GOGC = 300
+
+.PHONY: e2e-features
+e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run `make e2e` without the installations as shipped (WORKERS=3)
+	@# Several at a time, except those marked `alone` (tests/e2e/schedule.py).
+	$(PYTEST_RETRYING) -m e2e -n $(or $(WORKERS),3) --dist loadgroup --no-loadscope-reorder $(AS_SHIPPED:%=--ignore=%) tests/e2e
+
+.PHONY: e2e-as-shipped
+e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run only those installations, one at a time
+	$(PYTEST_RETRYING) -m e2e $(AS_SHIPPED)
 
 INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')

@@ -42,7 +42,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Mark the tests of this folder and put them in order; leave them out of runs that do not ask for them."""
     ours = [item for item in items if HERE in item.path.parents]
-    items[:] = [item for item in items if item not in ours]
+    items[:] = [item for item in items if HERE not in item.path.parents]
     for item in ours:
         item.add_marker("e2e")
         if item.get_closest_marker("timeout") is None:

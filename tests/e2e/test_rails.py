@@ -12,7 +12,8 @@ from tests.e2e.hot_nodes import AFTER, GOING, PROTECTED, TAKERS, Minute
 
 WINDOW = 4.0  # seconds, of the rates of `CPU`
 
-pytestmark = [pytest.mark.together, pytest.mark.timeout(240)]
+# Alone, because a late scrape makes a calm node look hot.
+pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(240)]
 
 
 @pytest.fixture(scope="module")

@@ -19,6 +19,7 @@ Key = tuple[str, str, str]
 REPLICATED = ("Deployment", "StatefulSet", "ReplicaSet")
 # Static tokens have no credential ID, so a group with this prefix stands for one.
 TENANT_GROUP = "tenant:"
+_WATCH_SECONDS = 15
 _CREDENTIAL_ID = "authentication.kubernetes.io/credential-id"
 
 
@@ -146,6 +147,7 @@ class Observer:
         self._changes: list[ObservedEvent] = []
         self._lock = threading.Lock()
         self._stop = threading.Event()
+        self._keeps_until = float("inf")
         self._started = threading.Event()
         self._thread = threading.Thread(target=self._follow, name=f"observer of {path}", daemon=True)
 
@@ -157,7 +159,8 @@ class Observer:
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        # No join: the thread ends with its current watch, within a second.
+        # No join: the thread ends with its current watch.
+        self._keeps_until = time.monotonic() + 1  # for the events that are on their way
         self._stop.set()
 
     @property
@@ -199,10 +202,12 @@ class Observer:
             try:
                 version = version or self._list()
                 self._started.set()
-                # Short watches, so that the end of the observer is noticed; each goes on where the last one ended.
+                # Each watch goes on where the last one ended.
                 for event in self._api.watch(
-                    self._path, seconds=1, resourceVersion=version, allowWatchBookmarks="true"
+                    self._path, seconds=_WATCH_SECONDS, resourceVersion=version, allowWatchBookmarks="true"
                 ):
+                    if time.monotonic() > self._keeps_until:
+                        return
                     version = self._keep(event)
             except (ApiRefusedError, OSError):
                 # The API server is restarting, or the resource version has expired: relist.

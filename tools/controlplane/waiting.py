@@ -8,6 +8,7 @@ from typing import TypeVar
 import requests
 
 T = TypeVar("T")
+_SHORTEST_PAUSE, _LONGEST_PAUSE = 0.05, 0.2
 
 
 class NotInTimeError(AssertionError):
@@ -23,10 +24,12 @@ def wait_until(
     what: str,
     *,
     timeout: float = 60.0,
-    interval: float = 0.05,
+    interval: float | None = None,
     seen: Callable[[], object] | None = None,
 ) -> T:
     """Return the first truthy answer of the condition.
+
+    Without an `interval` it asks less often as the wait goes on, which leaves the processor to what is awaited.
 
     Raises:
         WaitTimeoutError: none came within `timeout` seconds; the text has the last answer, or that of `seen`.
@@ -36,10 +39,10 @@ def wait_until(
         answer = condition()
         if answer:
             return answer
-        if time.monotonic() - began > timeout:
+        if (passed := time.monotonic() - began) > timeout:
             last = answer if seen is None else seen()
             raise WaitTimeoutError(f"waited {timeout:g} s for {what}; last seen: {last!r}")
-        time.sleep(interval)
+        time.sleep(interval or min(max(_SHORTEST_PAUSE, passed / 10), _LONGEST_PAUSE))
 
 
 def never(condition: Callable[[], T], what: str, *, during: float, interval: float = 0.1) -> None:
