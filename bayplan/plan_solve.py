@@ -230,7 +230,7 @@ def _refuse_with_consolidate(options: Mapping[str, object]) -> None:
             raise click.UsageError(f"{name} applies to plans for pending pods, not to --consolidate")
 
 
-def _consolidate(  # options, by keyword
+def _consolidate(
     path: Path | None, whence: ClusterAccess, search: Search, *, given: ChosenPolicy | None, whole: bool, output: str
 ) -> None:
     with ExitStack() as stack:

@@ -180,7 +180,7 @@ def _print(assessment: Assessment, output: str, *, policy: str, commands: list[s
         echo(*screen_lines(assessment, commands))
 
 
-def _read(  # options, by keyword
+def _read(
     files: Sequence[Path],
     whence: ClusterAccess,
     stack: ExitStack,
