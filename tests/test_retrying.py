@@ -69,6 +69,7 @@ def names(tests):
     return {test.rpartition("::test_")[2] for test in tests}
 
 
+@pytest.mark.slow
 def test_only_a_wait_counts_as_timed_out(tmp_path):
     run_python(tmp_path, SUITE, "pytest", "-p", "tests.retrying", "--outcomes=found.json", "--tb=no")
 
@@ -85,6 +86,7 @@ def test_only_a_wait_counts_as_timed_out(tmp_path):
     assert found.skipped == {"test_it.py::test_skips": "Skipped: no root"}
 
 
+@pytest.mark.slow
 def test_late_test_is_retried_alone_and_named_under_xdist(tmp_path):
     result = run_python(tmp_path, LATE_ONCE, "tests.retrying", "-p", "xdist.plugin", "-n1", "--dist=loadgroup")
 
@@ -116,6 +118,7 @@ def test_status_and_number_of_runs(runs, status):
     assert next(left, None) is None
 
 
+@pytest.mark.slow
 def test_skipped_unit_test_fails_in_ci(tmp_path):
     (tmp_path / "test_module.py").write_text("import pytest\npytest.importorskip('not_installed')")
     suite = """import pytest

@@ -149,6 +149,7 @@ def test_a_cell_stays_text():
     assert [found["why"] for found in rows] == [*cells.values()]
 
 
+@pytest.mark.slow
 def test_any_proposals_may_be_uncommented_and_free_what_they_say():
     save(mounting('/scratch/"#a', container=UNPROBED, more=[KEYS]))
     text = json.loads(run("assess", "saved.json", "-ojson"))["policy"]

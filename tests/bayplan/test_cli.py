@@ -49,6 +49,7 @@ def test_help_imports_no_subcommand() -> None:
     )
 
 
+@pytest.mark.slow
 def test_checking_a_policy_imports_neither_service() -> None:
     modules = imported_by("policy", "check", "--preset", "paper")
 
@@ -111,6 +112,7 @@ def test_failures_on_purpose_have_their_exit_codes(error: click.ClickException, 
     assert (result.exit_code, result.stderr) == (code, text)
 
 
+@pytest.mark.slow
 def test_the_descheduler_starts_without_planner_solver_and_snapshot_schema() -> None:
     modules = imported_by("descheduler", "run", "--help")
 

@@ -161,6 +161,7 @@ def test_assess_says_why_no_node_could_go(run):
     assert "4 nodes kept (protected), such as n1: " in run("assess FILE", cluster)
 
 
+@pytest.mark.slow
 def test_assess_answers_without_or_tools(tmp_path):
     write_snapshot(Snapshot(cluster=cluster_of()), tmp_path / "saved")
     code = "import sys; sys.modules['ortools'] = None\nfrom bayplan.cli import main\nmain(['assess', sys.argv[1]])"

@@ -47,6 +47,7 @@ def test_a_missing_folder_is_refused_before_the_run(tmp_path, flag):
     assert "is not a writable folder" in result.output
 
 
+@pytest.mark.slow
 def test_a_false_claim_ends_with_1(monkeypatch):
     monkeypatch.setattr(scenario, "policy", lambda _: None)  # kube-scheduler is alone in both runs
     result = CliRunner().invoke(main, ["demo"])

@@ -143,6 +143,7 @@ def test_the_policy_alone_holds_no_drain(without):
     assert "drains are not held (the " in report(autoscaler(), held=True, without=without)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "found", [LOWERED, node_pool(consolidationPolicy="WhenEmpty"), node_pool(budgets=[budget("Underutilized")])]
 )

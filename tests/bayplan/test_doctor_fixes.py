@@ -146,6 +146,7 @@ SCOPES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scope", SCOPES)
 @pytest.mark.parametrize(("layout", "extended"), [("base", OURS), ("overlays/service", STOCK)])
 def test_fixes_for_scope_agree_with_each_other(layout, extended, scope):

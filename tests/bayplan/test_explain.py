@@ -76,6 +76,7 @@ def saved(tmp_path, monkeypatch):
     return save
 
 
+@pytest.mark.slow
 def test_a_pod_of_a_snapshot_has_a_destination_grouped_nodes_and_what_is_missing(saved):
     text = explain("pod", "default/web-0", *saved())
     in_order = (

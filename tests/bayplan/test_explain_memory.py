@@ -23,6 +23,7 @@ def full():
         yield made
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("failing", "cause"),
     [(None, None), ("present", "timed out"), ("recent", "the query for its recent values failed")],

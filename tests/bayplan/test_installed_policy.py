@@ -159,6 +159,7 @@ def test_an_installation_in_another_namespace_is_named(site, line):
     assert ("helm" in result.stdout, "bayplan assess -n ops" in result.stdout) == (False, line == "assess")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("line", "reply"),
     [
@@ -222,6 +223,7 @@ def test_a_mistyped_preset_is_answered_with_the_presets():
     assert "recommended, standalone" in running.run("plan solve --policy recomended").stderr
 
 
+@pytest.mark.slow
 def test_explain_takes_the_rules_for_load_from_the_services(site):
     site.run_services(QUICK_START)
 
@@ -245,6 +247,7 @@ def test_explain_does_not_take_an_old_cycle_or_another_policys_for_the_present(s
     assert ("wants it moved" in text, "its node is at cpu 138%" in text) == (False, True)
 
 
+@pytest.mark.slow
 def test_assess_agrees_with_status_and_explain(site):
     site.server.put(*raw_workload("kept", nodes=("n2", "n3"), namespace="elsewhere"))
     site.run_services(QUICK_START.replace("scope: {", "scope: {namespaces: {include: [default]}, "))

@@ -62,6 +62,7 @@ def test_history_survives_the_switch_to_enforce():
     assert not keeps_reader(POLICY, patched("signals: {kubelet: {insecureSkipVerify: true}}"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("psi", [True, False])
 def test_loop_is_blind_until_it_has_history_and_then_relieves_the_hot_node(psi):
     site = Site(policy=enforcing().model_copy(update={"signals": ESTIMATING.signals, "slos": ()}))

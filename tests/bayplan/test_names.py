@@ -70,6 +70,7 @@ def test_wheel_has_what_may_not_import_the_rest_and_nothing_else() -> None:
     assert set(shipped["forbidden_modules"]) == OURS - PACKAGES
 
 
+@pytest.mark.slow
 def test_no_modules_import_each_other_in_a_circle() -> None:
     graph = grimp.build_graph(*PACKAGES, cache_dir=None)  # with imports in functions and for type checking
     imports = {name: graph.find_modules_directly_imported_by(name) for name in graph.modules}

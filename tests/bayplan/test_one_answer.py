@@ -128,6 +128,7 @@ def test_nodes_that_are_only_inferred_cannot_go():
     assert answer("assess pods.json")["consolidation"] is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", ["", "--policy recommended", "--policy policy.yaml"])
 @pytest.mark.parametrize("installed", [False, True])
 def test_a_live_cluster_goes_by_its_load(agreed, cluster, installed, options):
@@ -143,6 +144,7 @@ def test_a_live_cluster_goes_by_its_load(agreed, cluster, installed, options):
     assert agreed(options=options)["basis"] == "load"
 
 
+@pytest.mark.slow
 def test_records_that_the_user_may_not_read_pin_nothing(agreed, cluster):
     cluster.run_services(QUICK_START)
     before = {pin["rail"] for pin in agreed()["pins"]}

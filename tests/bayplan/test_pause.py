@@ -40,6 +40,7 @@ def report(cluster):
     return cluster.server.find("deschedulerreports", "descheduler", OWN)["status"]
 
 
+@pytest.mark.slow
 def test_pause_and_resume_can_be_repeated_and_the_first_pause_stays(cluster):
     install(cluster, OWN)
     cluster.once()
@@ -103,6 +104,7 @@ def test_what_an_uninstalled_descheduler_left_behind_is_no_installation(cluster)
     assert "in ops are paused" in cluster.bayplan("pause").stdout
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("may_list", [True, False])
 def test_with_only_leftovers_it_fails_but_keeps_a_lease_for_single_runs(cluster, may_list):
     cluster.once()
@@ -197,6 +199,7 @@ def test_the_pause_is_written_even_if_the_search_fails(cluster):
     assert f"the Lease bayplan-pause exists in {OWN}, but" in result.stderr
 
 
+@pytest.mark.slow
 def test_it_says_whether_the_leader_has_seen_this_very_pause_and_its_end(cluster):
     def tell(command, *flags):
         lead(cluster)
@@ -264,6 +267,7 @@ def writes(cluster):
     return [str(call) for call in cluster.server.calls if call.method != "GET"]
 
 
+@pytest.mark.slow
 def test_without_the_crds_an_observing_run_decides_and_plans_and_writes_nothing(cluster):
     without_crds(cluster)
 

@@ -187,6 +187,7 @@ def test_a_wrong_command_line_says_what_is_allowed(snapshot: str, arguments: tup
     assert text in " ".join(result.stderr.replace("│", " ").split())
 
 
+@pytest.mark.slow
 def test_without_or_tools_the_error_says_how_to_get_it(snapshot: str) -> None:
     code = (
         "import sys; sys.modules['ortools'] = None\n"

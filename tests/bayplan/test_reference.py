@@ -22,6 +22,7 @@ def test_pages_are_written_into_a_new_folder(tmp_path: Path) -> None:
     assert {path.name for path in (tmp_path / "new").iterdir()} == set(PAGES)
 
 
+@pytest.mark.slow
 def test_command_writes_what_is_in_the_repository(tmp_path: Path) -> None:
     subprocess.run([sys.executable, "-m", "bayplan.reference", str(tmp_path)], check=True, timeout=20)
 

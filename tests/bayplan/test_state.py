@@ -59,6 +59,7 @@ def explain(pod):
     return " ".join(run("explain", "pod", pod, "--snapshot", "saved.json", "--policy", "recommended").split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("given", "rail", "annotation"),
     [

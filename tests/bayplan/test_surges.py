@@ -62,6 +62,7 @@ def test_give_back_needs_the_pods_but_not_the_records(site, path, code, left):
     assert (site.bayplan("give-back").exit_code, len(layout(site))) == (code, left)
 
 
+@pytest.mark.slow
 def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
     possible = site.explain()
     site.process().run()

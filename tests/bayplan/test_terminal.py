@@ -88,6 +88,7 @@ def test_progress_is_shown_on_a_terminal_and_erased_before_other_output(monkeypa
     assert b" s\r\x1b[Kwarning: done" in seen
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arguments", [["--help"], ["policy", "check", "--preset", "paper"]], ids=" ".join)
 def test_a_full_disk_is_one_line(arguments):
     with Path("/dev/full").open("w") as full:
@@ -97,6 +98,7 @@ def test_a_full_disk_is_one_line(arguments):
     assert done.stderr.endswith("No space left on device\n")
 
 
+@pytest.mark.slow
 def test_a_closed_pipe_is_one_line():
     reader, writer = os.pipe()
     os.close(reader)
@@ -123,6 +125,7 @@ def test_a_file_that_does_not_fit_leaves_the_earlier_one(tmp_path):
     assert (file.read_text(), file.stat().st_mode & 0o777) == ("later", 0o640)
 
 
+@pytest.mark.slow
 def test_the_first_ctrl_c_ends_a_command_whose_threads_wait_for_a_server(tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         silent.settimeout(100)

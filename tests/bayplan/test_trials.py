@@ -74,6 +74,7 @@ def test_a_comparison_names_the_setting_the_pod_and_the_rail():
     assert "<html" in Path("page.html").read_text()
 
 
+@pytest.mark.slow
 def test_an_observing_policy_moves_nothing_unless_enforced():
     observed = json.loads(compare("-o json", eviction={"mode": "observe"}))["runs"][1]
     enforced = json.loads(compare("-o json --enforce", eviction={"mode": "observe"}))
@@ -84,6 +85,7 @@ def test_an_observing_policy_moves_nothing_unless_enforced():
     assert enforced["runs"][0]["evictions"] == enforced["runs"][1]["evictions"] != []
 
 
+@pytest.mark.slow
 def test_a_replay_says_whether_each_policy_helped():
     record(Path("r.jsonl"), cluster(), past=60)
     Path("old.yaml").write_text(policy_text(eviction={"minReadyReplicas": 3}))
@@ -104,6 +106,7 @@ def test_a_calm_cluster_is_told_from_one_that_was_not_measured(loads, words):
     assert words in bayplan("replay r.jsonl --policy new.yaml").stdout
 
 
+@pytest.mark.slow
 def test_other_schedulers_pods_are_enforced_as_if_enrolled():
     record(Path("r.jsonl"), cluster([replace(pod, scheduler_name="default-scheduler") for pod in PODS]), past=15)
     Path("new.yaml").write_text(policy_text(scope={"enrolment": True}, eviction={"mode": "observe"}))
@@ -137,6 +140,7 @@ def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
     assert "A snapshot contains no metrics" in text
 
 
+@pytest.mark.slow
 def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
     Path("short.yaml").write_text("preset: cautious\neviction: {minPodAge: 1s}\n")
     snapshot = str(Path(__file__).parents[1] / "released/inputs/snapshot-d7e32ce.json")
@@ -146,6 +150,7 @@ def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
     assert list(report["changedSettings"]) == ["eviction.minPodAge"]
 
 
+@pytest.mark.slow
 def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
     assert "fragmentation" in json.loads(bayplan("simulate -o json").stdout)
     Path("mine.yaml").write_text(bayplan("simulate fragmentation --print").stdout.replace("5m", "105s"))

@@ -69,6 +69,7 @@ def test_an_interrupted_run_goes_on_with_the_next_row(checkout):
     assert f"|---|\n| filter | 1 s | {first} |\n| cycle | 2 s | {second} |\n\n" in publishing.PAGE.read_text()
 
 
+@pytest.mark.slow
 def test_rows_are_measured_again_if_they_are_named_or_the_code_has_changed(checkout):
     command.main([])
     command.main([])

@@ -3,15 +3,19 @@
 from dataclasses import replace
 from functools import partial
 
+import pytest
+
 from bench.simulated import speed
 from simulator.traces.generator import Shape
 
 
+@pytest.mark.slow
 def test_the_hot_node_of_the_steady_cluster_loses_a_pod():
     cost = speed.cost(replace(speed.SCENARIOS[0], build=partial(speed.steady, 4), lasts=330))
     assert cost.bound == cost.evicted >= 1
 
 
+@pytest.mark.slow
 def test_the_pods_of_a_trace_are_bound():
     cost = speed.cost(replace(speed.SCENARIOS[1], build=partial(speed.traced, Shape(nodes=4)), lasts=30))
     assert cost.bound >= 15

@@ -96,6 +96,7 @@ def test_the_cluster_has_every_field_and_much_to_decide():
     assert any(kind == "victim" for kind, _ in expected(0))
 
 
+@pytest.mark.slow
 @seeds
 @pytest.mark.parametrize("copy", [saved, recorded])
 def test_a_file(copy, seed):
@@ -134,6 +135,7 @@ def test_trimmed_lists(seed):
     assert differences(listed(server, seed), listed(NonBlockingApi(server, "descheduler"), seed)) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", ["", PACKING], ids=["as shipped", "with consolidation and kept room"])
 @pytest.mark.parametrize("seed", range(depth(1, 30)))
 def test_the_extenders_lean_pods_and_nodes(seed, more, monkeypatch):

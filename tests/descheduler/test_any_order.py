@@ -3,6 +3,7 @@
 import contextlib
 from typing import Any, Final
 
+import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -101,6 +102,7 @@ class Pair:
             self.processes[name] = self.site.process(name)
 
 
+@pytest.mark.slow
 @example(actions=[("fault", "a", ("not connected", "*/eviction")), ("run", "a", 0.0)])
 @given(actions=st.lists(ACTIONS, min_size=5, max_size=depth(12, 60)))
 def test_no_order_of_events_evicts_twice_or_beyond_a_limit(actions: list[tuple[str, str, Any]]) -> None:

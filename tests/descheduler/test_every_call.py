@@ -23,6 +23,8 @@ from tests.descheduler.cycles import most_within
 from tests.descheduler.site import Site, policy
 from tests.raw import raw_pdb
 
+pytestmark = pytest.mark.slow
+
 WINDOW: Final = 600.0
 LIMITS: Final = [{"scope": "cluster", "max": 2, "window": "10m"}, {"scope": "node", "max": 1, "window": "10m"}]
 PODS_OF: Final = {"n1": ("uid-web-0", "uid-api-0"), "n2": ("uid-db-0", "uid-log-0")}

@@ -28,6 +28,7 @@ def calm(demand: float = 0.2) -> Site:
     return Site(demands={"app": demand})
 
 
+@pytest.mark.slow
 def test_fc_008_soft_spread_is_no_reason_to_move_anybody() -> None:
     site = calm()
     site.add("app", "n1", "n1", "n1")
@@ -41,6 +42,7 @@ def test_fc_008_soft_spread_is_no_reason_to_move_anybody() -> None:
     assert run_for(site.process(), 2) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("demand", [0.1, 0.7])
 def test_fc_015_a_node_that_could_be_emptied_is_left_as_it_is(demand: float) -> None:
     site = calm(demand)
@@ -49,6 +51,7 @@ def test_fc_015_a_node_that_could_be_emptied_is_left_as_it_is(demand: float) -> 
     assert run_for(site.process(), 2) == []
 
 
+@pytest.mark.slow
 def test_fc_020_no_node_is_packed_and_none_is_emptied() -> None:
     site = calm()
     site.demands |= {"p": 0.2, "filler": 0.2}
@@ -72,6 +75,7 @@ def broken(policy_word: str) -> Site:
     return site
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("policy_word", ["IfHealthyBudget", "AlwaysAllow"])
 def test_fc_027_that_pods_are_broken_evicts_nobody_and_nothing_is_deleted(policy_word: str) -> None:
     site = broken(policy_word)

@@ -177,6 +177,7 @@ def test_a_stateful_sets_pod_that_came_again_under_its_name_is_another_pod() -> 
 # ---------------------------------------------------------------------- the policy and the signals change
 
 
+@pytest.mark.slow
 def test_a_policy_that_pauses_stops_what_the_last_one_decided_up_to_the_very_call() -> None:
     calls = calls_of_a_cycle()
     last = next(at for at, name in enumerate(calls) if name.endswith("create pods/eviction"))

@@ -31,6 +31,7 @@ def begin(site):
     return Karpenter(server=site.server, node="n1", taint=TAINT, retry_every=0.1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("start", [5, 58])
 def test_the_veto_ends_just_before_the_first_retry_after_the_landing(new_site, start):
     site = new_site(start_after=start).add().start()
@@ -68,6 +69,7 @@ def test_without_a_leader_the_veto_ends_at_the_deadline_and_no_second_hold_begin
     assert 60 <= drain.took <= 70
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("pdb", "own", "held"),
     [
@@ -87,6 +89,7 @@ def test_cluster_autoscaler_does_not_count_a_pod_without_a_pdb_while_it_is_held(
     assert (after["metadata"]["uid"], after["metadata"].get("annotations") or {}) == (pod["metadata"]["uid"], own)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("taint", "pdb", "pause", "fourth"),
     [

@@ -14,6 +14,7 @@ SHORT = {"deadline": "20s", "longDeadline": "40s"}
 KARPENTER = {"taint": "karpenter.sh/disrupted", "user": "system:serviceaccount:kube-system:karpenter"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("how", "labels", "deadline"),
     [
@@ -46,6 +47,7 @@ def test_the_deadline_outlives_every_replica_and_needs_no_leader(new_site):
     assert 90 <= drain.took <= 95
 
 
+@pytest.mark.slow
 def test_after_the_deadline_a_pdb_protects_the_pod_and_no_surge_begins_again(new_site):
     site = new_site(start_after=NEVER, drains=SHORT).add(pdb={"minAvailable": 1}).start()
     before, drain = site.names(), site.drain()
@@ -57,6 +59,7 @@ def test_after_the_deadline_a_pdb_protects_the_pod_and_no_surge_begins_again(new
     assert len(site.server.calls.of("patch", "pods")) == patches
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", [{}, KARPENTER], ids=["kubectl", "karpenter"])
 def test_a_cancelled_drain_leaves_nothing_behind(new_site, how):
     site = new_site().add("a").add("b", replicas=3).start()
@@ -89,6 +92,7 @@ def test_a_drain_that_is_started_again_has_no_gap(new_site, after):
     assert not site.gaps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("leader", [True, False])
 def test_a_caller_that_asks_once_in_each_run_is_refused_only_once(new_site, leader):
     site = new_site().add().start(leader=leader)
@@ -97,6 +101,7 @@ def test_a_caller_that_asks_once_in_each_run_is_refused_only_once(new_site, lead
     assert drain.took == 120
 
 
+@pytest.mark.slow
 def test_a_caller_that_retries_once_a_minute_has_no_gap(new_site):
     site = new_site(start_after=50).add().start()
     drain = site.drain(user="eks:node-manager", retry_every=60)
@@ -104,6 +109,7 @@ def test_a_caller_that_retries_once_a_minute_has_no_gap(new_site):
     assert (drain.took, site.gaps) == (120, {})
 
 
+@pytest.mark.slow
 def test_a_script_of_short_drains_gets_the_pod_in_the_end(new_site):
     site = new_site().add().start()
     for _ in range(3):
@@ -112,6 +118,7 @@ def test_a_script_of_short_drains_gets_the_pod_in_the_end(new_site):
     assert site.drain(timeout=1).took == 0
 
 
+@pytest.mark.slow
 def test_short_drains_do_not_make_a_later_one_hang(new_site):
     site = new_site().add(pdb={"minAvailable": 1}).start()
     for _ in range(3):
@@ -122,6 +129,7 @@ def test_short_drains_do_not_make_a_later_one_hang(new_site):
     assert drain.took
 
 
+@pytest.mark.slow
 def test_a_caller_that_is_slower_than_it_seemed_gets_more_time(new_site):
     site = new_site().add().start()
     drain = site.drain(retry_every=55)
@@ -129,6 +137,7 @@ def test_a_caller_that_is_slower_than_it_seemed_gets_more_time(new_site):
     assert (drain.took, site.gaps) == (110, {})
 
 
+@pytest.mark.slow
 def test_a_caller_whose_many_pods_share_a_rate_limit_is_not_taken_to_have_stopped(new_site, monkeypatch):
     monkeypatch.setattr("policies.drains.deadlines._PODS_PER_ROUND", 3)
     site = new_site().add(replicas=3).start()
@@ -178,6 +187,7 @@ def test_a_leader_that_stops_leaves_its_surges_only_to_a_successor(new_site, ins
     assert len(site.detached()) == installed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("lost", ["hold", "setting"])
 def test_a_pod_that_no_hold_accounts_for_is_given_back(new_site, lost):
     site = new_site().add().start()
@@ -196,6 +206,7 @@ def test_a_pod_that_no_hold_accounts_for_is_given_back(new_site, lost):
     assert (site.names(), site.detached(), site.gaps) == (before, [], {})
 
 
+@pytest.mark.slow
 def test_a_drain_that_hangs_is_freed_once_its_hold_can_be_written(new_site):
     site = new_site().add(pdb={"minAvailable": 1}).start()
     site.server.faults.add(Fail(too_many_requests()), user="webhook-*", path="*/evictionholds", times=math.inf)
@@ -207,6 +218,7 @@ def test_a_drain_that_hangs_is_freed_once_its_hold_can_be_written(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
 def test_one_stray_eviction_does_not_make_a_later_drain_hang(new_site):
     site = new_site().add(pdb={"minAvailable": 1}).start()
     site.drain(manager="script", timeout=1)

@@ -12,6 +12,8 @@ from simulator.cluster import node
 from simulator.kube.faults import After, LostAnswer, LostRequest, Unconnected
 from tests.drains.site import DrainSite
 
+pytestmark = pytest.mark.slow
+
 
 def run_with_death(site, *, after_write, seconds):
     """Cut the leader off after one of its patches, and start a successor. Return whether it made that many."""

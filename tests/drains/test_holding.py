@@ -8,6 +8,7 @@ from simulator.services import OWN
 UNREADY = {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("pdb", [None, {"minAvailable": 1}, {"maxUnavailable": 1}])
 def test_a_single_replica_is_drained_without_a_gap(new_site, pdb):
     site = new_site().add(pdb=pdb).start()
@@ -23,6 +24,7 @@ def test_a_single_replica_is_drained_without_a_gap(new_site, pdb):
     assert not site.server.all("evictionrecords")
 
 
+@pytest.mark.slow
 def test_all_pods_of_a_node_start_together_whatever_the_limits(new_site):
     site = new_site(eviction={"limits": [{"scope": "cluster", "max": 0, "window": "1h"}], "maxRecords": 1})
     site.add("a").add("b", replicas=3, pdb={"maxUnavailable": 1}).add("c", replicas=2, pdb={"minAvailable": 2}).start()
@@ -44,6 +46,7 @@ def test_a_small_pod_does_not_take_the_only_room_for_a_large_one(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
 def test_a_pod_that_goes_just_before_the_deadline_by_the_leaders_clock_has_timed_out(new_site):
     site = new_site(drains={"deadline": "20s", "longDeadline": "20s"}).add().start(spare=())
     site.drain()
@@ -53,6 +56,7 @@ def test_a_pod_that_goes_just_before_the_deadline_by_the_leaders_clock_has_timed
     assert site.hold().message.startswith("timed out")
 
 
+@pytest.mark.slow
 def test_pods_beyond_the_cap_wait_for_their_turn(new_site):
     site = new_site(drains={"maxSurges": 1}).add("a").add("b").start()
     drain = site.drain()
@@ -64,6 +68,7 @@ def test_pods_beyond_the_cap_wait_for_their_turn(new_site):
     assert any("drains.maxSurges is 1" in refusal for refusal in drain.refusals)
 
 
+@pytest.mark.slow
 def test_a_pending_replacement_is_awaited_until_a_node_is_bought(new_site):
     site = new_site().add().start(spare=())
     drain = site.drain()
@@ -75,6 +80,7 @@ def test_a_pending_replacement_is_awaited_until_a_node_is_bought(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "patch",
     [
@@ -161,6 +167,7 @@ def test_an_obstacle_that_only_the_api_shows_costs_one_retry(new_site):
     assert hold.gap == pytest.approx(10, abs=1.5)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("added_after", [0, 38])
 def test_max_unavailable_0_stays_a_veto(new_site, added_after):
     site = new_site().add().start()
@@ -176,6 +183,7 @@ def test_max_unavailable_0_stays_a_veto(new_site, added_after):
     assert not site.detached()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("drained", "outcomes"), [(["n1"], ["not-needed"]), (["n1", "n0"], ["replaced"] * 2)])
 def test_a_hard_spread_is_risked_only_if_no_other_replica_stays(new_site, drained, outcomes):
     site = new_site()
@@ -200,6 +208,7 @@ def test_a_replacement_that_is_drained_in_turn_leaves_no_gap(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
 def test_a_drain_keeps_the_replacement_that_a_rule_has_started(new_site):
     site = new_site(start_after=100, eviction={"surge": {"enabled": True}, "minPodAge": "0s"}).add().start()
     site.edit("nodes", "n1", {"spec": {"taints": [{"key": "dedicated", "effect": "NoSchedule"}]}})

@@ -50,6 +50,7 @@ def preview(cluster, policy=None, **how):
     return [previewer.preview(pod) for pod in cluster.pods.values() if pod.node != "n2"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("held", [False, True])
 def test_the_drain_does_what_the_preview_said(new_site, held):
     site = new_site(start_after=2.0, drains={"deadline": "15s", "longDeadline": "30s"})

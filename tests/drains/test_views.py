@@ -91,6 +91,7 @@ def test_explain_node_checks_for_room_or_says_that_it_has_not(new_site, desk_at,
     assert "1 without a gap by a surge, if the replacements find room" in run("explain node n1")
 
 
+@pytest.mark.slow
 def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
     site = new_site().add("a").add("z", pod=PINNED).start()
     run, (_, stuck) = desk_at(site), site.names()
@@ -124,6 +125,7 @@ def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, de
     assert "drain's surges: not checked: Services" in run("explain node n1")
 
 
+@pytest.mark.slow
 def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_at, tmp_path):
     site = new_site().add().add("pay", pdb={"minAvailable": 1}).add("db", patch=RECREATE).start(leader=False)
     write_snapshot(Snapshot(cluster=list_cluster(site.server)), file := tmp_path / "saved.json")
@@ -143,6 +145,7 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
     assert "drains: {enabled: true}" in found["policy"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("policy", "patch", "words"),
     [
@@ -159,6 +162,7 @@ def test_an_installation_is_advised_the_value_only_where_it_gains(new_site, desk
     assert ("drains.enabled" in text) == ("drains.enabled" in words)
 
 
+@pytest.mark.slow
 def test_a_held_eviction_is_shown_until_it_has_ended(new_site, desk_at):
     site = new_site().add().start()
     run, (pod,) = desk_at(site), site.names()
@@ -185,6 +189,7 @@ def test_without_a_leader_a_hold_is_not_shown_as_held_past_its_deadline(new_site
     assert "may go: the descheduler has not taken it up yet" in desk_at(site)("status")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("deadline", "words"), [("60s", "s; enforcing would have saved 1 gap ("), ("5s", "s; 1 gap (")]
 )
@@ -196,6 +201,7 @@ def test_observing_shows_the_gaps_that_a_hold_would_have_saved(new_site, desk_at
     assert words in desk_at(site)("status")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("failure", [Forbidden(403), NotFound(404)])
 @pytest.mark.parametrize("enabled", [False, True])
 def test_unreadable_holds_are_unknown_and_harmless(new_site, desk_at, failure, enabled):
@@ -208,6 +214,7 @@ def test_unreadable_holds_are_unknown_and_harmless(new_site, desk_at, failure, e
     assert "drain" not in run("pause --wait 0")
 
 
+@pytest.mark.slow
 def test_pause_says_what_becomes_of_the_held_pods(new_site, desk_at):
     site = new_site().add().add("pay", pdb={"minAvailable": 1}).start(spare=())
     run, drain = desk_at(site), site.drain()
@@ -250,6 +257,7 @@ def test_a_masked_snapshot_keeps_the_mark_of_a_hold_and_no_name(new_site):
     assert not any(name in repr(masked) for name in ("alice", "web", site.hold().pod_uid))
 
 
+@pytest.mark.slow
 def test_a_drain_is_recorded_masked_and_replayed(new_site, desk_at, tmp_path, monkeypatch):
     selector = {"matchExpressions": [{"key": "team", "operator": "NotIn", "values": ["secret"]}]}
     site = new_site(drains={"namespaceSelector": selector, "patientCallers": ["alice"]}).add().start()

@@ -143,6 +143,7 @@ def test_half_a_body_gets_no_answer_and_is_hung_up_on(server):
         assert not stalled.replies.read()
 
 
+@pytest.mark.slow
 def test_a_busy_connection_is_answered_while_draining_and_then_told_to_close(server):
     with connect(server) as busy:
         eventually(busy.is_answered_directly)

@@ -3,6 +3,7 @@
 import json
 from typing import Any
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -61,6 +62,7 @@ def raw_pods(draw: st.DrawFn) -> dict[str, Any]:
     }
 
 
+@pytest.mark.slow
 @given(raw_pods())
 def test_a_quota_made_from_a_whole_pod_counts_the_lean_one(raw: dict[str, Any]) -> None:
     whole, lean = decode_pod(raw), decode_lean_pod(raw)

@@ -3,6 +3,8 @@
 import math
 from dataclasses import replace
 
+import pytest
+
 from policies.placement.filter import decide_filter
 from tests.builders import NOW, make_pod, make_resources
 from tests.extender.planned import BIG, NAMES, Scene
@@ -190,6 +192,7 @@ def test_an_answer_that_comes_after_the_bind_claims_nothing_and_lets_nobody_wait
     assert (scene.plans.figures().claims, scene.plans.figures().waiting) == (0, 0)
 
 
+@pytest.mark.slow
 def test_pods_that_come_and_go_while_a_plan_is_in_force_leave_nothing_behind() -> None:
     scene = Scene()
     scene.begin(make_plan(make_quota(requests=BIG), hold="all"))

@@ -266,6 +266,7 @@ def scene() -> Iterator[Scene]:
         made.reading.close()
 
 
+@pytest.mark.slow
 def test_a_trouble_is_logged_once_by_the_parent_and_its_end_too(
     scene: Scene, caplog: pytest.LogCaptureFixture, capfd: pytest.CaptureFixture[str]
 ) -> None:
@@ -283,12 +284,14 @@ def test_a_trouble_is_logged_once_by_the_parent_and_its_end_too(
     assert capfd.readouterr().err == ""
 
 
+@pytest.mark.slow
 def test_values_are_read_by_name_and_by_address(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(**{"n1": 0.5, "n2.example": 0.25, "stranger": 0.9}))
 
     assert scene.values() == {"n1": 0.5, "n2": 0.25}
 
 
+@pytest.mark.slow
 def test_nodes_that_come_later_are_read_too(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5, n3=0.75))
     scene.values()
@@ -298,6 +301,7 @@ def test_nodes_that_come_later_are_read_too(scene: Scene) -> None:
     assert scene.values() == {"n3": 0.75}
 
 
+@pytest.mark.slow
 def test_memory_is_a_share_of_what_a_node_can_allocate_now(scene: Scene) -> None:
     memory = {"memory": ResourceSignal(node="bytes", node_per="allocatable")}
     signals = scene.policy.signals.model_copy(update={"resources": memory})
@@ -312,6 +316,7 @@ def test_memory_is_a_share_of_what_a_node_can_allocate_now(scene: Scene) -> None
     assert (before.newest("n1"), after.newest("n1"), after.newest("n2")) == (0.25, 0.5, 0.25)
 
 
+@pytest.mark.slow
 def test_a_failing_query_is_told_and_not_raised(scene: Scene) -> None:
     scene.fake.script(QUERY, Reply(status=503, body=b"down"))
 
@@ -321,6 +326,7 @@ def test_a_failing_query_is_told_and_not_raised(scene: Scene) -> None:
     assert "503" in history.failures["cpu.node"]
 
 
+@pytest.mark.slow
 def test_a_child_that_died_is_replaced(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
@@ -336,6 +342,7 @@ def test_a_child_that_died_is_replaced(scene: Scene) -> None:
     assert scene.values()["n1"] == 0.5
 
 
+@pytest.mark.slow
 def test_a_child_that_is_late_is_ended(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
@@ -348,6 +355,7 @@ def test_a_child_that_is_late_is_ended(scene: Scene) -> None:
     assert scene.reading._worker is None
 
 
+@pytest.mark.slow
 def test_once_closed_the_child_is_gone_and_nothing_is_read(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
@@ -362,6 +370,7 @@ def test_once_closed_the_child_is_gone_and_nothing_is_read(scene: Scene) -> None
     assert scene.reading.latest(NOW).failures == {"reading": "the signal reader is closed"}
 
 
+@pytest.mark.slow
 def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.LogCaptureFixture) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
@@ -379,6 +388,7 @@ def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.L
     assert not caplog.records
 
 
+@pytest.mark.slow
 def test_the_child_answers_until_its_line_is_closed(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     ours, theirs = Pipe()
@@ -433,6 +443,7 @@ def test_where_nothing_is_measured_no_child_reads(open_sources: Open) -> None:
     sources.close()
 
 
+@pytest.mark.slow
 def test_with_objectives_slacks_are_folded_until_the_sources_are_closed(open_sources: Open, health: Health) -> None:
     sources = open_sources(slos=(SLO,))
     eventually(lambda: "slacks" in health.tasks())

@@ -80,6 +80,7 @@ def start(tmp_path: Path) -> Iterator[Start]:
         process.kill()
 
 
+@pytest.mark.slow
 def test_a_connection_is_kept_open_between_calls(start: Start) -> None:
     with _plain_client(start().port) as client:
         answers = [_ask(client, "/a"), _ask(client, "/b")]
@@ -87,6 +88,7 @@ def test_a_connection_is_kept_open_between_calls(start: Start) -> None:
     assert answers == [("/a", False), ("/b", False)]
 
 
+@pytest.mark.slow
 def test_sigterm_drains_answers_what_is_under_way_and_ends_in_time(start: Start) -> None:
     server = start()
     began = time.monotonic()
@@ -111,6 +113,7 @@ def test_sigterm_drains_answers_what_is_under_way_and_ends_in_time(start: Start)
     assert time.monotonic() - began < 20
 
 
+@pytest.mark.slow
 def test_tls_wants_a_client_certificate_of_the_right_authority(start: Start) -> None:
     server = start(CERTIFICATE, KEY, CLIENT_TLS / "client-ca.pem")
 
@@ -120,6 +123,7 @@ def test_tls_wants_a_client_certificate_of_the_right_authority(start: Start) -> 
         assert _ask(client, "/a") == ("/a", False)
 
 
+@pytest.mark.slow
 def test_a_rotated_certificate_is_used_without_a_restart(start: Start, tmp_path: Path) -> None:
     certificate = tmp_path / "tls.crt"
     shutil.copy(CERTIFICATE, certificate)
@@ -136,6 +140,7 @@ def test_a_rotated_certificate_is_used_without_a_restart(start: Start, tmp_path:
         assert _ask(after, "/a") == ("/a", False)
 
 
+@pytest.mark.slow
 def test_a_service_that_cannot_begin_ends_the_process_with_the_code_of_an_internal_error(tmp_path: Path) -> None:
     (tmp_path / "fail").touch()
     program = Path(__file__).with_name("small_server.py")
@@ -154,6 +159,7 @@ def test_a_service_that_cannot_begin_ends_the_process_with_the_code_of_an_intern
     assert "RuntimeError: told to fail" in done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "said",
     [b"", b"POST /v1/fil", b"POST /v1/filter HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{"],
@@ -176,6 +182,7 @@ def test_clients_that_stall_keep_nobody_else_from_an_answer(start: Start, said: 
     assert time.monotonic() - began < (12 if said else 4)
 
 
+@pytest.mark.slow
 def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start) -> None:
     server = start()
     with socket.create_connection(("127.0.0.1", server.port)):
@@ -188,6 +195,7 @@ def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start) -
     assert time.monotonic() - began < 9
 
 
+@pytest.mark.slow
 def test_a_tls_client_that_stalls_is_hung_up_on(start: Start) -> None:
     server = start(CERTIFICATE, KEY)
     with _tls_client(server.port) as client:

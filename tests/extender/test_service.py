@@ -137,6 +137,7 @@ def test_signals_are_read_once_the_nodes_are_known(clock: ManualClock, tmp_path:
     assert replica.source.asked[0] >= began + 5.0
 
 
+@pytest.mark.slow
 def test_findings_about_queries_are_remarks_of_a_ready_replica(clock: ManualClock, tmp_path: Path) -> None:
     answered = threading.Event()
 
@@ -205,6 +206,7 @@ def test_a_valid_change_of_the_policy_takes_effect_without_a_restart(replica: Re
     assert replica.opened == ["100%", "0%"]
 
 
+@pytest.mark.slow
 def test_an_invalid_change_keeps_the_old_policy_and_shows(replica: Replica) -> None:
     before = replica.policy_file.current.hash
     replica.policy.write_text("kind: Nonsense")

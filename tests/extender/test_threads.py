@@ -108,6 +108,7 @@ def hasty_switching() -> Iterator[None]:
     sys.setswitchinterval(before)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("hasty_switching")
 def test_answers_keep_their_promises_whatever_happens_meanwhile() -> None:
     storm, stop, failures = Storm(), threading.Event(), list[Exception]()

@@ -31,6 +31,7 @@ def python(code):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")
 def test_every_old_name_is_the_new_object():
     names = {old: new for old, new in moved().items() if ":" in old}
@@ -38,6 +39,7 @@ def test_every_old_name_is_the_new_object():
     assert [old for old, new in names.items() if pkgutil.resolve_name(old) is not pkgutil.resolve_name(new)] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("module", "name", "new"),
     [
@@ -52,6 +54,7 @@ def test_a_program_is_told_the_new_name_at_its_own_line(module, name, new):
     assert told.splitlines()[0] == f"<string>:1: DeprecationWarning: {module}.{name} is now {new}"
 
 
+@pytest.mark.slow
 def test_old_modules_are_imported_in_every_form():
     code = "import policies.rails.job; from policies.rails import pdb; from policies.rails.bare import *"
 
@@ -82,6 +85,7 @@ def test_what_never_existed_fails_as_usual():
         pkgutil.resolve_name("policies.rails.job:nothing")
 
 
+@pytest.mark.slow
 def test_new_names_do_not_read_the_table():
     code = "import bayplan.descheduler; from policies._compat import moved; print(moved.cache_info().currsize)"
 

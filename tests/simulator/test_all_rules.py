@@ -135,6 +135,7 @@ def test_rules_without_signals_settle(extender):
         assert not [describe(move) for move in moves if landed_badly(move, move.verification.node)], seed
 
 
+@pytest.mark.slow
 @either_way
 def test_optional_moves_break_no_hard_constraint(extender):
     for seed in range(depth(2, 300)):
@@ -185,12 +186,14 @@ def simulate(rng, *, extender, busy=0.55, more=None):
     return cluster
 
 
+@pytest.mark.slow
 @either_way
 @pytest.mark.parametrize("seed", range(depth(1, 40)))
 def test_all_rules_settle(extender, seed):
     assert not [*undone(settle(simulate(random.Random(seed), extender=extender)))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(depth(1, 40)))
 def test_all_rules_settle_beside_consolidation(seed, monkeypatch):
     """With an even seed an autoscaler removes the emptied nodes. Otherwise they are opened again."""

@@ -2,6 +2,7 @@
 
 import random
 
+import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -123,6 +124,7 @@ def add_taint(site):
         site.change_node({"spec": {"taints": [*site.node(name)["spec"]["taints"], FOREIGN]}}, name)
 
 
+@pytest.mark.slow
 @settings(max_examples=depth(1, 200), deadline=None)
 @example(seed=15)  # by pod affinity, the moves of each node depend on those of another
 @given(seed=st.integers(1, 10_000))

@@ -4,6 +4,8 @@ import pytest
 
 from tests.simulator.shop import Shop
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(
     ("fixed", "small", "eviction", "evicted"),

@@ -45,6 +45,7 @@ def test_without_a_fault_the_hot_node_loses_a_pod_and_gets_no_new_one(cluster):
     assert set(nodes(cluster, "new")) == {"n1", "n2"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("calls", [{}, {"path": "*/eviction"}, {"user": "descheduler"}], ids=str)
 def test_under_429_nothing_is_evicted_and_scheduling_goes_on(cluster, calls):
     cluster.throttle(90, **calls)
@@ -55,6 +56,7 @@ def test_under_429_nothing_is_evicted_and_scheduling_goes_on(cluster, calls):
     assert nodes(cluster, "web").count("n0") == 1
 
 
+@pytest.mark.slow
 def test_overlapping_throttles_end_separately(cluster):
     cluster.run(2)
     cluster.throttle(5)
@@ -66,6 +68,7 @@ def test_overlapping_throttles_end_separately(cluster):
     assert cluster.server.request("GET", "/api/v1/nodes").status == 200
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("latency", "bound", "obeyed"), [(0.05, 12, True), (0.4, 3, True), (3.0, 2, False)])
 def test_a_slow_extender_slows_scheduling_and_is_ignored_beyond_the_timeout(cluster, latency, bound, obeyed):
     cluster.slow_extender(latency)
@@ -77,6 +80,7 @@ def test_a_slow_extender_slows_scheduling_and_is_ignored_beyond_the_timeout(clus
     assert ("n0" not in nodes(cluster, "new")) is obeyed
 
 
+@pytest.mark.slow
 def test_a_dead_extender_delays_no_pod_and_a_restarted_one_is_obeyed(cluster):
     cluster.run(1)
     cluster.kill_extender()
@@ -94,6 +98,7 @@ def test_a_dead_extender_delays_no_pod_and_a_restarted_one_is_obeyed(cluster):
     assert cluster.server.calls.of("patch", "pods", user="extender-0"), "it wakes pods that the dead one refused"
 
 
+@pytest.mark.slow
 def test_a_node_without_scrapes_loses_no_pod_until_they_are_back(cluster):
     cluster.lose_scrapes("n0", 210)
     cluster.clock.advance(120)  # the services start once the last sample is stale
@@ -103,6 +108,7 @@ def test_a_node_without_scrapes_loses_no_pod_until_they_are_back(cluster):
     assert nodes(cluster, "web").count("n0") == 1
 
 
+@pytest.mark.slow
 def test_pods_of_a_lost_node_are_replaced_by_kubernetes_and_not_evicted(cluster):
     cluster.lose_node("n0")
     cluster.clock.advance(51)

@@ -1,7 +1,11 @@
 """Where the shipped services send a pod, and how, when several features know something about the nodes."""
 
+import pytest
+
 from tests.simulator.handover import PINNED, QUICK, SpareNode
 from tests.simulator.test_urgency import FOR_LOAD
+
+pytestmark = pytest.mark.slow
 
 SICK = {"rules": {"nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]}}}
 

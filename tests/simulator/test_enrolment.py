@@ -63,6 +63,7 @@ def test_a_running_pod_of_the_default_scheduler_is_moved_and_its_replacement_enr
         assert not [event for event in shop.server.all("events") if "probe" in event["metadata"]["name"]]
 
 
+@pytest.mark.slow
 def test_nothing_is_evicted_while_admission_has_no_effect(monkeypatch):
     monkeypatch.setattr(writes, "enrol", lambda _kind, raw, _store: raw)
     with Shop() as shop:
@@ -75,6 +76,7 @@ def test_nothing_is_evicted_while_admission_has_no_effect(monkeypatch):
         assert switch(shop)["status"]["message"] == "the MutatingAdmissionPolicy has no effect in shop"
 
 
+@pytest.mark.slow
 def test_admission_is_probed_again_right_before_an_eviction(monkeypatch):
     enrol = writes.enrol
 
@@ -92,6 +94,7 @@ def test_admission_is_probed_again_right_before_an_eviction(monkeypatch):
         assert shop.evicted() == []
 
 
+@pytest.mark.slow
 def test_a_plan_moves_a_running_pod_of_the_default_scheduler():
     with Shop(nodes=2) as shop:
         shop.deploy("web", "n1", "n2", uses=0.1, requests=3)
@@ -106,6 +109,7 @@ def test_a_plan_moves_a_running_pod_of_the_default_scheduler():
         assert None not in shop.places("big") | shop.places("web")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("eviction", [{}, {"mode": "observe"}, {"paused": True}])
 def test_enrolment_fails_open_and_resumes(eviction):
     with Shop() as shop:
@@ -123,6 +127,7 @@ def test_enrolment_fails_open_and_resumes(eviction):
         assert switch(shop)["status"]["working"]
 
 
+@pytest.mark.slow
 def test_it_fails_open_after_the_label_is_removed():
     with Shop() as shop:
         stranded(shop)

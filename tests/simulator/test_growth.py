@@ -39,6 +39,7 @@ def calls_to_start(objects):
     return pstats.Stats(profile).total_calls
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("job", [with_budgets, one_deployment, one_stateful_set])
 def test_ten_times_the_pods_take_about_ten_times_the_work(job):
     assert calls_to_start(job(10)) < 11 * calls_to_start(job(1))

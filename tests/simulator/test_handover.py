@@ -88,6 +88,7 @@ def test_node_is_still_emptied_if_a_deployment_is_scaled_during_its_surge():
         assert (site.is_closed(), site.gaps) == (True, set())
 
 
+@pytest.mark.slow
 def test_node_that_no_autoscaler_removes_is_opened_and_nothing_more_is_emptied_even_after_a_restart():
     with SpareNode(web=()) as site:
         site.add_node("n4")
@@ -103,6 +104,7 @@ def test_node_that_no_autoscaler_removes_is_opened_and_nothing_more_is_emptied_e
         assert (site.events(), len(site.evicted())) == (["NodeClosed", "NodeEmptied", "NodeOpened"], 1)
 
 
+@pytest.mark.slow
 def test_pending_pod_opens_the_node_on_its_watch_event(closed):
     add_pod_for(closed, "n2")
     closed.run(0.75)
@@ -111,6 +113,7 @@ def test_pending_pod_opens_the_node_on_its_watch_event(closed):
     closed.until(lambda: closed.places("late") == {"n2": 1})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cores", [1, 9], ids=["waited while it was open", "too large"])
 def test_pod_that_would_not_run_there_opens_nothing(site, cores):
     spec = {"schedulerName": "other", "nodeSelector": {"kubernetes.io/hostname": "n2"} if cores > 1 else {}}
@@ -134,6 +137,7 @@ def pin(site):
     site.server.put(*(merged(pod, {"metadata": {"annotations": PINNED}}) for pod in site.pods("web")))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("happen", "cause", "within"),
     [
@@ -214,6 +218,7 @@ def test_failed_patch_to_open_is_repeated(closed):
     assert (closed.cause(), len(closed.server.calls.of("patch", "nodes"))) == ("paused", 4)
 
 
+@pytest.mark.slow
 def test_node_that_was_closed_without_an_answer_is_emptied(site):
     site.server.faults.add(LostAnswer(), **NODE_PATCH)
 
@@ -265,6 +270,7 @@ class Kill:
         return serve()
 
 
+@pytest.mark.slow
 @settings(max_examples=depth(1, 200), deadline=None)
 @example(writes=25, mode="enforce")
 @given(writes=st.integers(0, 80), mode=st.sampled_from(["off", "enforce"]))
@@ -280,6 +286,7 @@ def test_next_leader_undoes_what_a_killed_one_left(writes, mode):
         assert (site.cause(), site.gaps) == ("abandoned", set())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("missing", ["n1 n2 n3", "n1 n3", "cpu.node"])
 def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, missing):
     preset = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())

@@ -3,6 +3,7 @@
 import io
 from contextlib import closing
 
+import pytest
 import yaml
 from rich.console import Console
 
@@ -10,6 +11,8 @@ from descheduler.plans.printing import print_plans
 from evaluation.stage import Stage, make_node, recommended
 from simulator.cluster import SimulatedCluster, deployment, node
 from sources.kube.custom_resources import decode_plan
+
+pytestmark = pytest.mark.slow
 
 GPU = "nvidia.com/gpu"
 

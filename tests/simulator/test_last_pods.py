@@ -30,6 +30,7 @@ class WithAddOns(SpareNode):
         return [pod["metadata"]["labels"]["app"] for pod in pods if pod["spec"].get("nodeName") == "n2"] == ["dns"]
 
 
+@pytest.mark.slow
 def test_bayplan_moves_the_workloads_and_the_autoscaler_the_add_on():
     with WithAddOns() as site:
         site.start(lastPods="leave").hurry().until(lambda: "NodeEmptied" in site.events())
@@ -41,6 +42,7 @@ def test_bayplan_moves_the_workloads_and_the_autoscaler_the_add_on():
         assert (len(autoscaler.log.evicted), site.gaps, site.events()) == (1, set(), ["NodeClosed", "NodeEmptied"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("writes", [0, 6, 10, 14, 18, 25, 35])
 def test_the_next_leader_finishes_what_a_killed_one_began(writes):
     with WithAddOns() as site:
@@ -54,6 +56,7 @@ def test_the_next_leader_finishes_what_a_killed_one_began(writes):
         assert (site.node()["metadata"]["annotations"][CLOSED_UNTIL], site.gaps) == (deadline, set())
 
 
+@pytest.mark.slow
 def test_the_next_leader_finishes_what_one_began_that_was_stopped_during_a_surge():
     with WithAddOns() as site:
         site.start(lastPods="leave", name=f"{site.own}_1").hurry().until(site.detached)

@@ -81,6 +81,7 @@ def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():
         assert {row[0]: row[-1] for row in rows if row[2] == "left out"} == {"w1": why, "w2": why}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("source", "other"), [("n1", "w1"), ("w1", "n1")])
 @pytest.mark.parametrize("excluded", [False, True])
 def test_a_measured_node_gives_and_takes_pods_unless_it_is_excluded(source, other, excluded):
@@ -94,6 +95,7 @@ def test_a_measured_node_gives_and_takes_pods_unless_it_is_excluded(source, othe
         assert moves(cluster) == ([] if excluded else [(source, other)])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
 def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
@@ -106,6 +108,7 @@ def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
         assert ("nodeName" in pods(cluster, "big")[0]["spec"]) == measured
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
 def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
@@ -116,6 +119,7 @@ def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
         assert moves(cluster) == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("names", [("w1", "w2"), ("n1", "w1")])
 def test_an_outage_is_blindness_and_leaves_no_node_out(names):
     with cluster_of(*names, measured=True) as cluster:
@@ -137,6 +141,7 @@ def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest(
         assert [pod["spec"].get("nodeName") for pod in pods(cluster, "web")] == ["n2"] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("change", "moved"), [({}, []), (EXCLUDE, [("n1", "n2")])])
 def test_unmeasured_nodes_count_against_coverage_unless_the_policy_leaves_them_out(change, moved):
     with cluster_of("n1", "n2", "w1") as cluster:

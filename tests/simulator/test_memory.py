@@ -51,6 +51,7 @@ def test_a_pod_moves_before_the_node_runs_out(size, over, harm):
     assert ours.measures["belowWantedWorkloadSeconds"] == 0
 
 
+@pytest.mark.slow
 def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
     growth = {"workload": "cache", "memory": "8Gi", "over": "6m"}
     slow = {"replicas": 4, "usage": {"memory": "4Gi"}, "readiness": {"after": "4m"}}
@@ -61,6 +62,7 @@ def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
     assert "no surge: memory runs out in" in outcome.evictions[0].reason
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("readable", "words"), [(True, "is page cache"), (False, "could not be read: timed out")])
 def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readable, words):
     cached = trial({"workload": "cache", "memory": "1Mi"}, duration="3m", installed=True, cache_size="4Gi")
@@ -79,6 +81,7 @@ def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readab
     assert any(words in raw["message"] for raw in cached.cluster.server.peek("events"))
 
 
+@pytest.mark.slow
 def test_a_leak_is_named_in_an_event_and_not_moved():
     leaking = trial({"workload": "web", "pods": 1, "leak": "370Mi"}, duration="11m", installed=True, caches=2)
     outcome = run(leaking)
@@ -88,6 +91,7 @@ def test_a_leak_is_named_in_an_event_and_not_moved():
     assert [raw["involvedObject"]["name"] for raw in events] == ["web"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("query", ["memory.pod", "memory.pod_age"])
 @pytest.mark.parametrize("fails", [True, False], ids=["timed out", "not scraped"])
 def test_a_move_for_cpu_waits_only_while_the_memory_of_pods_cannot_be_read(monkeypatch, query, fails):
@@ -109,6 +113,7 @@ def test_a_move_for_cpu_waits_only_while_the_memory_of_pods_cannot_be_read(monke
     assert any("the memory of pods could not be read: timed out" in one for one in messages) == fails
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("query", "shift", "words"), [("memory.pod_age", -110, "stale"), ("memory.pod", math.nan, "not numbers")]
 )
@@ -127,6 +132,7 @@ def test_a_move_for_cpu_waits_while_no_sample_of_pods_memory_is_usable(monkeypat
     assert any(f"the samples are {words}" in raw["message"] for raw in hot.cluster.server.peek("events"))
 
 
+@pytest.mark.slow
 def test_nothing_moves_for_memory_while_a_leak_cannot_be_ruled_out(monkeypatch):
     full = trial({"workload": "cache", "memory": "4Gi"}, duration="3m", installed=True)
     evaluate = SimulatedPrometheus._evaluate

@@ -7,6 +7,8 @@ from policies.values.pods import NO_EVICT
 from simulator.kube.objects import kind_named
 from tests.simulator.shop import Shop
 
+pytestmark = pytest.mark.slow
+
 PINNED = {NO_EVICT: "true"}
 
 

@@ -48,6 +48,7 @@ def test_single_replica_surges_to_the_node_that_it_prefers(cluster):
     assert len(cluster.server.all("evictionrecords")) == 1
 
 
+@pytest.mark.slow
 def test_surge_that_lands_badly_is_given_back_and_not_repeated(cluster):
     server = cluster.server
     cluster.kube_scheduler.step = lambda: 0  # the test binds in its place, as a scheduler with other scores would
@@ -63,6 +64,7 @@ def test_surge_that_lands_badly_is_given_back_and_not_repeated(cluster):
     assert not server.calls.of("create", "pods/eviction")
 
 
+@pytest.mark.slow
 def test_pod_that_uses_far_more_than_it_requests_is_not_sent_where_it_would_congest():
     with Shop(nodes=2) as shop:
         shop.deploy("web", "n1", "n1", "n1", uses=2.0)

@@ -47,6 +47,7 @@ def test_a_node_is_closed_unless_it_could_have_helped(trouble, in_pool):
         assert in_pool or "plan.consolidation.quietFor is 2m" in site.report().waiting
 
 
+@pytest.mark.slow
 def test_room_is_freed_while_a_pod_waits_for_another_pool():
     with Shop(nodes=2) as shop:
         shop.deploy("small", "n1", uses=0.1, requests=3)

@@ -15,6 +15,7 @@ plan: {consolidation: {mode: enforce, pack: %s}}
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("pack", "expected"), [("true", "n2"), ("false", "n3")])
 def test_a_new_replica_goes_to_the_fullest_node_that_its_use_fits_on(pack, expected):
     with Shop(nodes=4) as shop:

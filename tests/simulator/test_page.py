@@ -20,6 +20,7 @@ def cluster():
         yield made
 
 
+@pytest.mark.slow
 def test_a_long_run_is_thinned_evenly_and_keeps_its_last_frame_and_its_decisions(cluster, monkeypatch):
     monkeypatch.setattr(page, "MAX_FRAMES", 4)
     cluster.install(POLICY)
@@ -51,6 +52,7 @@ def test_a_cluster_without_bayplan_is_measured_and_not_changed(cluster):
         PageRecorder(cluster, name="a")
 
 
+@pytest.mark.slow
 def test_frames_say_while_the_extender_is_down(cluster):
     cluster.install(POLICY)
     recorder = record(cluster, PageRecorder(cluster, name="a"), 1)

@@ -22,6 +22,7 @@ def phases(shop):
     return [plan["status"]["phase"] for plan in shop.server.all("placementplans")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("allowed", "evicted"), [(False, []), (True, ["web"])])
 def test_pod_is_moved_for_one_of_negative_priority_only_by_a_setting(shop, allowed, evicted):
     shop.deploy("web", "n1", "n2", "n3", uses=1, requests=3)
@@ -66,6 +67,7 @@ def test_replacement_whose_preemption_fails_gets_a_node_within_seconds(shop):
     assert None not in shop.places("web")
 
 
+@pytest.mark.slow
 def test_plan_moves_a_pod_into_the_room_of_a_placeholder(shop):
     shop.deploy("fixed", "n2", uses=1, requests=3)
     shop.deploy("wall", "n3", uses=1, requests=4.5)
@@ -80,6 +82,7 @@ def test_plan_moves_a_pod_into_the_room_of_a_placeholder(shop):
     assert (shop.places("large"), shop.places("web")) == ({"n1": 1}, {"n2": 1, "n3": 1})
 
 
+@pytest.mark.slow
 def test_no_room_is_made_where_placeholders_hold_it(shop):
     shop.deploy("web", "n1", "n2", uses=1, requests=3)
     shop.deploy("spare", "n3", uses=0, requests=7, spec=SPARE)
@@ -91,6 +94,7 @@ def test_no_room_is_made_where_placeholders_hold_it(shop):
     assert (shop.evicted(), registry.get_sample_value("bayplan_extender_room_places", labels)) == ([], 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("eviction", "evicted"), [(ROOM, ["web"]), ({}, ["spare", "web"])])
 def test_plan_for_room_moves_a_placeholder_unless_its_room_counts_as_free(shop, eviction, evicted):
     shop.deploy("web", "n1", "n3", uses=0.2, requests=2)
@@ -103,6 +107,7 @@ def test_plan_for_room_moves_a_placeholder_unless_its_room_counts_as_free(shop, 
     assert (sorted(shop.evicted()), phases(shop)) == (evicted, ["Completed"])
 
 
+@pytest.mark.slow
 def test_pending_placeholder_does_not_delay_a_plan_for_room(shop):
     shop.deploy("web", "n1", "n2", "n3", uses=1, requests=3)
     shop.deploy("spare", None, uses=0, requests=9, spec=SPARE)

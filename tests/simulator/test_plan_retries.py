@@ -8,6 +8,8 @@ import pytest
 from simulator.kube.objects import merged
 from tests.simulator.shop import Shop
 
+pytestmark = pytest.mark.slow
+
 
 def block_by_load(shop, need, *, cores):
     """The pod of web on n1 fits only on n2, only after small has gone to n3, and only if busy uses fewer cores."""

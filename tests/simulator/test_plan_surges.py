@@ -2,6 +2,7 @@
 
 import io
 
+import pytest
 from rich.console import Console
 
 from descheduler.plans.printing import print_plan
@@ -53,6 +54,7 @@ def test_a_single_replica_makes_room_for_a_pending_pod():
         assert "\nsurge " in text.getvalue()
 
 
+@pytest.mark.slow
 def test_single_replicas_make_kept_room():
     with Shop(nodes=2) as shop:
         shop.deploy("small", "n1", uses=0.1, requests=3)
@@ -64,6 +66,7 @@ def test_single_replicas_make_kept_room():
         assert shop.places("small") == shop.places("large")
 
 
+@pytest.mark.slow
 def test_a_relief_outlasts_its_first_measurements_while_one_surge_makes_room_for_another():
     with Shop() as shop:
         shop.deploy("hog", "n1", uses=5, requests=3.5, spec={"nodeSelector": {"kubernetes.io/hostname": "n1"}})
@@ -78,6 +81,7 @@ def test_a_relief_outlasts_its_first_measurements_while_one_surge_makes_room_for
         assert (shop.places("web"), shop.places("aside")) == ({"n2": 1}, {"n3": 1})
 
 
+@pytest.mark.slow
 def test_a_pod_takes_a_new_node_and_only_the_surge_for_the_other_pod_goes_on():
     with Shop(nodes=3) as shop:
         for app, name in (("left", "n1"), ("right", "n2")):

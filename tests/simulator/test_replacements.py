@@ -90,6 +90,7 @@ def relieve(cluster, profile=None):
     return "\n".join(messages)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("taken", "evicted"), [(4, 0), (3, 1)])
 def test_a_shrunk_pod_is_evicted_only_if_its_template_fits_elsewhere(taken, evicted):
     with three_nodes() as cluster:
@@ -124,6 +125,7 @@ def test_a_toleration_added_by_hand_opens_no_node():
         assert evictions(cluster) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("profile", "reason"),
     [({"defaultConstraints": [BY_HOST]}, "2 topology spread"), (only_on("n1"), "2 addedAffinity of the scheduler")],
@@ -147,6 +149,7 @@ def make_room(cluster, *, template, running, taken, profile=None, seconds=75.0):
     return [decode_plan(raw) for raw in cluster.server.peek("placementplans")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("template", "running"), [(4, 1), (1, 4)], ids=["shrunk", "grown"])
 def test_a_plan_reserves_the_larger_size_and_knows_the_replacement(template, running):
     with three_nodes() as cluster:
@@ -156,6 +159,7 @@ def test_a_plan_reserves_the_larger_size_and_knows_the_replacement(template, run
         assert (places(cluster, "web"), places(cluster, "big")) == ({"n2": 2, "n3": 1}, {"n1": 1})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("template", "profile", "evicted"),
     [(1, None, 1), (4, None, 0), (1, {"defaultConstraints": [BY_HOST]}, 0), (1, only_on("n1"), 0)],

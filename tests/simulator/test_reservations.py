@@ -5,6 +5,7 @@ import pytest
 from tests.simulator.shop import Shop
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("reserve", "surge", "node", "landed"),
     [(False, False, "n3", "alternative"), (True, False, "n2", "destination"), (True, True, "n2", "destination")],

@@ -33,6 +33,7 @@ def test_the_only_redis_stays_on_a_hot_node_until_it_opts_in():
         assert shop.evicted() == ["cache"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("plan", [{"trigger": "scheduling-failure"}, {"keepRoom": [{"requests": {"cpu": 7}}]}])
 @pytest.mark.parametrize("willing", ["false", "true"])
 def test_a_plan_moves_it_only_if_it_opts_in(plan, willing):

@@ -138,6 +138,7 @@ WAYS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("way", WAYS)
 def test_what_a_stop_undoes(way):
     stop, seconds, left, cause = WAYS[way]

@@ -10,6 +10,8 @@ from tests.simulator.shop import Shop
 from tests.simulator.test_moves_for_load import install, wait
 from tests.simulator.test_plan_surges import ENFORCE, SURGE, plans
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("most", "moves"), [(1, True), (10, False)])
 def test_room_is_not_kept_at_the_price_of_a_replica(most, moves):

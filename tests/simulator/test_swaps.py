@@ -65,6 +65,7 @@ def test_single_replicas_trade_places_without_a_gap(shop):
     assert [(one.rule, one.evidence["overload.gain"] > 0) for one in records] == [("expectedOverload", True)] * 2
 
 
+@pytest.mark.slow
 def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop):
     shop.server.put(node("n3", cores=8, gigabytes=32))
     shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
@@ -75,6 +76,7 @@ def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop
     assert ([plan.phase for plan in plans(shop)], shop.places("big")["n2"]) == (["Completed"], 1)
 
 
+@pytest.mark.slow
 def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(shop):
     crowd(shop, requests=3, siblings=["rest"], partner={"terminationGracePeriodSeconds": 1}, minReadyReplicas=1)
 
@@ -85,6 +87,7 @@ def test_without_room_one_pod_is_evicted_within_its_floor_and_the_other_surges(s
     assert (shop.places("big")["n2"], shop.places("small")["n1"], fewest) == (1, 1, {"big": 1, "small": 2})
 
 
+@pytest.mark.slow
 def test_both_pods_stay_if_one_replacement_does_not_start(shop):
     crowd(shop, partner={"containers": [SLOW]}, landingTimeout="20s")
 
@@ -95,6 +98,7 @@ def test_both_pods_stay_if_one_replacement_does_not_start(shop):
     assert not [pod for pod in shop.server.all("pods", "shop") if DETACHED in pod["metadata"]["labels"]]
 
 
+@pytest.mark.slow
 def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
     crowd(shop, mode="observe")
 
@@ -104,6 +108,7 @@ def test_observed_swap_is_recorded_once_and_evicts_nothing(shop):
     assert [raw["status"]["state"] for raw in shop.server.all("evictionrecords")] == ["Observed"] * 2
 
 
+@pytest.mark.slow
 def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
     crowd(shop, requests=3, siblings=["rest"], minReadyReplicas=1)
     for _ in range(60):
@@ -119,6 +124,7 @@ def test_swap_that_stops_halfway_leaves_no_pod_pending(shop):
     assert [is_ready(pod) for pod in shop.pods("big")] == [True, True]
 
 
+@pytest.mark.slow
 def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
     partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
     crowd(shop, requests=3, siblings=["rest"], partner=partner, minReadyReplicas=1)
@@ -135,6 +141,7 @@ def test_a_replacement_takes_a_new_node_and_the_partner_stays(shop):
     assert ([plan.phase.ended for plan in plans(shop)], shop.evicted()) == ([True], ["big"])
 
 
+@pytest.mark.slow
 def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop):
     pool = {"metadata": {"labels": {"pool": "batch"}}, "spec": {"taints": [{"key": "batch", "effect": "NoSchedule"}]}}
     in_pool = {"nodeSelector": {"pool": "batch"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}

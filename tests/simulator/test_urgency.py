@@ -10,6 +10,8 @@ from simulator.memory import MemoryEnforcer
 from tests.simulator.handover import PINNED, QUICK, SpareNode
 from tests.simulator.test_plan_surges import plans
 
+pytestmark = pytest.mark.slow
+
 SLOW = QUICK | {
     "containers": [{"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 300}}]
 }

@@ -111,6 +111,7 @@ def move_together(cluster):
     return [("cache", "b"), ("web", "b")], ["nodeTaints", "nodeTaints"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arrange", [swap, make_room, move_together][: depth(1, 3)])
 def test_a_plan_mends_what_no_single_move_can(cluster, arrange):
     expected = arrange(cluster)

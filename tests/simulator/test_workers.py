@@ -2,6 +2,8 @@
 
 from contextlib import closing
 
+import pytest
+
 from policies.model.presets import preset_text
 from policies.values.cluster import Node
 from simulator.cluster import SimulatedCluster, deployment, node
@@ -30,6 +32,7 @@ def test_under_the_whole_preset_every_resource_is_measured_and_nodes_differ():
     assert busy.headroom < 0.5 < idle.headroom
 
 
+@pytest.mark.slow
 def test_a_field_that_is_not_sent_is_missed(monkeypatch):
     monkeypatch.setattr(node_copies, "for_signals", lambda node: Node(name=node.name, addresses=node.addresses))
 

@@ -151,6 +151,7 @@ def test_collector_that_was_off_stays_off() -> None:
         gc.enable()
 
 
+@pytest.mark.slow
 def test_what_is_set_aside_is_not_searched_again() -> None:
     gc.collect()
     before = gc.get_freeze_count()

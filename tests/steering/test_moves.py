@@ -24,6 +24,7 @@ def test_hot_node_is_relieved_by_a_surge_to_the_checked_node(site, steering):
     assert [pod["spec"].get("schedulingGates") for pod in site.steered()] == [[{"name": GATE}] if steering else None]
 
 
+@pytest.mark.slow
 def test_pod_of_another_listed_scheduler_moves(site):
     name = "gke.io/optimize-utilization-scheduler"
     site.cluster.kube_scheduler.scheduler_names.add(name)
@@ -32,6 +33,7 @@ def test_pod_of_another_listed_scheduler_moves(site):
     assert site.nodes_of("web") == ["calm"]
 
 
+@pytest.mark.slow
 def test_pod_leaves_a_node_that_runs_out_of_memory(site):
     site.deploy("web", ["hot"], gib=8)
     site.deploy("hog", ["hot"], gib=23.5, pinned=True)
@@ -43,6 +45,7 @@ def test_pod_leaves_a_node_that_runs_out_of_memory(site):
     assert (record.rule, site.nodes_of("web")) == ("memory", ["calm"])
 
 
+@pytest.mark.slow
 def test_optional_move_is_steered(site):
     site.deploy("web", ["hot", "hot"])
 
@@ -51,6 +54,7 @@ def test_optional_move_is_steered(site):
     assert (record.rule, site.nodes_of("web"), len(site.steered())) == ("duplicates", [record.destination, "hot"], 1)
 
 
+@pytest.mark.slow
 @BOTH_MECHANISMS
 def test_node_is_emptied(site, steering):
     site.deploy("web", ["hot"])
@@ -65,6 +69,7 @@ def test_node_is_emptied(site, steering):
     assert len(site.steered()) == 2
 
 
+@pytest.mark.slow
 @BOTH_MECHANISMS
 def test_scheduler_chooses_if_the_node_no_longer_fits_and_the_surge_is_given_back(site, steering):
     site.overload().start(steering=steering)
@@ -95,6 +100,7 @@ def test_observing_shows_what_the_label_would_bring(site):
     assert record.reserved_for is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("dead", "why"),
     [(True, "no live replica of the steering webhook"), (False, "webhook does not answer for namespace shop")],
@@ -120,6 +126,7 @@ def test_pod_is_not_detached_if_the_webhook_is_cut_off_after_the_decision(site):
     assert record.surge.cause is Cause.NOT_DETACHED
 
 
+@pytest.mark.slow
 def test_descheduler_lifts_the_gate_of_a_webhook_that_died(site):
     site.overload().start(steering=GATES).run_until(site.steered)
     site.kill_webhooks()
@@ -128,6 +135,7 @@ def test_descheduler_lifts_the_gate_of_a_webhook_that_died(site):
     site.run_until(lambda: "calm" in site.nodes_of("web"), within=20)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("surges", [True, False])
 def test_pods_swap_only_by_surges(site, surges):
     site.server.remove("nodes", "busy")

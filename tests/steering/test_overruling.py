@@ -20,6 +20,7 @@ def preferring(kind, app, key=HOST, *, node=None):
     return {"affinity": affinity}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("eviction", [{}, PLAIN], ids=["surge", "eviction"])
 @pytest.mark.parametrize("spec", [preferring("podAntiAffinity", "sleeper"), preferring("podAffinity", "hog"), None])
 def test_pod_stays_if_a_soft_constraint_outweighs_the_preference(site, spec, eviction):
@@ -31,6 +32,7 @@ def test_pod_stays_if_a_soft_constraint_outweighs_the_preference(site, spec, evi
     assert "would make kube-scheduler prefer" in site.refusals()["unsafe-landing"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("avoided", "steering"), [("sleeper", GATES), ("web", {})])
 def test_pod_moves_with_a_gate_or_if_its_constraint_agrees(site, avoided, steering):
     site.overload(spec=preferring("podAntiAffinity", avoided)).start(steering=steering).run_until(site.finished)
@@ -38,6 +40,7 @@ def test_pod_moves_with_a_gate_or_if_its_constraint_agrees(site, avoided, steeri
     assert site.nodes_of("web") == ["calm"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("wish", "on_calm", "on_idle"), [(None, 5, 5), ("idle", 6, 2)])
 def test_pod_takes_the_next_best_node_if_the_best_would_lose(site, wish, on_calm, on_idle):
     zones = {"hot": "a", "idle": "a", "other": "b", "busy": "c", "calm": "c"}
@@ -52,6 +55,7 @@ def test_pod_takes_the_next_best_node_if_the_best_would_lose(site, wish, on_calm
     assert (record.destination, site.nodes_of("web")) == ("calm", ["calm", "other"])
 
 
+@pytest.mark.slow
 def test_nodes_that_cannot_win_are_not_tried_one_by_one(site, monkeypatch):
     for at in range(12):  # the better for Bayplan, the worse for kube-scheduler
         site.server.put(make_node(f"n{at}"))
@@ -64,6 +68,7 @@ def test_nodes_that_cannot_win_are_not_tried_one_by_one(site, monkeypatch):
     assert (site.records(), len(tried)) == ([], 1)
 
 
+@pytest.mark.slow
 def test_memory_move_surges_if_the_quicker_eviction_would_land_badly(site):
     site.deploy("web", ["hot", "calm", "calm"], gib=4, starts_in=200, spec=preferring("podAntiAffinity", "sleeper"))
     site.deploy("hog", ["hot"], gib=20, pinned=True)
@@ -85,6 +90,7 @@ def misplace_a_pod_that_follows_the_miner(site, *, uses, wish=None):
     site.taint("hot", "dedicated")
 
 
+@pytest.mark.slow
 def test_repair_that_cannot_be_steered_goes_as_without_the_webhook(site):
     misplace_a_pod_that_follows_the_miner(site, uses=0.2)
 
@@ -93,6 +99,7 @@ def test_repair_that_cannot_be_steered_goes_as_without_the_webhook(site):
     assert (record.surge.phase, site.steered()) == (SurgePhase.DONE, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("eviction", [{}, PLAIN], ids=["surge", "eviction"])
 def test_repair_waits_if_it_would_overload_the_schedulers_choice(site, eviction):
     misplace_a_pod_that_follows_the_miner(site, uses=3)
@@ -103,6 +110,7 @@ def test_repair_waits_if_it_would_overload_the_schedulers_choice(site, eviction)
     assert "prefer busy to calm" in site.refusals()["unsafe-landing"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("eviction", [{}, PLAIN], ids=["surge", "eviction"])
 def test_terms_that_would_lose_do_not_dilute_the_owners(site, eviction):
     misplace_a_pod_that_follows_the_miner(site, uses=3, wish="young")
@@ -113,6 +121,7 @@ def test_terms_that_would_lose_do_not_dilute_the_owners(site, eviction):
     assert (site.nodes_of("web"), site.steered()) == (["young"], [])
 
 
+@pytest.mark.slow
 def test_repair_waits_if_the_schedulers_sample_may_hold_only_busy_nodes(site):
     names = [f"n{one}" for one in range(110)]
     site.server.put(*map(make_node, names))
@@ -126,6 +135,7 @@ def test_repair_waits_if_the_schedulers_sample_may_hold_only_busy_nodes(site):
     assert "could overload busy" in site.refusals()["unsafe-landing"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("namespace", "on_warm", "destinations"), [("shop", 4.4, ["warm"]), ("shop", 6, []), ("other", 4.4, ["idle"])]
 )
@@ -145,6 +155,7 @@ def test_next_best_node_needs_headroom_and_a_pod_that_is_steered(site, namespace
     assert [one.destination for one in site.records()] == destinations
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("others", "moves"), [("tainted", True), ("busy", False), ("idle", True)])
 def test_plain_eviction_needs_a_node_that_the_scheduler_will_see(site, others, moves):
     names = [f"n{one}" for one in range(110)]
@@ -175,6 +186,7 @@ def test_no_eviction_before_every_replica_knows_the_move(site):
     assert "steering-0 has not acknowledged the move" in str(site.records())
 
 
+@pytest.mark.slow
 def test_no_optional_eviction_once_the_webhook_is_cut_off(site):
     site.deploy("web", ["hot"] * 3)
     site.start(rules={"duplicates": {}}, eviction=PLAIN).run_until(site.records, within=900)
@@ -184,6 +196,7 @@ def test_no_optional_eviction_once_the_webhook_is_cut_off(site):
     assert site.nodes_of("web") == ["hot"] * 3
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("surges", [True, False])
 def test_consolidation_moves_only_by_surges(site, surges):
     site.deploy("web", ["hot", "calm", "busy"])

@@ -35,6 +35,7 @@ def test_scheduler_names_of_the_preset_get_a_warning():
     assert "list your own, such as default-scheduler" in warning.message
 
 
+@pytest.mark.slow
 def test_pod_that_misses_its_objective_moves_in_a_scenario():
     # The preset does not measure the memory bandwidth that is short here.
     policy = load(policy_text(eviction={"onlyIfNodeBelow": "off", "netGain": "off"}), file="policy.yaml").policy
@@ -45,6 +46,7 @@ def test_pod_that_misses_its_objective_moves_in_a_scenario():
     assert move.reserved_for
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("enrol_all", [False, True])
 @pytest.mark.parametrize("surges", [False, True])
 def test_replay_steers_as_if_the_namespace_were_labelled(tmp_path, enrol_all, surges):

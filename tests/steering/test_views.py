@@ -105,6 +105,7 @@ def test_command_needs_and_claims_no_extender(command, expected):
     assert not any(word in text for word in ("extender", "bayplan-scheduler", "Bayplan's filter", "Could not read"))
 
 
+@pytest.mark.slow
 def test_saved_snapshot_is_explained_without_verdicts(hot, tmp_path):
     (policy := tmp_path / "policy.yaml").write_text(policy_text())
     run("snapshot", "save", saved := tmp_path / "saved.json")
@@ -127,6 +128,7 @@ def test_masking_keeps_gkes_scheduler_and_where_a_pod_was_steered():
     assert masked.annotations[STEERED_TO] == masked.node != "n1"
 
 
+@pytest.mark.slow
 def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(site, monkeypatch):
     site.overload().start().run_until(site.finished)
     connect(monkeypatch, site)
@@ -183,6 +185,7 @@ def test_descheduler_gives_only_fresh_scores_and_only_on_loopback(observed):
     assert scored.describe(now=scored.at + 600) == {"error": "its last cycle was 600 s ago"}
 
 
+@pytest.mark.slow
 def test_pages_process_is_ready_with_rights_to_read_alone(site):
     service = start_page(site.overload().start())
 

@@ -209,6 +209,7 @@ def test_closing_writes_the_last_notes():
         assert served.site.holds()
 
 
+@pytest.mark.slow
 def test_process_without_an_api_server_is_unready_allows_evictions_and_lingers():
     with RunSandbox() as run:
         authority = write_files(run.folder).authority

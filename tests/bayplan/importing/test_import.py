@@ -421,6 +421,7 @@ def test_a_file_that_cannot_be_understood_prints_no_policy(documents, message):
 MEASURED = profile(**{TAINTS: {}, LOW: THRESHOLDS | {"metricsUtilization": {"source": "KubernetesMetrics"}}})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("values", [{}, {"profiles": [MEASURED]}], ids=["default", "with metrics"])
 def test_an_imported_policy_mends_a_pod_of_the_default_scheduler_without_the_extender(values):
     text = run({"deschedulerPolicy": values}).stdout.replace("mode: observe", "mode: enforce")

@@ -1,5 +1,6 @@
 """The fleet places by LeastAllocated and retries pending pods."""
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -51,6 +52,7 @@ def test_free_is_always_what_is_not_taken(steps: list[tuple[int, int, bool]], no
     assert all((fleet.free < pod.workload.requests).any(axis=1).all() for pod in fleet.pending)
 
 
+@pytest.mark.slow
 def test_a_moment_of_a_trace_has_pods_that_wait() -> None:
     problem = cases.problem("trace-16x1", 1)
 

@@ -41,6 +41,7 @@ def test_published_page_is_generated_from_the_data_file():
     assert report._PAGE.read_text() == report.page(PUBLISHED), 'run make bench ROW="placements --page"'
 
 
+@pytest.mark.slow
 def test_other_rows_keep_their_figures_date_and_machine(run):
     sheet = run("real")
 
@@ -58,6 +59,7 @@ def test_answer_measured_again_replaces_the_published_one(run):
     assert new == {**old, "date": new["date"]}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("flags", "skipped"), [((), {"openb": "missing"}), (("--quick", "--write"), {})])
 def test_rows_that_a_run_leaves_out_are_kept(run, flags, skipped):
     first, *rest = real(run("real", *flags, skipped=skipped))
@@ -95,6 +97,7 @@ def test_run_without_rows_left_is_dropped():
     assert sheets.merge(old, new, complete=False) == new
 
 
+@pytest.mark.slow
 def test_curve_sums_the_seeds_of_each_price():
     lab = Lab()
     outcomes = [lab.answer(instance, NOTHING) for instance in lab.instances("32x1", [11, 12])]

@@ -117,6 +117,7 @@ def test_a_selector_is_judged_by_the_nodes_that_it_matches_as_a_whole(spec, node
     assert kept(with_workload(cluster, "Deployment", HOST_PATH | spec)) == nodes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("kind", "claim", "spec", "own"),
     [

@@ -26,6 +26,7 @@ def test_two_single_runs_share_budgets_and_cool_downs() -> None:
     assert len(site.evictions()) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("interval", [60.0, 300.0])
 def test_fc_031_a_faster_loop_and_a_restart_do_not_evict_more(interval: float) -> None:
     limits = [{"scope": "workload", "max": 6, "window": "10m"}]
@@ -48,6 +49,7 @@ def test_fc_031_a_faster_loop_and_a_restart_do_not_evict_more(interval: float) -
     assert most_within(times, TEN_MINUTES) <= 6
 
 
+@pytest.mark.slow
 def test_fc_032_the_second_pod_of_a_workload_waits_until_the_first_ones_replacement_has_been_ready() -> None:
     site = Site(policy=policy(readyFor="30s", minPodAge="0s"), demands={"web": 1.5}, start_after=40.0)
     site.others = {"n1": 8.0, "n2": 0.0, "n3": 0.0, "rest": -3.0}
@@ -93,6 +95,7 @@ def test_fc_084_an_evacuation_in_the_background_fills_the_nodes_budget() -> None
     assert rails == {"web-0": "recorded", "api-0": "limits"}
 
 
+@pytest.mark.slow
 def test_fc_001_a_pod_that_no_node_suits_better_goes_once_until_there_is_another_node() -> None:
     site = hot(coolDown={"initial": "10m", "max": "6h"}, fallBack="none")
     site.edit("nodes", "n3", {"spec": {"unschedulable": True}})

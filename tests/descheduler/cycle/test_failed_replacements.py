@@ -38,6 +38,7 @@ def set_ready(site, pod, ready="True"):
     site.edit("pods", pod["metadata"]["name"], {"status": with_condition(status, "Ready", ready, at=now)})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("node", ["n2", "n1", None], ids=["bound elsewhere", "returned", "unschedulable"])
 def test_workload_loses_one_pod_only_until_its_replacement_is_ready(node):
     site = hot("web")

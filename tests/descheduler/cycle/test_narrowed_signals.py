@@ -144,6 +144,7 @@ def rewrite(store, chance, now):
     store.write(metric, name, chance.choice(values), begin, end)
 
 
+@pytest.mark.slow
 @given(st.integers(0, 2**32))
 def test_the_loop_decides_as_a_single_run_with_late_and_corrected_samples(seed):
     chance, store = random.Random(seed), Store()

@@ -62,6 +62,7 @@ class Flapping:
         self.process = process
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rule", TROUBLES)
 def test_trouble_must_last_without_a_break_and_is_then_mended(rule):
     world = Flapping(rule)
@@ -131,6 +132,7 @@ def test_surge_finishes_once_the_replacement_serves():
     assert layout(world.site) == ["n3", "n2"]
 
 
+@pytest.mark.slow
 def test_pod_whose_trouble_returns_moves_at_the_second_attempt():
     world = Flapping()
 

@@ -211,6 +211,7 @@ def operate(site, meanwhile=lambda: None):
         site.server.faults.add(After(lambda name=name: replace_pod(name)), path=f"*/{name}-0/eviction")
 
 
+@pytest.mark.slow
 def test_a_plan_moves_and_places_their_pods():
     site = planned()
     operate(site)
@@ -229,6 +230,7 @@ def test_a_plan_reads_the_scale_again_before_each_eviction():
     released(site)
 
 
+@pytest.mark.slow
 def test_no_pod_gives_way_for_an_owner_that_was_deleted_meanwhile():
     site = planned()
 

@@ -53,6 +53,7 @@ def test_a_record_carries_the_servers_time_and_its_writer(server: ApiServer) -> 
     assert (written.at, written.writer, read.records, read.now) == (START + 40, "a", (written,), START + 40)
 
 
+@pytest.mark.slow
 def test_many_records_are_read_in_pages_of_one_version(server: ApiServer) -> None:
     ledger = keeper(server)
     for number in range(501):

@@ -72,6 +72,7 @@ def refusing_rails(records, cluster, policy):
     return [(one.node, one.rule, rail.name) for one in candidates for rail in RAILS if rail.check(one, context)]
 
 
+@pytest.mark.slow
 def test_sixty_days_of_daily_restarts_leave_three_days_of_records():
     days = [NOW + day * DAY for day in range(60)]
     pods = (history([("restarted", f"n{pod % 3}", at + pod) for at in days], name=f"p{pod}") for pod in range(100))
@@ -112,6 +113,7 @@ def test_a_back_off_stays_at_its_longest_while_the_ledger_is_pruned(kind):
     assert refusing_rails(live_through(records, policy), cluster, policy) == refusing_rails(records, cluster, policy)
 
 
+@pytest.mark.slow
 @given(
     runs=st.lists(
         st.tuples(

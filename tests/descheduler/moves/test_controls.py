@@ -126,6 +126,7 @@ def test_an_observing_run_decides_without_an_extender_and_remarks_on_it(rail):
     assert str(result.status).startswith(expected)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rail", ["paused", "policy-rejected", "unreadable"])
 def test_a_halt_aborts_a_plan_between_two_evictions(rail):
     site = two_victims()

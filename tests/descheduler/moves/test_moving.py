@@ -89,6 +89,7 @@ def test_single_run_that_is_terminated_gives_its_pod_back():
     assert (layout(site), surge(site)["message"]) == (["n1"], "the run was terminated")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("node", "after", "cause"), [("n1", 1, "bad-node"), (None, 700, "unschedulable"), ("n2", 700, "not-ready")]
 )

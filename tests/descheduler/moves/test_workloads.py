@@ -70,6 +70,7 @@ def test_change_that_matters_undoes_it(spec, why):
     assert (surge(site)["phase"], surge(site)["message"]) == ("Undone", f"Deployment default/web {why}")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("replicas", "kind"), [(3, DecisionKind.EVICTED), (1, DecisionKind.SURGING)])
 def test_after_two_interrupted_surges_a_plain_eviction_is_preferred(replicas, kind):
     site = single(replicas=replicas)

@@ -6,6 +6,7 @@ Nobody is evicted twice or without a record, limits and budgets hold, and when i
 import contextlib
 from typing import Any, Final
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -174,6 +175,7 @@ def refuses(action: tuple[str, str, Any]) -> bool:
     return kind == "fault" and detail[0] in certain and detail[1] in evictions
 
 
+@pytest.mark.slow
 @given(actions=st.lists(ACTIONS, min_size=3, max_size=depth(8, 30)))
 def test_no_order_of_events_lets_a_plan_break_anything(actions: list[tuple[str, str, Any]]) -> None:
     pair = Pair()

@@ -16,6 +16,7 @@ def blocking(**plan: Any) -> Site:
     return paper(policy=plan_policy(blocking=True, **plan))
 
 
+@pytest.mark.slow
 def test_blocking_run_holds_everybody_until_the_plan_is_there() -> None:
     site = blocking()
     held: list[bool] = []
@@ -30,6 +31,7 @@ def test_blocking_run_holds_everybody_until_the_plan_is_there() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_blocking_run_solves_on_what_it_sees_after_the_acknowledgement_for_two_seconds_at_most() -> None:
     site = blocking()
     site.server.faults.add(
@@ -46,6 +48,7 @@ def test_blocking_run_solves_on_what_it_sees_after_the_acknowledgement_for_two_s
     assert site.solver.options[0].time_limit <= 2
 
 
+@pytest.mark.slow
 def test_whoever_lets_it_block_for_longer_gets_the_whole_solve() -> None:
     site = blocking(blockFor="12s", timeLimit="10s")
     held: list[bool] = []

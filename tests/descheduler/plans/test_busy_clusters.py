@@ -49,6 +49,7 @@ def busy(*, blocking: bool, share: float) -> Site:
     return site
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("blocking", "share"), [(False, 0.9), (True, 0.1), (True, 1.0)])
 def test_the_plan_is_carried_out_while_other_pods_keep_coming(*, blocking: bool, share: float) -> None:
     site = busy(blocking=blocking, share=share)

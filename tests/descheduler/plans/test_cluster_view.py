@@ -169,6 +169,7 @@ def test_change_that_nobody_told_of_is_seen_after_a_while(scene: Scene) -> None:
         assert scene.seen(look) == scene.whole
 
 
+@pytest.mark.slow
 def test_watch_that_cannot_be_trusted_is_told(scene: Scene) -> None:
     with scene.sight.following(scene.plan) as look:
         first = look()

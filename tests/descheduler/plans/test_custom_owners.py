@@ -10,6 +10,8 @@ from tests.descheduler.plans.site import Site
 from tests.descheduler.plans.under_way import MERGE, released, started
 from tests.raw import raw_object, raw_pod, raw_replica_set, raw_template
 
+pytestmark = pytest.mark.slow
+
 
 def rollout(site: Site, name: str, *nodes: str | None, cpu: int) -> None:
     """Add an Argo Rollout with its ReplicaSet and pods; only its own controller would change the ReplicaSet."""

@@ -59,6 +59,7 @@ def told(site: Site, end: PlanPhase) -> None:
     assert (event["involvedObject"]["uid"], event["count"]) == (site.plan().uid, 1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", WAYS)
 def test_end_is_told_everywhere(name: str) -> None:
     way = WAYS[name]
@@ -72,6 +73,7 @@ def test_end_is_told_everywhere(name: str) -> None:
     released(site)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("phase", [INSTALLING, EVICTING, REALISING])
 def test_next_leader_tells_of_the_end_of_a_plan_whose_leader_died(phase: PlanPhase) -> None:
     site = paper()
@@ -99,6 +101,7 @@ def _dead() -> None:
     raise LookupError("dead")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("phase", [INSTALLING, EVICTING, REALISING])
 def test_of_two_who_believe_to_lead_one_tells_of_the_end(phase: PlanPhase) -> None:
     site = paper()
@@ -121,6 +124,7 @@ def test_of_two_who_believe_to_lead_one_tells_of_the_end(phase: PlanPhase) -> No
     assert first.count("plan_ends_total", reason="lease") == 0
 
 
+@pytest.mark.slow
 def test_end_whose_writing_fails_is_written_later_with_its_own_reason() -> None:
     site = paper()
     process = started(site)
@@ -154,6 +158,7 @@ def test_no_word_is_without_a_way_to_it() -> None:
     assert words <= {way.word for way in WAYS.values()} | {"taken-over"}
 
 
+@pytest.mark.slow
 def test_undisturbed_no_plan_ends_in_any_of_these_ways() -> None:
     for site in (paper(), two_victims(), blocking()):
         assert started(site).attempt().outcome == "Completed"

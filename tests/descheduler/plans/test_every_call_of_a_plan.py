@@ -25,6 +25,8 @@ from tests.descheduler.test_every_call import (
     writes,
 )
 
+pytestmark = pytest.mark.slow
+
 
 @cache
 def calls_of_a_plan() -> tuple[str, ...]:

@@ -15,6 +15,7 @@ from tests.manifests import DEPLOY, NAMESPACE, documents, rendered
 from tests.raw import raw_object, raw_pod
 
 
+@pytest.mark.slow
 def test_the_papers_example_is_carried_out() -> None:
     site = paper()
     process = started(site)
@@ -30,6 +31,7 @@ def test_the_papers_example_is_carried_out() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_both_pods_bind_within_a_second_of_the_victims_end() -> None:
     site = paper()
     process = started(site)
@@ -40,6 +42,7 @@ def test_both_pods_bind_within_a_second_of_the_victims_end() -> None:
     assert (site.plan().finished_at or 0) - victim_gone <= 1
 
 
+@pytest.mark.slow
 def test_two_replicas_of_a_workload_move_in_one_plan_where_the_policy_lets_them() -> None:
     site = Site(policy=plan_policy(eviction={"victimsPerWorkload": 2, "limits": [], "minReadyReplicas": 1}))
     site.node("n1", cpu=850)
@@ -74,6 +77,7 @@ def test_placements_alone_evict_nobody() -> None:
     assert (result.outcome, site.evictions(), site.places()) == ("Completed", [], {"api": "n2"})
 
 
+@pytest.mark.slow
 def test_bare_pending_pod_is_pinned_by_its_uid() -> None:
     site = Site()
     site.node("n1", "n2")
@@ -89,6 +93,7 @@ def test_bare_pending_pod_is_pinned_by_its_uid() -> None:
     assert site.places()["solo"] == "n2"
 
 
+@pytest.mark.slow
 def test_every_eviction_has_its_record_and_counts_for_single_ones_too() -> None:
     site = paper()
     started(site).attempt()
@@ -99,6 +104,7 @@ def test_every_eviction_has_its_record_and_counts_for_single_ones_too() -> None:
     assert record["spec"]["controller"]["name"] == "pod3-rs"
 
 
+@pytest.mark.slow
 def test_people_are_told_on_the_plan_and_on_its_pods() -> None:
     site = paper()
     started(site).attempt()
@@ -110,6 +116,7 @@ def test_people_are_told_on_the_plan_and_on_its_pods() -> None:
     assert site.events("PlanCompleted") == ["every wanted pod is bound"]
 
 
+@pytest.mark.slow
 def test_two_replicas_must_both_know() -> None:
     site = paper(replicas=("one", "two"))
 
@@ -119,6 +126,7 @@ def test_two_replicas_must_both_know() -> None:
         assert [shown for _, shown in replica.history] == [site.plan().version, ""]
 
 
+@pytest.mark.slow
 def test_single_evictions_wait_only_until_a_plan_is_validated() -> None:
     site = paper()
     process = started(site)
@@ -159,6 +167,7 @@ class GangScheduler(Scheduler):
         return super()._filter(info, among)
 
 
+@pytest.mark.slow
 def test_a_gang_that_is_bound_only_together_gets_its_room_and_the_plan_completes() -> None:
     site = Site(scheduler_type=GangScheduler)
     site.node("n1", "n2", "n3")
@@ -224,6 +233,7 @@ def with_the_component() -> Rights:
     return rights_of(objects, "bayplan-descheduler", namespace=NAMESPACE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("allowed", [True, False])
 def test_plan_nominates_and_goes_on_without_the_right_to(*, allowed: bool) -> None:
     site = paper(policy=plan_policy(nominate=True), grace=2)

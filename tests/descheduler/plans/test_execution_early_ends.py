@@ -2,6 +2,8 @@
 
 from collections.abc import Callable
 
+import pytest
+
 from tests.descheduler.plans.site import OWN, Site, paper
 from tests.descheduler.plans.under_way import released, started
 from tests.raw import raw_node, raw_pdb, raw_pod
@@ -31,6 +33,7 @@ def test_replica_that_does_not_acknowledge_aborts() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_lease_that_a_dead_replica_left_behind_delays_and_does_not_abort() -> None:
     site = paper(replicas=("one", "two"))
     site.extenders["two"].dead = True

@@ -29,6 +29,7 @@ def scale(site: Site, name: str, replicas: int) -> None:
     site.server.request("PATCH", path, body={"spec": {"replicas": replicas}}, content_type=MERGE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("left", [0, 1, 2, 3])
 @pytest.mark.parametrize("begun", [1, 2])
 def test_scaled_down_between_evictions_it_takes_the_steps_that_are_for_somebody(left: int, begun: int) -> None:
@@ -50,6 +51,7 @@ def test_scaled_down_between_evictions_it_takes_the_steps_that_are_for_somebody(
     assert (site.places().get("late") or "").count("full-") == left
 
 
+@pytest.mark.slow
 def test_scaled_down_before_the_first_eviction() -> None:
     site = crowd()
     process = started(site)
@@ -60,6 +62,7 @@ def test_scaled_down_before_the_first_eviction() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_scaled_up_again_it_does_not_say_that_it_is_complete() -> None:
     site = crowd()
     process = started(site)
@@ -80,6 +83,7 @@ def test_scaled_up_again_it_does_not_say_that_it_is_complete() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_victim_that_is_scaled_away_itself_needs_no_eviction() -> None:
     site = crowd()
     process = started(site)
@@ -161,6 +165,7 @@ def test_nobody_gives_his_place_to_a_less_important_one(*, elsewhere: bool) -> N
     released(site)
 
 
+@pytest.mark.slow
 def test_important_one_gets_the_place_of_another() -> None:
     site = tiers()
 

@@ -39,6 +39,7 @@ def test_process_that_fails_on_the_way_closes_its_plan() -> None:
         assert refusal is None
 
 
+@pytest.mark.slow
 def test_failed_plan_lets_its_pairs_rest() -> None:
     site = paper()
     process = started(site)
@@ -49,6 +50,7 @@ def test_failed_plan_lets_its_pairs_rest() -> None:
     assert (str(pair[0]), pair[1]) == ("Deployment default/pod3", "n2")
 
 
+@pytest.mark.slow
 def test_plan_that_cost_nothing_may_be_tried_again_at_once() -> None:
     site = paper()
     process = started(site)

@@ -25,6 +25,7 @@ def test_person_stops_a_plan_before_its_next_eviction() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_person_stops_a_plan_that_waits() -> None:
     site = paper()
     process = started(site)
@@ -65,6 +66,7 @@ def test_second_eviction_that_is_refused_ends_the_plan_half_way() -> None:
     assert "-" not in "".join(place for name, place in site.places().items() if name != "big" and place is not None)
 
 
+@pytest.mark.slow
 def test_eviction_that_a_budget_refuses_once_is_asked_for_again() -> None:
     site = two_victims()
     process = started(site)
@@ -159,6 +161,7 @@ def test_second_replica_that_starts_half_way_must_show_the_plan_first() -> None:
     assert "replica two has not acknowledged the plan" in result.detail
 
 
+@pytest.mark.slow
 def test_replica_that_starts_half_way_and_shows_the_plan_is_waited_for() -> None:
     site = two_victims()
     process = started(site)
@@ -167,6 +170,7 @@ def test_replica_that_starts_half_way_and_shows_the_plan_is_waited_for() -> None
     assert process.attempt().outcome == "Completed"
 
 
+@pytest.mark.slow
 def test_eviction_without_an_answer_that_happened_goes_on() -> None:
     site = paper()
     process = started(site)
@@ -205,6 +209,7 @@ def test_reads_of_the_pod_that_stay_slow_let_no_call_through() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_nobody_is_evicted_for_a_plan_whose_later_step_is_barred_already() -> None:
     site = three_victims()
     process = started(site)
@@ -224,6 +229,7 @@ def test_nobody_is_evicted_for_a_plan_whose_later_step_is_barred_already() -> No
     released(site)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("turn", [min, max], ids=["one of those left", "the other one"])
 def test_what_bars_a_step_for_a_moment_is_waited_for(turn: Callable[[set[str]], str]) -> None:
     site = three_victims()

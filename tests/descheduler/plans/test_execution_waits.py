@@ -1,5 +1,7 @@
 """Plans that wait for their pods: what never comes, hangs, is scaled away or rolled out."""
 
+import pytest
+
 from policies.values.plans import PlanPhase
 from simulator.kube.faults import After, Before, Delayed
 from tests.descheduler.plans.site import paper
@@ -8,6 +10,7 @@ from tests.descheduler.plans.under_way import MERGE, in_phase, released, started
 from tests.raw import raw_pdb
 
 
+@pytest.mark.slow
 def test_pod_that_hangs_in_termination_times_out() -> None:
     site = paper()
     raw = site.server.find("pods", "pod3-0")
@@ -23,6 +26,7 @@ def test_pod_that_hangs_in_termination_times_out() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_pods_that_are_not_bound_in_time_time_out() -> None:
     site = paper()
     process = started(site)
@@ -51,6 +55,7 @@ def test_rollout_of_a_planned_workload_aborts() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_workload_that_is_scaled_away_completes_the_plan() -> None:
     site = paper()
     process = started(site)
@@ -79,6 +84,7 @@ def test_node_that_vanishes_aborts() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_eviction_whose_pod_was_read_slowly_is_asked_for_again() -> None:
     site = paper()
     process = started(site)

@@ -27,6 +27,7 @@ def late_slot(site: Site, plan: Plan) -> None:
     site.server.request("POST", f"{BASE}/planslots", body=body)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("taken", [False, True], ids=["its plan", "its plan in the slot"])
 def test_what_a_dead_leader_left_behind_late_is_gone_within_a_minute(*, taken: bool) -> None:
     site = paper()
@@ -45,6 +46,7 @@ def test_what_a_dead_leader_left_behind_late_is_gone_within_a_minute(*, taken: b
     released(site)
 
 
+@pytest.mark.slow
 def test_slot_that_was_taken_late_stops_one_plan_and_no_other() -> None:
     site = paper()
     process = started(site)

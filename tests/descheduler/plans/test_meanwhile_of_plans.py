@@ -10,6 +10,8 @@ from tests.descheduler.plans.site import OWN, Process, Site, plan_policy
 from tests.descheduler.plans.under_way import MERGE, released, started, two_victims
 from tests.raw import raw_csi_node, raw_deployment, raw_node, raw_pdb, raw_pod, raw_template
 
+pytestmark = pytest.mark.slow
+
 
 def other(site: Site) -> str:
     """Return the workload whose pod has not been evicted."""

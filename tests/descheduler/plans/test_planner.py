@@ -91,6 +91,7 @@ def test_same_state_is_solved_once_if_proven_and_three_times_if_not(proof: Proof
     assert process.attempt().outcome == str(proof)
 
 
+@pytest.mark.slow
 def test_cancelled_solve_is_no_plan_and_proves_nothing() -> None:
     site = paper()
     process = started(site)

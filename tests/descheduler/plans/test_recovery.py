@@ -38,6 +38,7 @@ def test_new_leader_closes_what_is_open_and_resumes_nothing(phase: PlanPhase) ->
     released(site)
 
 
+@pytest.mark.slow
 def test_plan_whose_pods_are_all_bound_is_completed_by_the_next_leader() -> None:
     site = paper()
     first = started(site)
@@ -56,6 +57,7 @@ def test_plan_whose_pods_are_all_bound_is_completed_by_the_next_leader() -> None
     assert site.plan().phase is PlanPhase.COMPLETED
 
 
+@pytest.mark.slow
 def test_what_cannot_be_closed_keeps_a_new_leader_from_planning() -> None:
     site = paper()
     left_behind(site, PlanPhase.EVICTING)
@@ -66,6 +68,7 @@ def test_what_cannot_be_closed_keeps_a_new_leader_from_planning() -> None:
     assert process.attempt().outcome == "Completed"
 
 
+@pytest.mark.slow
 def test_plan_whose_end_could_not_be_written_is_closed_before_the_next_one() -> None:
     site = paper()
     process = started(site)
@@ -86,6 +89,7 @@ def test_plan_whose_end_could_not_be_written_is_closed_before_the_next_one() -> 
     assert process.count("plan_ends_total", reason="taken-over") == 0
 
 
+@pytest.mark.slow
 def test_only_the_last_twenty_finished_plans_are_kept() -> None:
     site = paper()
     process = started(site)
@@ -119,6 +123,7 @@ def taken_over(site: Site, phase: PlanPhase) -> tuple[Process, Process, list[str
     return first, second, closed
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("phase", [PlanPhase.INSTALLING, PlanPhase.EVICTING, PlanPhase.REALISING])
 def test_paused_leader_does_nothing_more_once_another_one_leads(phase: PlanPhase) -> None:
     site = paper()
@@ -153,6 +158,7 @@ def test_no_eviction_after_a_replica_dropped_the_plan() -> None:
     assert (result.outcome, site.evictions()) == ("Aborted", [])
 
 
+@pytest.mark.slow
 def test_replaced_process_finds_the_pairs_that_rest() -> None:
     site = paper()
     first = started(site)

@@ -121,6 +121,7 @@ def test_every_move_of_a_relief_counts_against_its_rules_limit(most: int, evicti
     assert [one.is_for_rule("buoyancy") for one in leader.deps.keeper.read().records] == [True] * evictions
 
 
+@pytest.mark.slow
 def test_where_no_plan_takes_the_first_candidate_the_next_one_is_tried() -> None:
     site = PlanSite()
     site.node("n1", "n2", "n3")

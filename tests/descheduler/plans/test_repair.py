@@ -34,6 +34,7 @@ def overtaken(*, times=1, during_repair=lambda _site: None, replicas=("one",), *
     return site
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("blocking", [False, True])
 def test_an_overtaken_plan_is_repaired_and_completed(blocking):
     site = overtaken(blocking=blocking)
@@ -62,6 +63,7 @@ def test_the_repair_is_short_and_starts_from_the_plan_on_the_new_state():
     assert options.time_limit == 0.25
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("repairs", [0, 1, 2])
 def test_each_revision_is_validated_and_the_policy_limits_their_number(repairs):
     site = overtaken(times=3, repairs=repairs)
@@ -97,6 +99,7 @@ def lose_replica(site):
     site.wait(8)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("trouble", "reason"),
     [
@@ -129,6 +132,7 @@ def test_a_repair_that_raises_leaves_nothing_in_force():
     released(site)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("plan", "soon"), [({}, True), ({"hold": "all"}, False), ({"blocking": True}, False)])
 def test_a_dropped_plan_is_followed_after_a_second_unless_it_held_pods(plan, soon):
     site = overtaken(repairs=0, **plan)
@@ -216,6 +220,7 @@ def test_relief_whose_victim_is_gone_does_not_become_a_plan_for_pending_pods():
     released(site)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("trigger", "evicted"), [("off", 0), ("periodic", 1)])
 @pytest.mark.parametrize("victim", ["uid-gone", "uid-hungry-0"])
 def test_relief_that_moves_no_victim_serves_pending_pods_only_with_a_trigger(victim, trigger, evicted):

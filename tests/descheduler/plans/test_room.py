@@ -183,6 +183,7 @@ def test_a_swap_is_finished_once_it_has_begun(others):
     assert validate_step(plan, by_pod["y"], begun) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("restart", [False, True], ids=["same process", "next run of the CronJob"])
 def test_a_failed_plan_for_room_delays_the_next_one_and_no_other(restart):
     site = Site(policy=plan_policy(keepRoom=[{"requests": {"cpu": 1}}], room={"quietFor": "0s"}), replicas=())

@@ -124,6 +124,7 @@ def ended(site: Site) -> bool:
     return bool(site.plans()) and site.plan().phase.ended
 
 
+@pytest.mark.slow
 def test_process_carries_out_a_plan_of_its_own_solver(alive: Callable[[Site], Alive]) -> None:
     living = alive(small(trigger="periodic", interval="1s"))
     process = living.begin()
@@ -142,6 +143,7 @@ def test_process_carries_out_a_plan_of_its_own_solver(alive: Callable[[Site], Al
     eventually(lambda: counted in process.exposition())
 
 
+@pytest.mark.slow
 def test_single_run_makes_one_plan_and_waits_for_its_end(alive: Callable[[Site], Alive]) -> None:
     living = alive(small(trigger="periodic"))
     process = Process(living.setting())
@@ -153,6 +155,7 @@ def test_single_run_makes_one_plan_and_waits_for_its_end(alive: Callable[[Site],
     assert living.site.places()["pod4"] == "n2"
 
 
+@pytest.mark.slow
 def test_single_run_learns_what_an_eviction_without_an_answer_did(alive: Callable[[Site], Alive]) -> None:
     living = alive(small(trigger="periodic"))
     living.site.server.faults.add(LostAnswer(), path="*/eviction")
@@ -171,6 +174,7 @@ def test_single_run_without_a_trigger_plans_nothing(alive: Callable[[Site], Aliv
     assert (process.planned, living.site.plans()) == (None, [])
 
 
+@pytest.mark.slow
 def test_single_run_leaves_no_plan_open_that_it_could_not_close_at_once(alive: Callable[[Site], Alive]) -> None:
     site = small(trigger="periodic")
     living = alive(site)
@@ -190,6 +194,7 @@ def test_single_run_leaves_no_plan_open_that_it_could_not_close_at_once(alive: C
     assert [(plan.phase, plan.reason) for plan in site.plans()] == [(PlanPhase.COMPLETED, "every wanted pod is bound")]
 
 
+@pytest.mark.slow
 def test_process_that_is_told_to_stop_closes_its_plan_and_frees_the_slot(alive: Callable[[Site], Alive]) -> None:
     living = alive(small(trigger="scheduling-failure"))
     site = living.site
@@ -217,6 +222,7 @@ def seconds_to_a_plan(living: Alive) -> float:
     return time.monotonic() - began
 
 
+@pytest.mark.slow
 def test_scheduling_failure_is_solved_within_half_a_second(alive: Callable[[Site], Alive]) -> None:
     def took() -> float:
         site = Site(policy=plan_policy(trigger="scheduling-failure", mode="observe"))
@@ -229,6 +235,7 @@ def test_scheduling_failure_is_solved_within_half_a_second(alive: Callable[[Site
     assert any(took() < 0.5 for _ in range(3))  # a machine that is busy elsewhere may take longer once
 
 
+@pytest.mark.slow
 def test_policy_in_force_is_the_newest(alive: Callable[[Site], Alive]) -> None:
     living = alive(small(trigger="off"))
     process = living.begin()
@@ -242,6 +249,7 @@ def test_policy_in_force_is_the_newest(alive: Callable[[Site], Alive]) -> None:
     assert living.site.plan().observing
 
 
+@pytest.mark.slow
 def test_request_leads_to_a_plan() -> None:
     site = paper()
     process = started(site)
@@ -306,6 +314,7 @@ def test_held_pods_get_their_second_after_a_failure_however_short_the_interval()
     assert len(site.server.calls.of("create", "placementplans")) == 1
 
 
+@pytest.mark.slow
 def test_failed_plans_let_the_next_one_wait_longer_each_time() -> None:
     site = paper()
     process = started(site)
@@ -355,6 +364,7 @@ def pauses(site: Site, *, times: int) -> list[float]:
     return [later - earlier for earlier, later in pairwise(at)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("late", [False, True], ids=["before the validation", "after it"])
 def test_plans_that_the_cluster_overtakes_before_any_eviction_keep_their_pace(*, late: bool) -> None:
     site, numbers = paper(policy=plan_policy(repairs=0)), count()
@@ -375,6 +385,7 @@ def test_plans_that_the_cluster_overtakes_before_any_eviction_keep_their_pace(*,
     assert not any(lifecycle.passed_validation(plan) for plan in site.plans())  # so no workload rests
 
 
+@pytest.mark.slow
 def test_plan_that_never_holds_on_the_same_state_rests_longer_each_time() -> None:
     site = paper()
     site.solver.goes = {"pod4-0": "n2"}  # there is no room, whatever the solver says
@@ -384,6 +395,7 @@ def test_plan_that_never_holds_on_the_same_state_rests_longer_each_time() -> Non
     assert found[3] > 2 * found[1] > 3 * found[0] / 2
 
 
+@pytest.mark.slow
 def test_who_aborts_a_plan_has_five_minutes_before_the_next_one() -> None:
     site = paper()
     process = started(site)
@@ -399,6 +411,7 @@ def test_who_aborts_a_plan_has_five_minutes_before_the_next_one() -> None:
     assert 300 <= site.clock.monotonic() - ended < 350  # with the next one
 
 
+@pytest.mark.slow
 def test_so_has_who_aborts_the_plan_of_a_single_run() -> None:
     site = paper()
     first = started(site)

@@ -119,6 +119,7 @@ def steps(result):
     return [(entry.verb, entry.workload.name) for entry in result.plan.disruptions]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("rollouts", [False, True])
 def test_a_single_replica_moves_without_a_gap(rollouts):
     site = one_move(hold="all", rollouts=rollouts)
@@ -157,6 +158,7 @@ def test_surges_run_side_by_side():
     assert (site.attempt().outcome, site.most_detached, min(site.fewest.values())) == ("Completed", 2, 1)
 
 
+@pytest.mark.slow
 def test_two_pods_of_one_workload_surge_in_turn():
     site = Surging(eviction={"victimsPerWorkload": 2, "minReadyReplicas": 2, "limits": []})
     site.deploy("web", 200, "n1", "n1")
@@ -166,6 +168,7 @@ def test_two_pods_of_one_workload_surge_in_turn():
     assert (site.attempt().outcome, site.most_detached, site.fewest["web"]) == ("Completed", 1, 2)
 
 
+@pytest.mark.slow
 def test_a_surge_waits_until_the_step_before_has_freed_its_target():
     site = Surging(nodes=3)
     site.deploy("a", 500, "n1")
@@ -220,6 +223,7 @@ def test_an_order_that_the_cluster_has_overtaken_is_refused():
     assert order_surges(plain, context, surge_only=()) == (plain, ())
 
 
+@pytest.mark.slow
 def test_a_swap_begins_with_the_pod_that_cannot_surge_anyway():
     site = swap(change=NO_SURGE, eviction=NO_FLOOR)
 
@@ -238,6 +242,7 @@ def test_a_single_replica_does_not_give_way_to_a_more_important_pod():
     assert (site.attempt().plan, site.evictions()) == (None, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("rails", "expected"), [({}, None), (NO_FLOOR, [("move", "web")])])
 def test_without_the_right_to_patch_the_ordinary_rails_decide(rails, expected):
     site = one_move(eviction=rails)
@@ -254,6 +259,7 @@ def test_a_pod_that_stays_says_why_it_cannot_surge():
     assert any("no surge: annotation" in refusal.message for refusal in result.computed.built.fixed.values())
 
 
+@pytest.mark.slow
 def test_a_replacement_that_does_not_start_ends_the_plan_and_costs_no_service():
     site = one_move(web={"starts_in": 100})
     old = site.pods("web")[0]["metadata"]["uid"]
@@ -275,6 +281,7 @@ def pause(site):
     site.policy = site.policy.model_copy(update={"eviction": site.policy.eviction.model_copy(update={"paused": True})})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("trouble", "reason"),
     [
@@ -321,6 +328,7 @@ def two_needs():
     return site
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "change",
     [None, {"spec": {"replicas": 0}}, {"spec": {"template": {"metadata": {"annotations": {"version": "2"}}}}}],
@@ -337,6 +345,7 @@ def test_a_failed_step_ends_only_the_steps_that_serve_the_same_pod(change):
     assert result.detail.endswith("; the rest is done")
 
 
+@pytest.mark.slow
 def test_a_step_holds_the_lock_for_its_record_but_not_while_its_replacement_starts():
     site, seen = one_move(web={"starts_in": 5}), []
 

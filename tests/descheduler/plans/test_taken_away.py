@@ -53,6 +53,7 @@ def happen(site: Site, what: str) -> None:
             patch(site, f"{PATH}/{plan}", {"status": {"phase": "Aborted"}})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", WORDS)
 @pytest.mark.parametrize("phase", PHASES)
 def test_it_ends_at_once_and_says_what_was_lost(phase: PlanPhase, what: str) -> None:
@@ -145,6 +146,7 @@ def test_replica_that_is_lost_while_the_pod_is_read_is_named() -> None:
     assert process.count("plan_ends_total", reason="replicas") == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["planslots", "placementplans"])
 def test_server_that_does_not_know_our_kinds_for_a_moment_ends_no_plan(kind: str) -> None:
     site = paper()

@@ -31,6 +31,7 @@ def runner(process: Process, *, stop: threading.Event | None = None, interval: f
     )
 
 
+@pytest.mark.slow
 def test_the_loop_follows_the_policys_step_unless_told_otherwise() -> None:
     site = hot(mode="observe")
     process = site.process()

@@ -67,6 +67,7 @@ def start():
         yield start
 
 
+@pytest.mark.slow
 def test_readyz_says_what_is_not_measured_and_stays_ready(start):
     before = start.readyz()
     start.kubelets["n1"].error = start.kubelets["n2"].error = "connection refused"
@@ -94,6 +95,7 @@ def test_a_standby_says_that_it_measures_nothing():
         assert start.readyz()[1]["remarks"] == ["signals: nothing is measured until this process leads"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("sampled", "warnings"), [(True, []), (False, ["state: blind"])])
 def test_a_start_logs_a_warning_only_if_the_samples_never_come(start, caplog, sampled, warnings):
     caplog.set_level(logging.WARNING)

@@ -146,6 +146,7 @@ def test_members_are_the_pods_of_a_class() -> None:
     assert not np.any(classes.run)
 
 
+@pytest.mark.slow
 @given(problems(items=4))
 def test_no_plan_is_below_the_bounds(problem: Problem) -> None:
     tables = tabulate(problem)
@@ -229,6 +230,7 @@ def test_numbers_stay_and_disruptions_only_fall(pods: list[tuple[int, int]]) -> 
         assert stays == min(settled.count(node), homes.count(node))
 
 
+@pytest.mark.slow
 @given(st.data(), problems(), options(0.1))
 def test_score_is_the_vector(data: st.DataObject, problem: Problem, allowed: Options) -> None:
     drawn = data.draw(assignments(problem))

@@ -25,6 +25,7 @@ def solved(problem: Problem, options: Options = OPTIONS) -> Solution:
     return stages.BayplanSolver().solve(problem, options, threading.Event())
 
 
+@pytest.mark.slow
 def test_rounded_amounts_bound_nothing() -> None:
     """All three fit beside each other on n1; rounded up they do not."""
     runs = make_item("runs", node=1, requests=(3 * SOME, 2 * SOME))

@@ -64,6 +64,7 @@ def test_limit_that_allows_no_gain_is_proven_without_a_search():
     assert (found.proof, found.bounds, found.counts) == (Proof.NOTHING_BETTER, (4,), {})
 
 
+@pytest.mark.slow
 @given(problems(items=5, ties=False))
 def test_no_valid_plan_beats_the_bound(problem):
     least = bound(problem)
@@ -72,6 +73,7 @@ def test_no_valid_plan_beats_the_bound(problem):
         assert (np.cumsum(solution.tally(problem, plan).unplaced) >= least).all()
 
 
+@pytest.mark.slow
 @given(problems(), st.integers(0, 3), st.integers(1, 3))
 def test_more_moves_make_no_plan_worse(problem, limit, more):
     tight, loose = (solved(replace(problem, max_disruptions=moves)) for moves in (limit, limit + more))
@@ -79,6 +81,7 @@ def test_more_moves_make_no_plan_worse(problem, limit, more):
     assert not solution.smaller(tight.vector, loose.vector)
 
 
+@pytest.mark.slow
 @given(problems(), st.sampled_from([0.0, 0.005, 0.05]))
 def test_more_time_makes_no_plan_worse(problem, short):
     assert not solution.smaller(solved(problem, replace(OPTIONS, deterministic=short)).vector, solved(problem).vector)

@@ -31,6 +31,7 @@ def test_solver_of_the_policy_solves_the_papers_example(name: Any) -> None:
     assert solution.assignment in {(0, 0, 1, 1), (0, 1, 0, 1)}
 
 
+@pytest.mark.slow
 def test_solver_in_a_worker_process_does_so_too() -> None:
     solver = open_solver(Plan(solver="bayplan"), resident=True)
 

@@ -2,6 +2,7 @@
 
 from itertools import islice, product
 
+import pytest
 from hypothesis import given
 
 from descheduler.solver import solution
@@ -33,6 +34,7 @@ def test_first_plan_is_the_best() -> None:
     assert not any(solution.better(scattered(7), later, plans[0], Options()) for later in plans[1:])
 
 
+@pytest.mark.slow
 @given(scattered_problems())
 def test_every_allowed_plan_is_found(problem: Problem) -> None:
     found = set(allowed_plans(problem, Options()))
@@ -43,6 +45,7 @@ def test_every_allowed_plan_is_found(problem: Problem) -> None:
     assert doing_nothing(problem) in found
 
 
+@pytest.mark.slow
 def test_most_problems_can_be_improved() -> None:
     improvable = sum(len(list(islice(allowed_plans(scattered(seed), Options()), 2))) == 2 for seed in range(40))
 

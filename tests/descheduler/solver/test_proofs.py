@@ -21,6 +21,7 @@ WAYS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("options", WAYS, ids=str)
 def test_no_plan_refutes_what_is_proven(options: Options) -> None:
     proven = 0

@@ -13,6 +13,7 @@ from tests.descheduler.solver.builders import make_item, make_problem
 from tests.descheduler.solver.strategies import problems
 
 
+@pytest.mark.slow
 @given(problems())
 def test_problem_survives(problem: Problem) -> None:
     request = protocol.Request(problem=problem, options=Options(price=None, deterministic=0.5))

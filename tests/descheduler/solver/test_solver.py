@@ -70,6 +70,7 @@ def test_answer_keeps_every_rule(problem: Problem, allowed: Options) -> None:
     assert broken(problem, allowed, solve(in_process("bayplan"), problem, allowed)) == []
 
 
+@pytest.mark.slow
 @given(problems(), options(EFFORT))
 def test_answer_keeps_every_rule_in_the_corners(problem: Problem, allowed: Options) -> None:
     assert broken(problem, allowed, solve(in_process("bayplan"), problem, allowed)) == []
@@ -86,6 +87,7 @@ def test_answer_of_neighbourhoods_alone_keeps_every_rule(problem: Problem, allow
         assert solution.vector == vector_of(problem, best_plan(problem, allowed), allowed)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ties", [False, True], ids=["room", "ties"])
 def test_proven_answer_is_the_best_there_is(solver: Solver, *, ties: bool) -> None:
     proven = 0

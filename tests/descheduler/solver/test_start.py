@@ -2,6 +2,7 @@
 
 import threading
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -53,6 +54,7 @@ def test_a_start_above_the_price_is_dropped():
     assert solved(three_nodes((3, 0), (4, 1), (5, 2), (9, None)), (0, 1, 0, 2), price=0) == (0, 1, 2, None)
 
 
+@pytest.mark.slow
 @given(problem=problems(), data=st.data())
 def test_any_start_gives_a_valid_plan(problem, data):
     start = tuple(data.draw(st.sampled_from([None, *range(len(problem.sites))])) for _ in problem.items)

@@ -25,6 +25,7 @@ def with_spread(**changes: Any) -> Problem:
     return make_problem([ITEM], spreads=(replace(SPREAD, **changes),))
 
 
+@pytest.mark.slow
 @given(problems())
 def test_sound_problem_has_no_fault(problem: Problem) -> None:
     assert validation.faults(problem) == ()

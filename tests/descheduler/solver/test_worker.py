@@ -54,6 +54,7 @@ def test_worker_stays_between_solves(solver: ResidentSolver) -> None:
     assert solver.pid == before
 
 
+@pytest.mark.slow
 def test_killed_worker_answers_nothing_and_the_next_one_solves(solver: ResidentSolver) -> None:
     assert solver.pid is not None
     os.kill(solver.pid, signal.SIGKILL)
@@ -67,6 +68,7 @@ def test_killed_worker_answers_nothing_and_the_next_one_solves(solver: ResidentS
     assert second.assignment == (0, 1, 0, 1)
 
 
+@pytest.mark.slow
 def test_worker_that_does_not_stop_is_ended_at_once(solver: ResidentSolver) -> None:
     solver.solve(the_paper(), OPTIONS, RUNNING)
     assert solver.pid is not None
@@ -81,6 +83,7 @@ def test_worker_that_does_not_stop_is_ended_at_once(solver: ResidentSolver) -> N
     assert time.monotonic() - began < 5.0
 
 
+@pytest.mark.slow
 def test_start_of_a_worker_counts_for_no_limit_and_outlives_a_cancelled_solve() -> None:
     solver = ResidentSolver("repaired", late_after=1.0)
     pid = solver.pid
@@ -99,6 +102,7 @@ def test_start_of_a_worker_counts_for_no_limit_and_outlives_a_cancelled_solve() 
     solver.close()
 
 
+@pytest.mark.slow
 def test_late_worker_is_ended() -> None:
     solver = ResidentSolver("repaired", late_after=0.1)
     solver.solve(the_paper(), OPTIONS, RUNNING)  # it has started
@@ -124,6 +128,7 @@ def test_closed_solver_has_no_process_left() -> None:
         os.kill(pid, 0)
 
 
+@pytest.mark.slow
 def test_unknown_solver_ends_the_worker() -> None:
     solver = ResidentSolver("nobody")
 
@@ -133,6 +138,7 @@ def test_unknown_solver_ends_the_worker() -> None:
     assert solution.counts == {"crashed": 1}
 
 
+@pytest.mark.slow
 def test_parent_does_not_import_or_tools() -> None:
     code = "import descheduler.solver.worker, sys; sys.exit('ortools' in sys.modules)"
 

@@ -3,6 +3,7 @@
 from dataclasses import replace
 from typing import Any
 
+import pytest
 from hypothesis import Phase as HypothesisPhase
 from hypothesis import find, given, settings
 from hypothesis import strategies as st
@@ -102,6 +103,7 @@ def _candidate(pod: Pod, cpu: float) -> Candidate:
 Cycle = tuple[EvictionContext, list[Proposal], dict[str, NodeStanding], frozenset[str]]
 
 
+@pytest.mark.slow
 @given(cycle=cycles())
 def test_no_victim_is_anybody_whom_a_rail_refuses(cycle: Cycle) -> None:
     situation, proposals, standings, troubled = cycle
@@ -134,6 +136,7 @@ def test_every_victim_has_a_feasible_measured_destination_that_is_not_its_source
         assert outcome.victim.destination_headroom >= situation.policy.buoyancy.filter_below - 1e-9
 
 
+@pytest.mark.slow
 @given(cycle=cycles())
 def test_moves_of_one_cycle_together_fit_by_requests(cycle: Cycle) -> None:
     situation = cycle[0]
@@ -148,6 +151,7 @@ def test_moves_of_one_cycle_together_fit_by_requests(cycle: Cycle) -> None:
         assert all(total([*here, *coming])[resource] <= room[resource] for resource in asked)
 
 
+@pytest.mark.slow
 @given(cycle=cycles())
 def test_every_candidate_is_answered_once(cycle: Cycle) -> None:
     situation, proposals, standings, troubled = cycle
@@ -161,6 +165,7 @@ def test_every_candidate_is_answered_once(cycle: Cycle) -> None:
         assert answered == list(outcome.proposal.candidates)
 
 
+@pytest.mark.slow
 @given(cluster=strategies.clusters(), more=strategies.requests(), data=st.data())
 def test_more_free_capacity_never_makes_a_node_infeasible(
     cluster: Cluster, more: Resources, data: st.DataObject
@@ -181,6 +186,7 @@ def _grown(node: Node, more: Resources) -> Node:
     return replace(node, allocatable=node.allocatable + more)
 
 
+@pytest.mark.slow
 @given(cluster=strategies.clusters(), data=st.data())
 def test_a_pod_less_never_makes_room_scarcer(cluster: Cluster, data: st.DataObject) -> None:
     if not cluster.nodes or not cluster.pods:
@@ -195,6 +201,7 @@ def test_a_pod_less_never_makes_room_scarcer(cluster: Cluster, data: st.DataObje
         assert why_infeasible(pod, name, after) is None or why_infeasible(pod, name, before) is not None
 
 
+@pytest.mark.slow
 @given(cluster=strategies.clusters(), policy=strategies.policies(), observing=st.booleans())
 def test_no_rail_breaks_on_whatever_the_api_can_show(cluster: Cluster, *, policy: Policy, observing: bool) -> None:
     situation = EvictionContext(cluster=cluster, policy=policy, observing=observing)
@@ -209,6 +216,7 @@ def test_no_rail_breaks_on_whatever_the_api_can_show(cluster: Cluster, *, policy
             assert refusals
 
 
+@pytest.mark.slow
 def test_the_cycles_drawn_here_do_have_victims() -> None:
     """Otherwise what is said of victims above would be said of nobody."""
     first_found = settings(database=None, derandomize=True, max_examples=1000, phases=(HypothesisPhase.generate,))

@@ -39,6 +39,7 @@ def leaves(case):
     return {" + ".join(one.changes): one.leaves for one in nearest_changes(case, UID)}
 
 
+@pytest.mark.slow
 def test_every_rail_is_named_and_a_combination_lifts_them_all():
     case = make_case(replicas=1, annotations=VETOES, ready_since=NOW - 100)
     assert [one.rail for one in judge_eviction(case, UID).refusals] == ["veto", "ready-floor", "min-age"]

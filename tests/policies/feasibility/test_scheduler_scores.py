@@ -27,6 +27,7 @@ def simulated_scores(pod, nodes, pods, feasible):
     return score(info, occupancy, np.flatnonzero(feasible), of_app(pod.labels["app"])).tolist()
 
 
+@pytest.mark.slow
 @pytest.mark.hypothesis  # selects it for `make test-deep`
 @pytest.mark.parametrize("original", ["gone", "terminating", "running"])
 def test_scores_are_those_of_the_simulated_scheduler(original):

@@ -83,6 +83,7 @@ def places(data: Any, at: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
     return [place for key, value in items for place in [(*at, key), *places(value, (*at, key))]]
 
 
+@pytest.mark.slow
 @given(policies(), st.data())
 def test_any_broken_policy_ends_in_errors_with_places_or_in_a_policy(data: Data, choices: st.DataObject) -> None:
     broken = copy.deepcopy(data)
@@ -118,6 +119,7 @@ def test_what_cannot_be_mended_still_ends() -> None:
     ]
 
 
+@pytest.mark.slow
 @given(policies())
 def test_dumped_policy_loads_as_the_same_policy(data: Data) -> None:
     first = load(json.dumps(data, ensure_ascii=False), file="p.yaml")  # JSON is YAML

@@ -39,5 +39,6 @@ def test_errors_are_one_text_with_a_line_each() -> None:
     assert len(raised.value.problems) == 2
 
 
+@pytest.mark.slow
 def test_nesting_deeper_than_any_policy_is_refused() -> None:
     assert said_of("[" * 5000) == (["p.yaml:1: invalid YAML: nested deeper than 40 levels"], [])

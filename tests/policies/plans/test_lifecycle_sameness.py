@@ -126,6 +126,7 @@ def test_a_state_is_the_same_in_any_order(cluster: Cluster, seed: int) -> None:
     assert of(replace(cluster, pods=dict(pods), nodes=dict(nodes))) == of(cluster)
 
 
+@pytest.mark.slow
 def test_another_process_finds_the_same() -> None:
     code = (
         "from policies.plans.sameness import Circumstances, state_hash;"

@@ -59,6 +59,7 @@ def test_noting_keeps_the_other_facts_and_unknown_keys():
     assert (record.action, record.attempt, record.evidence["later"]) == (Action.RESTART, 1.0, 2.0)
 
 
+@pytest.mark.slow
 def test_only_one_file_reads_keys_of_the_evidence():
     files = (path for package in shipped() for path in (ROOT / package).rglob("*.py"))
 

@@ -78,6 +78,7 @@ def test_a_masked_recording_gives_the_same_eviction_and_steers_its_replacement(f
     assert eviction.verification.node == [*recording.snapshot.cluster.nodes][1]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "name"), [("StatefulSet", "web-0"), ("Widget", "web-0-r1")])
 def test_other_owners_replace_their_pods(file, kind, name):
     labels = {"controller-revision-hash": "a"}
@@ -106,6 +107,7 @@ def surging(**strategy):
     return replace(state, templates={template.controller_uid: template})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("masked", [False, True])
 def test_a_single_replica_surges(file, masked):
     found = replay(record(file, surging(), past=60, masked=masked), eviction={"surge": {"enabled": True}})
@@ -255,6 +257,7 @@ def test_a_change_within_the_first_step_leaves_running_pods_where_they_are(file)
     assert replay(recording, **NO_EVICTIONS).nodes == {"web-0": "n1", "web-1": "n2", "web-2": "n3", "web-3": "n2"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("masked", [False, True])
 def test_a_labelled_namespace_is_enrolled_if_the_policy_says_so(file, masked):
     pods = [replace(pod, scheduler_name="default-scheduler") for pod in PODS]

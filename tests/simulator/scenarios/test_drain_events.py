@@ -17,6 +17,7 @@ from tests.simulator.scenarios.test_scenarios import run
 HEAD = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "nodes": {"count": 2}}
 
 
+@pytest.mark.slow
 def test_the_shipped_upgrade_has_gaps_and_hangs_only_without_bayplan(tmp_path):
     result = CliRunner().invoke(main, ["simulate", "node-upgrade", "-ojson", f"--html={tmp_path / 'p.html'}"])
 
@@ -43,6 +44,7 @@ def test_drains_time_out_and_a_node_opens_after_the_last():
     assert "drains.enabled is false, so no eviction waits for a replacement" in trial.warnings()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("installed", "start", "gap"), [(False, 20, 22), (True, 20, 0), (True, 100, 12)])
 def test_the_autoscaler_retries_a_held_eviction_and_removes_the_node(installed, start, gap):
     workloads = [{"name": name, "replicas": 1, "readiness": {"after": f"{start}s"}} for name in "ab"]
@@ -57,6 +59,7 @@ def test_the_autoscaler_retries_a_held_eviction_and_removes_the_node(installed, 
     assert [one.drainer for one in outcome.holds.values()] == ["cluster-autoscaler"] * installed
 
 
+@pytest.mark.slow
 def test_drains_leave_no_gap_beside_consolidation_plans_and_the_autoscaler():
     workloads = [{"name": f"web-{at}", "replicas": 1} | ({"minAvailable": 1} if at % 2 else {}) for at in range(6)]
     events = [{"at": f"{130 * at}s", "for": "2m", "drain": {"node": f"node-{at}"}} for at in range(1, 5)]

@@ -47,6 +47,7 @@ def run(trial):
         return collector.finish()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "duration", "evicted"),
     [("hot-node", 300, ("search", "buoyancy")), ("noisy-neighbour", 135, ("frontend", "soft-slo"))],
@@ -65,6 +66,7 @@ def test_a_replay_of_the_cluster_without_bayplan_predicts_the_eviction(tmp_path,
     assert replayed.at == pytest.approx(real.at, abs=16)
 
 
+@pytest.mark.slow
 def test_recommended_relieves_an_ordinary_cluster_without_a_gap():
     outcome = run(shipped("ordinary-cluster", _enforcing(load_preset("recommended").policy), duration=420))
 
@@ -73,6 +75,7 @@ def test_recommended_relieves_an_ordinary_cluster_without_a_gap():
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("preset", ["kubelet-psi", "cadvisor-resctrl-perf"])
 def test_the_other_presets_still_leave_an_ordinary_cluster_alone(preset):
     trial = shipped("ordinary-cluster", _enforcing(load_preset(preset).policy), duration=330)
@@ -83,6 +86,7 @@ def test_the_other_presets_still_leave_an_ordinary_cluster_alone(preset):
     assert all(call.user != "descheduler" for call in trial.cluster.server.calls.of("patch", "pods"))
 
 
+@pytest.mark.slow
 def test_outages_evict_nothing_and_keep_no_pod_waiting():
     outcome = run(shipped("outages", duration=375))
 
@@ -119,6 +123,7 @@ def test_an_event_is_reported_in_the_step_that_begins_with_it():
     assert [index * 15 for index, events in enumerate(trial.steps()) if events] == [60]
 
 
+@pytest.mark.slow
 def test_recommended_moves_a_pod_off_a_tainted_node_without_a_gap():
     outcome = run(shipped("misplaced-pods", _enforcing(load_preset("recommended").policy), duration=285))
 
@@ -152,6 +157,7 @@ def test_the_autoscaler_removes_a_node_and_later_events_on_it_do_nothing():
     assert (outcome.measures["nodesRemoved"], outcome.measures["nodeSeconds"]) == (1, 720 + 620)
 
 
+@pytest.mark.slow
 def test_the_default_policy_empties_a_spare_node_that_the_autoscaler_would_keep():
     trial = shipped("spare-nodes", _default_policy(consolidates=True), duration=150)
     outcome = run(trial)
@@ -174,6 +180,7 @@ def test_resources_without_a_model_are_named():
     assert not outcome.troubles
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("scenario", "warnings"),
     [("hot-node", []), ("noisy-neighbour", ["changed in the policy for the simulated cluster: slos: [frontend]"])],

@@ -14,6 +14,7 @@ def test_littles_law_gives_the_published_mean_lifetime() -> None:
     assert Shape(nodes=32, gap=8.0).mean_life == pytest.approx(995, abs=1)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS[:2])
 def test_a_trace_is_as_large_as_published_and_calibrated(seed: int) -> None:
     shape = Shape(nodes=32, tiers=4)
@@ -30,6 +31,7 @@ def test_a_trace_is_as_large_as_published_and_calibrated(seed: int) -> None:
     assert trace(shape, seed) == stays
 
 
+@pytest.mark.slow
 def test_demand_is_averaged_over_time_and_nothing_counts_after_the_end() -> None:
     shape = Shape(nodes=1, lasts=100.0)
     workload = trace(Shape(nodes=16, tiers=1), SEEDS[0])[0].workload

@@ -41,6 +41,7 @@ def test_demand_is_capped_and_waiting_ends_with_the_trace():
     assert found.latency == pytest.approx((2 * 50 + 2 * 0.25) / 4)
 
 
+@pytest.mark.slow
 def test_a_plan_evicts_one_pod_to_place_one():
     found = TracePlayback(fragmented(), POLICY).run()
 

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, Final
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -164,6 +165,7 @@ def plain(cluster: Cluster) -> Cluster:
     return replace(cluster, now=0.0, pdbs=pdbs, unreadable=dict.fromkeys(cluster.unreadable, ""))
 
 
+@pytest.mark.slow
 @given(SCENES, st.lists(STEPS, max_size=depth(8, 40)))
 def test_a_watch_is_right_in_the_end_and_never_silently_wrong(
     scene: dict[tuple[str, int], int], steps: list[Step]

@@ -106,6 +106,7 @@ def test_status_becomes_its_own_error(
     assert type(caught.value) is kind
 
 
+@pytest.mark.slow
 def test_refused_eviction_tells_cause_and_delay(kube: KubeClient, server: HttpFake) -> None:
     details = {"causes": [{"reason": "DisruptionBudget", "message": "needs 2"}, "odd"], "retryAfterSeconds": 10}
     server.script(PODS, Reply(status=429, body={"reason": "TooManyRequests", "details": details}))

@@ -3,6 +3,8 @@
 import subprocess
 import sys
 
+import pytest
+
 SCRIPT = """
 import sys
 import sources.kube.client
@@ -26,6 +28,7 @@ if hasattr(kube_config, "google"):
 """
 
 
+@pytest.mark.slow
 def test_login_libraries_are_imported_only_when_a_kubeconfig_uses_them():
     done = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr

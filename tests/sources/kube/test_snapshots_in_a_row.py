@@ -4,6 +4,7 @@ import random
 import threading
 from dataclasses import replace
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -54,6 +55,7 @@ def lookups(cluster):
     return replace(cluster, now=0), unordered, view.requested_on, LiveBoundPods.of(cluster).by_name
 
 
+@pytest.mark.slow
 @given(st.integers(0, 2**32))
 def test_snapshots_equal_lists_whatever_changes_and_is_reread_in_between(seed):
     chance, clock = random.Random(seed), ManualClock()

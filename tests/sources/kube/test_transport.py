@@ -230,6 +230,7 @@ def test_the_environment_chooses_a_proxy(monkeypatch, url, proxied):
     assert transport.proxy_from_environment(url) == ("http://proxy.invalid:3128" if proxied else None)
 
 
+@pytest.mark.slow
 def test_certificates_without_key_identifiers_are_accepted_where_python_is_strict(tmp_path, monkeypatch):
     def strict(**options):
         context = urllib3.util.create_urllib3_context(**options)

@@ -134,6 +134,7 @@ def assumed_role(number, *, minutes):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")  # the libraries keep their connections
 def test_amazon_signs_with_the_role_of_the_service_account(server, opening, monkeypatch, tmp_path):
     server.script("/", assumed_role(1, minutes=5), assumed_role(2, minutes=60))
@@ -143,6 +144,7 @@ def test_amazon_signs_with_the_role_of_the_service_account(server, opening, monk
     assert [parse_qs(one.body)[b"WebIdentityToken"] for one in server.asked] == [[b"of-the-pod"]] * 2
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_google_sends_the_token_of_the_default_credentials(server, opening, monkeypatch, tmp_path):
     server.script("/token", *tokens())
@@ -157,6 +159,7 @@ def test_google_sends_the_token_of_the_default_credentials(server, opening, monk
     assert check_recipe("google", newest_token(server), opening) == "Bearer token-3"
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_azure_exchanges_the_token_of_the_service_account(opening, monkeypatch, tmp_path):
     with serve(HttpFake(), tls=True) as issuer:
@@ -190,6 +193,7 @@ def test_azure_cloud_follows_from_the_url_or_the_login(url, given, domain, login
     assert _azure_cloud(url, given) == (f"https://prometheus.monitor.azure.{domain}/.default", login)
 
 
+@pytest.mark.slow
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_a_silent_sts_is_asked_once_and_given_up_at_the_timeout(server, opening, monkeypatch, tmp_path):
     server.script("/", Reply(wait=30))

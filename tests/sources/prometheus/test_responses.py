@@ -130,6 +130,7 @@ def test_responses_with_the_same_series_share_their_labels() -> None:
     assert labels_read(2, name="other") == [{"other": "0"}, {"other": "1"}]
 
 
+@pytest.mark.slow
 def test_the_labels_of_only_so_many_series_are_kept() -> None:
     first = labels_read(12_000)
     labels_read(12_001)

@@ -182,6 +182,7 @@ def test_a_job_that_scrapes_none_of_the_sampled_nodes_sets_the_window():
         assert signals.latest(NOW).rate_windows["cpu.node"] == 240
 
 
+@pytest.mark.slow
 def test_a_probe_of_full_nodes_still_names_its_pods():
     source = Source()
     pods = [make_pod(f"web-{name}-{number}", node=name) for name in NODES for number in range(45)]

@@ -162,6 +162,7 @@ def test_remarks_wait_for_the_cluster_and_follow_the_policy():
     assert prober.remarks() == []
 
 
+@pytest.mark.slow
 def test_a_child_process_reports_and_can_be_stopped():
     fake, stop = HttpFake(), threading.Event()
     fake.script("/api/v1/query", Reply(status=503), Reply(wait=30))
@@ -201,6 +202,7 @@ def test_the_probing_process_is_sent_names_and_no_pods():
     assert b"policies.values.pods" not in sent
 
 
+@pytest.mark.slow
 def test_a_child_process_expects_nothing_of_excluded_unready_or_unmeasurable_nodes():
     nodes = NODES | {
         "n2": make_node("n2", labels={"pool": "batch"}),

@@ -78,6 +78,7 @@ def folding(server: HttpFake, pods: list[Pod], clock: ManualClock) -> Iterator[F
         folder._end_child()
 
 
+@pytest.mark.slow
 def test_least_slack_of_each_node_comes_back(folding: Folding, server: HttpFake) -> None:
     server.script(QUERY, answer(a=0.5, b=1.5, c=0.25, stranger=9.0))
     folder = folding(slo())
@@ -88,6 +89,7 @@ def test_least_slack_of_each_node_comes_back(folding: Folding, server: HttpFake)
     assert folder.failures() == {}
 
 
+@pytest.mark.slow
 def test_age_beside_the_indicator_verifies(folding: Folding, server: HttpFake, clock: ManualClock) -> None:
     server.script(QUERY, answer(a=clock.now() - 1, c=clock.now() - 9), answer(a=0.5, c=0.25))
     folder = folding(slo(age="slow_age"))
@@ -98,6 +100,7 @@ def test_age_beside_the_indicator_verifies(folding: Folding, server: HttpFake, c
     assert folder.newest() == NodeSlacks(any={"n1": 0.5}, verified={"n1": 0.5})
 
 
+@pytest.mark.slow
 def test_child_follows_pods_that_come_move_and_go(
     folding: Folding, server: HttpFake, pods: list[Pod], clock: ManualClock
 ) -> None:
@@ -112,6 +115,7 @@ def test_child_follows_pods_that_come_move_and_go(
     assert folder.newest().any == {"n3": 0.5, "n4": 0.5}
 
 
+@pytest.mark.slow
 def test_only_running_pods_that_the_objective_is_about_are_measured(
     folding: Folding, server: HttpFake, pods: list[Pod]
 ) -> None:
@@ -129,6 +133,7 @@ def test_only_running_pods_that_the_objective_is_about_are_measured(
     assert folder.newest().any == {"n1": 0.5}
 
 
+@pytest.mark.slow
 def test_failing_query_is_named_and_recovers(folding: Folding, server: HttpFake, clock: ManualClock) -> None:
     server.script(QUERY, Reply(status=400, body={"error": "parse error"}), answer(a=0.5))
     folder = folding(slo())
@@ -143,6 +148,7 @@ def test_failing_query_is_named_and_recovers(folding: Folding, server: HttpFake,
     assert folder.newest().any == {"n1": 0.5}
 
 
+@pytest.mark.slow
 def test_child_that_dies_is_replaced_and_told_everything_again(
     folding: Folding, server: HttpFake, clock: ManualClock
 ) -> None:
@@ -161,6 +167,7 @@ def test_child_that_dies_is_replaced_and_told_everything_again(
     assert folder.failures() == {}
 
 
+@pytest.mark.slow
 def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> None:
     server.script(QUERY, answer(a=0.5))
     folder = folding(slo(), decoding=5.0)
@@ -178,6 +185,7 @@ def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> No
     assert "no reply within 0.3 s" in folder.failures()["slack folding"]
 
 
+@pytest.mark.slow
 def test_answer_that_is_too_old_means_nothing(folding: Folding, server: HttpFake, clock: ManualClock) -> None:
     server.script(QUERY, answer(a=0.5))
     folder = folding(slo())
@@ -190,6 +198,7 @@ def test_answer_that_is_too_old_means_nothing(folding: Folding, server: HttpFake
     assert folder.newest() == NO_SLACKS
 
 
+@pytest.mark.slow
 def test_run_folds_until_told_to_stop_and_ends_the_child(folding: Folding, server: HttpFake) -> None:
     server.script(QUERY, answer(a=0.5))
     folder = folding(slo())
@@ -267,6 +276,7 @@ def test_child_names_series_it_cannot_use() -> None:
     assert folder.fold(AT)["failures"]["slo/p99"].startswith("1 of 1 series do not identify their pod")
 
 
+@pytest.mark.slow
 def test_slack_by_workload_includes_objectives_per_workload_which_say_nothing_of_nodes(folding, server, pods):
     pods[:] = [replace(one, owner=replace(one.owner, name="web")) for one in pods]
     whole = [{"metric": {"namespace": "shop", "workload": "web"}, "value": [1, "3"]}]

@@ -106,6 +106,7 @@ def test_kinds_that_were_saved_for_some_namespaces_only_are_not_taken_for_delete
     assert snapshot.cluster.unreadable == {"persistentvolumeclaims": "not all in the files"}
 
 
+@pytest.mark.slow
 def test_yaml_takes_a_small_multiple_of_its_size():
     content = f"apiVersion: v1\nitems:\n{yaml.safe_dump(PODS[:1]) * 100}kind: List\n".encode()
     tracemalloc.start()

@@ -31,6 +31,7 @@ ENDS: Final[dict[str, frozenset[str]]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("odd", ODD)
 def test_plan_outlives_an_odd_answer_to_a_write(odd: str) -> None:
     for name in writes(calls_of_a_plan()):
@@ -52,6 +53,7 @@ def test_plan_outlives_an_odd_answer_to_a_write(odd: str) -> None:
         released(site)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seconds", [3.0, 30.0])
 @pytest.mark.parametrize("site", [paper, two_victims])
 def test_api_server_that_is_away_in_the_middle_of_the_evictions(site: type[Site], seconds: float) -> None:
@@ -80,6 +82,7 @@ def test_api_server_that_is_away_in_the_middle_of_the_evictions(site: type[Site]
     released(made)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["*/placementplans/*", "*/nodes", "*/evictionrecords", "*/planslots/*"])
 @pytest.mark.parametrize("odd", ["429", "500", "not connected"])
 def test_validation_outlives_what_cannot_be_read_for_a_moment(odd: str, path: str) -> None:
@@ -96,6 +99,7 @@ def test_validation_outlives_what_cannot_be_read_for_a_moment(odd: str, path: st
     assert result.outcome == "Completed", result.detail
 
 
+@pytest.mark.slow
 def test_busy_api_server_is_asked_again_and_not_for_ever() -> None:
     site = two_victims()
     process = started(site)
@@ -129,6 +133,7 @@ def test_wait_that_the_server_asks_for_and_that_is_too_long_ends_the_plan() -> N
     assert site.clock.monotonic() - began < 10
 
 
+@pytest.mark.slow
 def test_only_process_that_is_paused_for_30_s_evicts_nobody_once_it_goes_on(subtests: pytest.Subtests) -> None:
     for name in writes(calls_of_a_plan()):
         with subtests.test(name):
@@ -160,6 +165,7 @@ def pauses_for_long(name: str) -> None:
     assert all(plan.phase.ended for plan in site.plans())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("by", [-3600.0, 3600.0])
 @pytest.mark.parametrize("phase", [INSTALLING, EVICTING, REALISING])
 @pytest.mark.parametrize("whose", ["ours", "the server's"])

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Any, Final
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -185,6 +186,7 @@ def obeys(replica: Replica, plan: Plan) -> bool:
     return replica.plan is not None and replica.plan.version == plan.version
 
 
+@pytest.mark.slow
 @given(blocking=st.booleans(), events=st.lists(st.tuples(MOMENTS, EVENTS), min_size=1, max_size=4))
 def test_no_eviction_happens_uncovered(*, blocking: bool, events: list[tuple[float, tuple[str, Any]]]) -> None:
     scene = Scene(blocking=blocking)

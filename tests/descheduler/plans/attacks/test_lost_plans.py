@@ -12,6 +12,7 @@ from tests.descheduler.plans.site import paper, plan_policy
 from tests.descheduler.plans.under_way import PATH, attempts, started
 
 
+@pytest.mark.slow
 def test_plan_that_a_cycle_kept_from_beginning_is_made_again() -> None:
     """The state was solved and the answer proven; it has not happened, though."""
     site = paper()
@@ -22,6 +23,7 @@ def test_plan_that_a_cycle_kept_from_beginning_is_made_again() -> None:
     assert process.attempt().outcome == "Completed"
 
 
+@pytest.mark.slow
 def test_plan_that_could_not_be_created_is_made_again() -> None:
     site = paper()
     process = started(site)
@@ -64,6 +66,7 @@ def test_plan_that_broke_down_and_could_not_be_closed_is_closed_before_the_next_
     assert site.plan().phase is PlanPhase.ABORTED
 
 
+@pytest.mark.slow
 def test_blocking_runs_that_nobody_acknowledges_do_not_pile_up() -> None:
     site = paper(policy=plan_policy(blocking=True))
     site.extenders["one"].deaf = True
@@ -110,6 +113,7 @@ def test_leader_that_is_none_any_more_puts_no_plan_into_the_slot() -> None:
     assert [str(call) for call in site.server.calls if call.resource == "planslots" and call.method != "GET"] == []
 
 
+@pytest.mark.slow
 def test_create_that_arrives_late_is_still_waited_for_after_another_plan() -> None:
     """A plan that nobody carries out must not stay open: its creation had no answer, and the next one failed."""
     site = paper()
@@ -139,6 +143,7 @@ def test_phase_that_cannot_be_written_lets_nobody_be_evicted() -> None:
     assert site.plan().phase is PlanPhase.ABORTED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", [403, 429, 500, 504])
 def test_status_that_cannot_be_written_is_tried_once_a_second(code: int) -> None:
     site = paper(policy=plan_policy(realiseWithin="10s"))

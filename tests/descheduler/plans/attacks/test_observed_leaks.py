@@ -1,11 +1,14 @@
 """What an observing plan leaves behind: nothing of it may count, hold or hinder once plans are carried out."""
 
+import pytest
+
 from tests.descheduler.plans.site import paper, plan_policy
 from tests.descheduler.plans.under_way import started
 
 LIMITS = [{"scope": scope, "max": 1, "window": "10m"} for scope in ("cluster", "node", "workload")]
 
 
+@pytest.mark.slow
 def test_observed_evictions_use_up_no_limit_and_no_cool_down_of_real_ones() -> None:
     strict = {"limits": LIMITS, "coolDown": {"initial": "1h"}}
     site = paper(policy=plan_policy(mode="observe", eviction=strict), policy_hash="watching")

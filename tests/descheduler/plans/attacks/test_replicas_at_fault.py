@@ -2,6 +2,8 @@
 
 import threading
 
+import pytest
+
 from descheduler.plans.replicas import Replicas
 from policies.values.plans import PlanPhase
 from simulator.clock import ManualClock
@@ -48,6 +50,7 @@ def test_replica_whose_lease_is_deleted_half_way_stops_the_evictions() -> None:
     assert "replica two acknowledged the plan and then disappeared" in result.detail
 
 
+@pytest.mark.slow
 def test_replica_that_left_before_it_obeyed_is_missed_by_nobody() -> None:
     site = two_victims()
     site.replica("two")

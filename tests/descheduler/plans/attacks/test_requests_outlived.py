@@ -99,6 +99,7 @@ def test_heat_that_grows_old_between_two_evictions_lets_the_second_stay() -> Non
     assert (result.outcome, len(site.evictions())) == ("Aborted", 1)
 
 
+@pytest.mark.slow
 def test_figures_of_a_cycle_long_ago_weigh_in_no_plan() -> None:
     site = paper()
     process = started(site)
@@ -112,6 +113,7 @@ def test_figures_of_a_cycle_long_ago_weigh_in_no_plan() -> None:
     assert [site.accepts for site in problem.sites] == [True, True]
 
 
+@pytest.mark.slow
 def test_figures_of_the_last_cycle_weigh_in_a_plan() -> None:
     site = paper()
     process = started(site)

@@ -5,6 +5,8 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
+import pytest
+
 from descheduler.plans.context import ClusterReader, ReadCluster
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import Victim
@@ -85,6 +87,7 @@ def test_watch_that_does_not_show_the_last_eviction_allows_no_next_one() -> None
     released(site)
 
 
+@pytest.mark.slow
 def test_watch_that_shows_everything_lets_the_plan_go_on() -> None:
     site = two_victims()
     process, _ = watching(site)
@@ -92,6 +95,7 @@ def test_watch_that_shows_everything_lets_the_plan_go_on() -> None:
     assert process.attempt().outcome == "Completed"
 
 
+@pytest.mark.slow
 def test_eviction_that_goes_on_in_the_background_is_no_silence() -> None:
     site = two_victims()
     site.policy = plan_policy(realiseWithin="5s")

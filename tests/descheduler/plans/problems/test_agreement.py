@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 
+import pytest
 from hypothesis import event, given
 from hypothesis import strategies as st
 
@@ -31,6 +32,7 @@ def judged(built: BuiltProblem, assignment: Assignment) -> Refusal | None:
     return refusal
 
 
+@pytest.mark.slow
 @given(st.data(), busy_clusters())
 def test_what_the_checker_accepts_is_valid(data: st.DataObject, cluster: Cluster) -> None:
     built = build(make_situation(cluster, POLICY))

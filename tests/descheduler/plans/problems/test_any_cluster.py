@@ -5,6 +5,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import TypeVar
 
+import pytest
 from hypothesis import event, given
 from hypothesis import strategies as st
 
@@ -30,6 +31,8 @@ from tests import strategies
 from tests.builders import make_cluster, make_node, make_pod
 from tests.depth import depth
 from tests.descheduler.plans.problems.paper import TEMPLATE, make_policy, make_situation, solution
+
+pytestmark = pytest.mark.slow
 
 T = TypeVar("T")
 OPTIONS = Options(evict_for_count=True)

@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from descheduler.plans.from_solution import order_steps, to_plan
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.solver.problem import Item, PodAffinity, Problem, Site
@@ -258,6 +260,7 @@ def test_a_plan_of_too_many_bytes_is_cut_until_it_fits() -> None:
     assert oversize(plan, "bayplan-system") is None
 
 
+@pytest.mark.slow
 def test_for_whom_somebody_moves_is_cut_last() -> None:
     pods = [
         make_pod("web", node="n1", workload="web", cpu=600),
@@ -273,6 +276,7 @@ def test_for_whom_somebody_moves_is_cut_last() -> None:
     assert {"web", "zz"} <= {entry.pod for entry in plan.entries}
 
 
+@pytest.mark.slow
 def test_whom_others_follow_is_never_cut_before_them() -> None:
     anchors = LabelSelector((Requirement("app", Operator.IN, ("z",)),))
     together = PodTerm("kubernetes.io/hostname", anchors, frozenset({"default"}))

@@ -64,6 +64,7 @@ def test_cancelled_run_does_nothing(solver: Solver) -> None:
     assert solution.counts["UNKNOWN"] >= 1
 
 
+@pytest.mark.slow
 @BOTH
 def test_running_solve_is_cancelled(solver: Solver) -> None:
     rng = random.Random(5)
@@ -148,6 +149,7 @@ def test_repaired_keeps_a_budget_that_released_does_not_know() -> None:
     assert repaired.assignment == doing_nothing(closed)
 
 
+@pytest.mark.slow
 @given(problems(items=5), options(0.05))
 def test_repaired_plan_passes_every_rule(problem: Problem, allowed: Options) -> None:
     solution = RepairedSolver().solve(problem, allowed, threading.Event())
@@ -157,6 +159,7 @@ def test_repaired_plan_passes_every_rule(problem: Problem, allowed: Options) -> 
     assert {violation.rule for violation in check(problem, solution.assignment, allowed)} <= excused
 
 
+@pytest.mark.slow
 @given(problems(items=5, ties=False), st.just(REPEATABLE))
 def test_released_plan_breaks_nothing_but_budgets(problem: Problem, allowed: Options) -> None:
     solution = ReleasedSolver().solve(problem, allowed, threading.Event())

@@ -1,5 +1,6 @@
 """The default scheduler places on the least allocated node, one pod at a time, and preempts less important ones."""
 
+import pytest
 from hypothesis import given
 
 from descheduler.solver import solution
@@ -81,6 +82,7 @@ def test_separated_pods_stay_apart() -> None:
     assert least_allocated(make_problem(problem.items, separations=(apart,)), preempting=False)[:2] == (0, 1)
 
 
+@pytest.mark.slow
 @given(problems())
 def test_without_preemption_nothing_breaks_and_nobody_is_disturbed(problem: Problem) -> None:
     assignment = least_allocated(problem, preempting=False)

@@ -2,6 +2,7 @@
 
 from itertools import islice
 
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -27,6 +28,7 @@ def test_what_passes_can_be_carried_out(problem: Problem, allowed: Options) -> N
         assert left_pending(problem, plan) == set()
 
 
+@pytest.mark.slow
 @given(st.data())
 def test_any_answer_is_judged_without_an_error(data: st.DataObject) -> None:
     problem = data.draw(problems())
@@ -38,6 +40,7 @@ def test_any_answer_is_judged_without_an_error(data: st.DataObject) -> None:
         assert f"expected {violation.allowed}, got {violation.seen}" in str(violation)
 
 
+@pytest.mark.slow
 @given(st.data())
 def test_what_passes_is_no_worse_than_doing_nothing(data: st.DataObject) -> None:
     problem = data.draw(problems(sites=2, items=3))

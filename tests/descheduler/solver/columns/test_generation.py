@@ -76,6 +76,7 @@ def test_rounding_lifts_no_bound_where_weights_are_huge(weight: int) -> None:
     assert weight > 2**20 or bound > weight - 1e-3  # the linear program gives up on larger ones
 
 
+@pytest.mark.slow
 @given(problem=problems(items=5, ties=False))
 def test_no_plan_costs_less(problem: Problem) -> None:
     assume(problem.items and problem.sites and not any(item.must_leave for item in problem.items))

@@ -76,6 +76,7 @@ def test_a_guess_in_vain_proves_nothing(monkeypatch: pytest.MonkeyPatch) -> None
     assert (closer.bound, closer.proven, sum(found.moved)) == (1, False, 3)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kept", [1, 8])
 @given(rank=st.integers(0, 3), problem=FREE)
 def test_what_is_left_of_too_many_contents_bounds_no_more_than_the_best(kept: int, rank: int, problem: Problem) -> None:
@@ -99,6 +100,7 @@ def test_a_time_that_is_over_proves_nothing() -> None:
     assert search.score is before
 
 
+@pytest.mark.slow
 @given(rank=st.integers(0, 3), problem=FREE)
 def test_what_is_closed_is_the_best_of_all_plans(rank: int, problem: Problem) -> None:
     closer, found, best = closed(problem, rank)

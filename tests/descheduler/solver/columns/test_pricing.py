@@ -1,6 +1,7 @@
 """Knapsack items, and priced columns compared with full enumeration."""
 
 import numpy as np
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -87,6 +88,7 @@ def usable(problem: Problem) -> Knapsacks | None:
     return loads if len(loads.kind) else None
 
 
+@pytest.mark.slow
 @given(problem=problems(items=5, ties=False), prices=PRICES, below=st.floats(0, 2))
 def test_everything_within_the_gap_is_found_and_nothing_else(
     problem: Problem, prices: list[float], below: float
@@ -112,6 +114,7 @@ def test_everything_within_the_gap_is_found_and_nothing_else(
         assert all(abs(value - contents[counts]) < 1e-6 for counts, value in got[node].items())
 
 
+@pytest.mark.slow
 @given(problem=problems(items=5, ties=False), prices=PRICES, each=st.integers(1, 3), narrow=st.floats(0.01, 1))
 def test_a_bound_stays_one_whatever_is_dropped(problem: Problem, prices: list[float], each: int, narrow: float) -> None:
     loads = usable(problem)

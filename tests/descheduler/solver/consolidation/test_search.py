@@ -57,12 +57,14 @@ def assert_sound(consolidation, answer):
     return score == max(scores)[:3]
 
 
+@pytest.mark.slow
 @given(st.integers(0, 10**6))
 def test_answers_and_bounds_hold_against_brute_force(seed):
     for consolidation in map(brute_force.random_problem, range(seed, seed + 2)):
         assert_sound(consolidation, solve(consolidation))
 
 
+@pytest.mark.slow
 @given(st.integers(0, 10**6))
 def test_the_heuristic_alone_holds_against_brute_force(seed):
     consolidation = brute_force.random_problem(seed)
@@ -196,6 +198,7 @@ def test_pods_with_affinity_follow_their_match():
     assert answer.moves == (Move(1, 2, 0), Move(0, 2, 0))
 
 
+@pytest.mark.slow
 def test_patterns_reach_the_bound_in_a_full_cluster():
     answer = solve(machines(80, seed=1), deterministic=0.6)
 
@@ -203,6 +206,7 @@ def test_patterns_reach_the_bound_in_a_full_cluster():
     assert "patterns" in answer.timings
 
 
+@pytest.mark.slow
 @given(st.integers(0, 10**6), st.sampled_from([0, 10]))
 def test_the_first_nodes_of_a_constrained_plan_can_go_alone(seed, margin):
     consolidation = thinned.ordinary(6, seed=seed, margin=Fraction(margin, 100))
@@ -214,6 +218,7 @@ def test_the_first_nodes_of_a_constrained_plan_can_go_alone(seed, margin):
     assert {each.rule for each in violations} <= {"spread", "margin"}
 
 
+@pytest.mark.slow
 def test_a_solve_is_repeatable():
     first, second = (replace(solve(machines(20, seed=2), deterministic=0.1), timings={}) for _ in range(2))
 
@@ -226,6 +231,7 @@ def test_the_heuristic_alone_proves_an_easy_optimum():
     assert (solve(HALVES).nodes, solve(HALVES).proven) == ((0, 2), True)
 
 
+@pytest.mark.slow
 def test_the_search_loads_no_or_tools_by_itself():
     program = (
         "import sys; sys.modules['ortools'] = None\n"
@@ -259,6 +265,7 @@ def test_clusters_without_pods_requests_or_room_are_solved(consolidation):
     assert solve(consolidation).proven
 
 
+@pytest.mark.slow
 def test_the_worker_gives_the_same_answer():
     with closing(GuardedSolver(ResidentSolver("repaired"))) as solver:
         answer = consolidate(HALVES, Options(deterministic=5.0), threading.Event(), solver=solver)

@@ -73,6 +73,7 @@ def test_who_may_come_first(attractions: list[PodAffinity], before: list[set[int
     assert has_affinity_cycle(attractions) is circle
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hub", [False, True], ids=["chain", "all near one"])
 def test_thousands_of_attractions_take_no_time(hub: bool) -> None:  # noqa: FBT001  # parametrized
     many = 20_000

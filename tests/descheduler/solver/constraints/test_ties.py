@@ -106,6 +106,7 @@ def assert_same(played: Played, other: Played) -> None:
         assert played.state.blocked(pod).tolist() == other.state.blocked(pod).tolist(), f"pod {pod}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", EXACT)
 @given(st.data())
 def test_a_tie_holds_where_the_checker_finds_nothing(kind: str, data: st.DataObject) -> None:
@@ -122,6 +123,7 @@ def test_attractions_that_hold_pass_the_checker(data: st.DataObject) -> None:
     assert not played.holds() or ViolationKind.ATTRACTION not in played.rules()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @given(st.data())
 def test_where_a_pod_is_blocked_nothing_would_hold(kind: str, data: st.DataObject) -> None:
@@ -136,6 +138,7 @@ def test_where_a_pod_is_blocked_nothing_would_hold(kind: str, data: st.DataObjec
             state.undo(before)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["exclusives", "separations"])
 @given(st.data())
 def test_who_is_alone_may_go_wherever_he_is_not_blocked(kind: str, data: st.DataObject) -> None:
@@ -150,6 +153,7 @@ def test_who_is_alone_may_go_wherever_he_is_not_blocked(kind: str, data: st.Data
             state.move(pod, NOWHERE)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @given(st.data())
 def test_what_is_taken_back_leaves_nothing_behind(kind: str, data: st.DataObject) -> None:
@@ -160,6 +164,7 @@ def test_what_is_taken_back_leaves_nothing_behind(kind: str, data: st.DataObject
     assert_same(played, Played(played.problem, ()))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", KINDS)
 @given(st.data())
 def test_a_plan_that_is_adopted_leaves_nothing_of_the_one_before(kind: str, data: st.DataObject) -> None:

@@ -81,6 +81,7 @@ def test_a_port_that_one_pod_takes_keeps_its_likes_together() -> None:
     assert breaches(Model(full_subproblem(made, made.tables.origin), evict_for_count=False), places((0, 0))) == []
 
 
+@pytest.mark.slow
 @given(scattered_problems(), st.data())
 def test_rows_allow_what_is_allowed(problem: Problem, data: st.DataObject) -> None:
     problem = replace(problem, attractions=())  # in a circle of them the rows are stricter on purpose

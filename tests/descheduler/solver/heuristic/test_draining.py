@@ -1,6 +1,7 @@
 """A node is emptied step by step for a pod, for no more than the price, and nothing changes where that fails."""
 
 import numpy as np
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -77,6 +78,7 @@ def test_a_tie_that_would_break_undoes_the_whole_way() -> None:
     assert not check(problem, places(state), Options(price=None))
 
 
+@pytest.mark.slow
 def test_crowded_clusters_are_filled_without_a_solver() -> None:
     pending = gained = 0
     for name in ("16x1", "16x4", "32x4"):
@@ -92,6 +94,7 @@ def test_crowded_clusters_are_filled_without_a_solver() -> None:
     assert gained >= 0.8 * pending
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_whatever_is_tried_stays_valid_and_within_the_price(data: st.DataObject) -> None:
     problem = data.draw(strategies.problems())

@@ -191,6 +191,7 @@ def test_frozen_moves_nobody_of_a_more_important_tier() -> None:
     assert len(ways_of(problem, opened(problem), 2, order=Options(order="frozen"))) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["32x4", "100x4"])
 def test_ways_in_a_crowded_cluster_hold_what_they_say(name: str) -> None:
     problem = cases.problem(name, 1)
@@ -209,6 +210,7 @@ def test_ways_in_a_crowded_cluster_hold_what_they_say(name: str) -> None:
     assert tried > 100
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_a_way_costs_what_it_disturbs(data: st.DataObject) -> None:
     problem = data.draw(strategies.problems())

@@ -125,6 +125,7 @@ def test_problem_without_pods_has_the_empty_plan_under_a_limit() -> None:
     assert filled(make_problem([], SITES, max_disruptions=0), Options(), evicting=True) == ()
 
 
+@pytest.mark.slow
 @given(problems(), options(0.1))
 def test_every_plan_keeps_every_rule(problem: Problem, allowed: Options) -> None:
     assert check(problem, filled(problem, allowed, evicting=True), allowed) == ()
@@ -176,6 +177,7 @@ def test_a_port_on_its_node_keeps_a_pod_away() -> None:
     assert returned(problem, (1, 0)) == (0, 1)
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_a_valid_plan_stays_valid_and_disturbs_no_more(data: st.DataObject) -> None:
     problem = data.draw(problems())

@@ -108,6 +108,7 @@ def test_it_ends_after_many_trials_in_vain(monkeypatch: pytest.MonkeyPatch) -> N
     assert calls == ["over"] * 7
 
 
+@pytest.mark.slow
 def test_a_crowded_cluster_is_disturbed_less() -> None:
     problem, options = cases.problem("32x4", 2), Options(price=6)
     plan = filled(problem, options)
@@ -119,6 +120,7 @@ def test_a_crowded_cluster_is_disturbed_less() -> None:
     assert solution.disruptions(problem, found) < solution.disruptions(problem, plan)
 
 
+@pytest.mark.slow
 def test_the_same_seed_gives_the_same_plan() -> None:
     problem, options = cases.problem("32x4", 3), Options(price=6)
     plan = filled(problem, options)
@@ -129,6 +131,7 @@ def test_the_same_seed_gives_the_same_plan() -> None:
     assert first != other
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("large")
 def test_a_reworked_plan_is_valid_and_no_worse() -> None:
     better = 0
@@ -147,6 +150,7 @@ def test_a_reworked_plan_is_valid_and_no_worse() -> None:
     assert better
 
 
+@pytest.mark.slow
 @given(data=st.data())
 def test_any_valid_plan_stays_valid_and_becomes_no_worse(data: st.DataObject) -> None:
     problem = data.draw(strategies.problems())

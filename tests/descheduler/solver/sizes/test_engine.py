@@ -89,17 +89,20 @@ def test_pod_that_anti_affinity_keeps_from_moving_costs_only_its_own_node():
     assert by_sizes(uneven(max_disruptions=7, separations=(apart,))).vector["U[0]"] == 1
 
 
+@pytest.mark.slow
 @given(strategies.problems(), strategies.options(0.1))
 def test_plan_is_valid_and_evicts_no_pod(problem, options):
     assert not any(solution.tally(problem, by_sizes(problem, options).assignment).evicted)
 
 
+@pytest.mark.slow
 def test_clusters_with_every_kind_of_constraint_are_improved():
     found = [by_sizes(generated.mixed(seed), replace(OPTIONS, deterministic=0.5)) for seed in (7, 8, 12, 20)]
 
     assert all(solution.smaller(one.vector, one.baseline) for one in found)
 
 
+@pytest.mark.slow
 @settings(max_examples=4, derandomize=True)
 @given(st.integers(0, 99), st.integers(1, 10))
 def test_one_more_move_or_more_time_makes_no_plan_worse(seed, limit):
@@ -126,6 +129,7 @@ def test_cancelled_search_ends_at_once(polls):
     assert polls < next(asked) < polls + 10
 
 
+@pytest.mark.slow
 def test_solver_reaches_the_independent_bound_and_repeats_its_plan():
     cluster, options = hosts(2, count=110), replace(OPTIONS, deterministic=0.15)
 

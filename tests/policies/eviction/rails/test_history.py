@@ -34,6 +34,7 @@ def test_fc_001_workload_rests_on_the_node_it_returned_to() -> None:
     assert check_cool_down(make_candidate(), _situation([returned], at=NOW + 300, rest=rest)) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("restart_at", [None, 3 * HOUR], ids=["one process", "restarted at hour 3"])
 def test_fc_003_at_most_ten_evictions_in_a_day_at_growing_distances(restart_at: float | None) -> None:
     records: list[EvictionRecord] = []

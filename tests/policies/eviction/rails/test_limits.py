@@ -169,6 +169,7 @@ def test_of_several_exceeded_limits_the_widest_is_named() -> None:
     assert refusal.message.startswith("cluster limit of 1 per 10 min")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("interval", [10, 300])
 @pytest.mark.parametrize("restart", [False, True])
 def test_fc_031_six_in_ten_minutes_whatever_the_interval_and_over_a_restart(interval: int, *, restart: bool) -> None:

@@ -123,6 +123,7 @@ def refusable(world: SignalAnalysis) -> dict[str, float | None]:
     return {name: one.filter_buoyancy for name, one in standings.items() if one.refusable}
 
 
+@pytest.mark.slow
 @given(raws())
 def test_a_single_run_decides_as_a_loop_does_that_remembers_more(raw: Raw) -> None:
     loop, once = world_of(raw, columns=LONG), world_of(raw, columns=SPAN + 1)
@@ -131,6 +132,7 @@ def test_a_single_run_decides_as_a_loop_does_that_remembers_more(raw: Raw) -> No
     assert loop.contention.troubled == once.contention.troubled
 
 
+@pytest.mark.slow
 @given(raws(), st.floats(-1e9, 1e9) | st.sampled_from([math.inf, -math.inf, 0.0]))
 def test_values_that_are_not_fresh_change_nothing(raw: Raw, other: float) -> None:
     changed = {query: np.where(raw.states[query] == Freshness.FRESH, raw.values[query], other) for query in QUERIES}
@@ -139,6 +141,7 @@ def test_values_that_are_not_fresh_change_nothing(raw: Raw, other: float) -> Non
     assert refusable(world_of(replace(raw, values=changed))) == refusable(world_of(raw))
 
 
+@pytest.mark.slow
 @given(raws(), STATES)
 def test_without_a_fresh_newest_value_nobody_is_proposed_or_refused(raw: Raw, state: Freshness) -> None:
     states = {query: found.copy() for query, found in raw.states.items()}
@@ -150,6 +153,7 @@ def test_without_a_fresh_newest_value_nobody_is_proposed_or_refused(raw: Raw, st
     assert score_nodes(dark.saturation, include_slack="off").marked(1.0) == frozenset()
 
 
+@pytest.mark.slow
 @given(raws(), st.sampled_from([math.nan, math.inf, -math.inf]))
 def test_numbers_that_are_none_propose_nobody_whatever_their_state_says(raw: Raw, value: float) -> None:
     values = {query: np.full(found.shape, value) for query, found in raw.values.items()}
@@ -160,6 +164,7 @@ def test_numbers_that_are_none_propose_nobody_whatever_their_state_says(raw: Raw
     assert refusable(world) == {}
 
 
+@pytest.mark.slow
 @given(raws())
 def test_unverified_values_propose_and_refuse_nobody(raw: Raw) -> None:
     world = world_of(replace(raw, verified=dict.fromkeys(QUERIES, False)))
@@ -168,6 +173,7 @@ def test_unverified_values_propose_and_refuse_nobody(raw: Raw) -> None:
     assert refusable(world) == {}
 
 
+@pytest.mark.slow
 @given(raws(), st.permutations(PODS), st.permutations(NODES))
 def test_proposals_do_not_depend_on_the_order_of_pods_and_nodes(raw: Raw, pods: list[object], nodes: list[str]) -> None:
     shuffled = make_cluster([make_node(name) for name in nodes], pods)  # type: ignore[arg-type]  # pods, permuted
@@ -175,6 +181,7 @@ def test_proposals_do_not_depend_on_the_order_of_pods_and_nodes(raw: Raw, pods: 
     assert proposals(world_of(raw, cluster=shuffled)) == proposals(world_of(raw))
 
 
+@pytest.mark.slow
 @given(raws())
 def test_every_candidate_rests_on_fresh_verified_and_lasting_trouble(raw: Raw) -> None:
     world = world_of(raw)
