@@ -110,3 +110,10 @@ def test_controller_may_count_on_a_pod_that_was_just_drained(undone, drained, ga
     audit = script.start("next").ask("next").wait(drained).delete("a").audit_moves()
 
     assert any(one.kind is Violation.GAP for one in audit.violations) == gap
+
+
+def test_surge_that_is_undone_between_two_requests_ends_a_stall():
+    script = Script().hold("a").retry("a", 25).detach("a").give_back("a").adopt("a")
+
+    assert script.retry("a", 25).audit_holds().findings == []
+    assert [one.kind for one in script.retry("a", 15).audit_holds().findings] == [Violation.STALLED_DRAIN]

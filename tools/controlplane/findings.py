@@ -1,8 +1,11 @@
 """What an auditor reports, with the facts from which its cause can be traced."""
 
+import math
+import sys
 from dataclasses import dataclass, field
 from enum import Enum, auto
 
+from controlplane.objects import Object
 from controlplane.observer import ObjectRevision
 
 
@@ -15,6 +18,7 @@ class Violation(Enum):
     LET_THROUGH = auto()
     HELD_TOO_LONG = auto()
     STALLED_DRAIN = auto()
+    LEFT_BEHIND = auto()
     OTHER = auto()
 
 
@@ -25,3 +29,9 @@ class Finding:
     text: str
     kind: Violation = Violation.OTHER
     seen: ObjectRevision | None = field(default=None, repr=False)
+
+
+def left_behind(text: str, pod: Object | None) -> Finding:
+    """Return a finding about the end of a run, and about the pod concerned if there is one."""
+    seen = ObjectRevision(sys.maxsize, "Pod", pod, gone=False, at=math.inf) if pod else None
+    return Finding(text, Violation.LEFT_BEHIND, seen)

@@ -89,6 +89,8 @@ class HoldAudit:
             self._created.setdefault(metadata["uid"], change.at)
             if before and replica_set_of(before) and not replica_set_of(body):
                 self._detached[metadata["uid"]] = change.at
+                if wait := self._waits.get(metadata["uid"]):
+                    wait.stall = ""  # the leader has acted, even if the pod is given back before the next request
         elif change.kind == "EvictionHold" and not change.gone:
             self._hold_changed(before, body, change.at)
         elif before and _blocks_pods(change.kind, before):

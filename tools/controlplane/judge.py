@@ -14,7 +14,7 @@ from typing import Any, Self
 
 from controlplane.bystanders import BystanderReplay
 from controlplane.cluster import ControlPlane
-from controlplane.findings import Finding
+from controlplane.findings import Finding, left_behind
 from controlplane.objects import Object
 from controlplane.observer import (
     REPLICATED,
@@ -347,7 +347,7 @@ def _under_floor(evictions: Sequence[AuditedEviction], rules: AuditRules) -> Ite
             yield f"{eviction.pod} was evicted with {left}; the floor is {rules.floor}"
 
 
-def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[str]:
+def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[Finding | str]:
     for (kind, _, name), body in list(state.objects.items()):
         if kind not in REPLICATED or controller(body) is not None:
             continue
@@ -355,7 +355,8 @@ def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[str]:
         members = state.members((kind, body["metadata"]["namespace"], name))
         healthy = sum(is_healthy(pod) for pod in members)
         if len(members) != wanted:
-            yield f"{kind} {name} has {len(members)} pods, expected {wanted}"
+            only = members[0] if len(members) == 1 else None
+            yield left_behind(f"{kind} {name} has {len(members)} pods, expected {wanted}", only)
         elif healthy != wanted and name not in rules.pending:
             yield f"{kind} {name} has {healthy} Ready pods, expected {wanted}"
 

@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from controlplane.findings import Finding, Violation
+from controlplane.findings import Finding, Violation, left_behind
 from controlplane.objects import Object
 from controlplane.observer import (
     Key,
@@ -104,18 +104,20 @@ class SurgeReplay:
         elif surge is not None and replica_set_of(after):
             surge.end, surge.ended = "given back", change.at
 
-    def leftovers(self, *, longest: float, longest_hold: float) -> Iterator[str]:
+    def leftovers(self, *, longest: float, longest_hold: float) -> Iterator[Finding | str]:
         """Yield the pods that are still detached or marked, and those detached for too many seconds."""
         for surge in self.surges:
             limit = longest + (longest_hold if surge.uid in self.held else 0.0)
             if not surge.end:
-                yield f"{surge.pod} is still detached"
+                yield left_behind(
+                    f"{surge.pod} is still detached", self.state.find("Pod", surge.workload[1], surge.pod)
+                )
             elif surge.ended - surge.began > limit:
                 yield f"{surge.pod} was detached for {surge.ended - surge.began:.0f} s; the limit is {limit:g} s"
         for (kind, _, name), pod in self.state.objects.items():
             keys = {*_labels(pod), *(pod["metadata"].get("annotations") or ())}
             if kind == "Pod" and is_active_pod(pod) and (marks := [mark for mark in _MARKS if mark in keys]):
-                yield f"{name} still has {', '.join(marks)}"
+                yield left_behind(f"{name} still has {', '.join(marks)}", pod)
 
     def _note_withdrawal(self, uid: str, workload: Key) -> None:
         for surge in self.surges:

@@ -11,7 +11,7 @@ from typing import Final
 
 import yaml
 
-from controlplane.findings import Finding
+from controlplane.findings import Finding, left_behind
 from controlplane.holds import HOLD_KINDS, HoldRules, audit_holds, held_pods
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
@@ -142,7 +142,7 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
                 if overdue or not audit.findings:
                     break
     holds = audit_holds(history.changes, drainer.requests, _HOLDS)
-    found = *audit.violations, *holds.findings, *map(Finding, unfinished)
+    found = *audit.violations, *holds.findings, *unfinished
     findings, known = triage(found, Evidence(history.changes, drainer.requests, log.writes))
     counts = Counter(map(_describe, audit.surges))
     counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
@@ -173,11 +173,13 @@ def _advance(cluster: SimulatedCluster, deschedulers: Deschedulers, seconds: flo
         cluster.clock.advance(tick)
 
 
-def _unfinished(server: ApiServer) -> Iterator[str]:
+def _unfinished(server: ApiServer) -> Iterator[Finding]:
+    pods = {pod["metadata"]["uid"]: pod for pod in server.peek("pods")}
     for kind in ("EvictionRecord", "PlacementPlan", "EvictionHold"):
         for raw in server.peek(f"{kind.lower()}s"):
             if is_open(kind, raw):
-                yield f"{kind} {raw['metadata']['name']} is still open"
+                pod = pods.get(raw["metadata"]["name"])  # a hold is named by its pod's UID
+                yield left_behind(f"{kind} {raw['metadata']['name']} is still open", pod)
 
 
 def _count_moves(server: ApiServer) -> Counter[str]:

@@ -14,6 +14,8 @@ from evaluation.known.evidence import Evidence
 CAUSES: Final[Mapping[str, Mapping[Violation, Callable[[ObjectRevision, Evidence], bool]]]] = {
     "undo-race": {Violation.WRONG_VICTIM: undos.lost_race},
     "undos-at-once": {Violation.WRONG_VICTIM: undos.overlapped},
+    "undo-after-drain": {Violation.GAP: undos.followed_drain_of_rollout},
+    "orphan-at-zero": dict.fromkeys((Violation.LEFT_BEHIND, Violation.STALLED_DRAIN), undos.is_orphan_at_zero),
     "older-replacement": {
         Violation.WRONG_VICTIM: replacements.deleted_older_pod,
         Violation.LET_THROUGH: replacements.counted_on_older_pod,

@@ -2,11 +2,12 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from operator import itemgetter
 from typing import NamedTuple
 
 from controlplane.holds import DrainRequest
 from controlplane.objects import Object
-from controlplane.observer import ObjectRevision, is_active_pod, replica_set_of
+from controlplane.observer import Key, ObjectRevision, is_active_pod, replica_set_of
 from controlplane.soak.moves import AuditedMove
 
 
@@ -80,6 +81,11 @@ class Evidence:
     def of(self, kind: str, seen: ObjectRevision) -> Iterator[ObjectRevision]:
         """Yield the changes of one kind of object."""
         return (one for one in self.changes if one.kind == kind and one.revision <= seen.revision)
+
+    def latest(self, key: Key, seen: ObjectRevision) -> ObjectRevision:
+        """Return the last change of an object."""
+        named = itemgetter("namespace", "name")
+        return [one for one in self.of(key[0], seen) if named(one.body["metadata"]) == key[1:]][-1]
 
     def pods(self, seen: ObjectRevision) -> list[PodChange]:
         """Return the changes of all pods of the same workload."""

@@ -1,11 +1,12 @@
-"""Known ways in which an undo costs the wrong pod. `seen` is that pod's deletion."""
+"""Known ways in which an undo goes wrong. `seen` is the deletion that it cost, or the pod that it left behind."""
 
 from typing import Final
 
-from controlplane.observer import ObjectRevision, is_healthy
-from evaluation.known.evidence import Evidence, PodChange, uid_of
+from controlplane.observer import ObjectRevision, is_healthy, replica_set_of
+from evaluation.known.evidence import Evidence, PodChange, is_detached, uid_of
 
 _SYNCS_WITHIN: Final = 2.01  # seconds; the longest lag of a ReplicaSet in these runs
+_ROLLOUT_LAG: Final = 3 * _SYNCS_WITHIN  # by way of one ReplicaSet and the Deployment to the other ReplicaSet
 
 
 def give_backs(seen: ObjectRevision, evidence: Evidence) -> list[PodChange]:
@@ -29,12 +30,37 @@ def lost_race(seen: ObjectRevision, evidence: Evidence) -> bool:
 
 def overlapped(seen: ObjectRevision, evidence: Evidence) -> bool:
     """A pod was given back before the ReplicaSet had adopted the last one, so the prediction was a pod short."""
-    patches, waiting = give_backs(seen, evidence), set[str]()
+    patches, waiting = give_backs(seen, evidence), dict[str, float]()
     for one in evidence.pods(seen):
         if one.gives_back:
-            if waiting and one in patches:
+            if one in patches and any(one.change.at - at <= _SYNCS_WITHIN for at in waiting.values()):
                 return True
-            waiting.add(one.uid)
+            waiting[one.uid] = one.change.at
         elif one.adopts or one.ends:
-            waiting.discard(one.uid)
+            waiting.pop(one.uid, None)
     return False
+
+
+def followed_drain_of_rollout(seen: ObjectRevision, evidence: Evidence) -> bool:
+    """The undo cost its replacement, just after a drain had taken a Ready pod of another revision."""
+    pods = evidence.pods(seen)
+    created = next(one.change.revision for one in pods if one.uid == uid_of(seen.body))
+    undone = {one.uid for one in give_backs(seen, evidence)}
+    drained = {one.uid for one in evidence.drains if one.answer == "granted" and seen.at - one.at <= _ROLLOUT_LAG}
+    revisions = {
+        replica_set_of(one.before) for one in pods if one.ends and one.uid in drained and is_healthy(one.before)
+    }
+    is_replacement = any(one.detaches and one.uid in undone and one.change.revision < created for one in pods)
+    return is_replacement and bool(revisions - {None, replica_set_of(seen.body)})
+
+
+def is_orphan_at_zero(seen: ObjectRevision, evidence: Evidence) -> bool:
+    """A detached pod's ReplicaSet is gone and its Deployment scaled to zero, so the pods that it awaits never come."""
+    detachments = [one for one in evidence.pods(seen) if one.detaches and one.uid == uid_of(seen.body)]
+    if not (detachments and is_detached(seen.body) and (owner := replica_set_of(detachments[-1].before))):
+        return False
+    replica_set = evidence.latest(owner, seen)
+    deployment = evidence.latest(
+        ("Deployment", owner[1], replica_set.body["metadata"]["ownerReferences"][0]["name"]), seen
+    )
+    return replica_set.gone and not deployment.gone and deployment.body["spec"]["replicas"] == 0

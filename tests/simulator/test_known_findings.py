@@ -14,7 +14,9 @@ from evaluation.known.evidence import Evidence
 from evaluation.soak import __main__ as soak
 from evaluation.soak.comparison import SoakPair
 from evaluation.soak.runs import Soak
-from tests.controlplane.draining import Script
+from tests.controlplane.draining import OWNER, Script
+
+DEPLOYMENT = OWNER | {"kind": "Deployment", "name": "web"}
 
 # Each of these plays a finding with its cause, or the same finding with the one deciding fact changed.
 
@@ -43,12 +45,39 @@ def older_pod_is_named(caused):
 
 def surge_starts_again(caused):
     script = Script("ab").hold("a").note("a", startedAt=100).wait(10).delete("b").start("c").wait(10).detach("a")
-    return script.note("a", startedAt=100 if caused else 120, replacement={"uid": "c"}).ask("a")
+    return script.note("a", startedAt=100 if caused else 120, replacement={"uid": "c"}).ask("a").start("d")
 
 
 def leader_looks_before_adoption(caused):
     script = Script().hold("a").detach("a").give_back("a")
     return (script if caused else script.adopt("a")).wait(1).note("a", cause="cannot-surge").adopt("a").ask("a")
+
+
+def verdict_still_stands(caused):
+    script = Script().hold("a").detach("a").give_back("a").wait(1).note("a", cause="cannot-surge").adopt("a")
+    return script.note("a", cause="cannot-surge" if caused else "not-needed").ask("a")
+
+
+def detachment_is_held_up(caused):
+    script = Script("ab").delete("b").start("c").wait(0 if caused else 10)
+    status = {"state": "Refused", "replacement": {"uid": "c"}}
+    script.edit("EvictionRecord", "move", spec={"pod": {"uid": "a"}}, status=status)
+    return script.wait(20).detach("a", mark="move").start("new").wait(10).give_back("a").adopt("a").delete("c")
+
+
+def drain_takes_a_rollouts_pod(caused):
+    script = Script("ab").detach("a", mark="move").start("new").start("next")
+    script.edit("ReplicaSet", "web-def", spec={"replicas": 1}, metadata={"ownerReferences": [DEPLOYMENT]})
+    script.edit("Pod", "next", metadata={"ownerReferences": [OWNER | {"name": "web-def"}]})
+    script.edit("ReplicaSet", "web-abc", spec={"replicas": 1}).delete("b").ask("next", guarded=False)
+    return script.wait(1 if caused else 10).give_back("a").adopt("a").delete("new").start("later")
+
+
+def replica_set_goes_at_zero(caused):
+    script = Script().hold("a").detach("a").edit("Pod", "a", metadata={"ownerReferences": [DEPLOYMENT]})
+    script.edit("Deployment", "web", spec={"replicas": 0}).edit("ReplicaSet", "web-abc", spec={"replicas": 0})
+    script.changes[-1] = replace(script.changes[-1], gone=caused)
+    return script.retry("a", 40)
 
 
 def plan_sends_back(caused):
@@ -64,6 +93,10 @@ CASES = {
     older_pod_is_named: "older-replacement",
     surge_starts_again: "older-replacement",
     leader_looks_before_adoption: "awaiting-adoption",
+    detachment_is_held_up: "older-replacement",
+    drain_takes_a_rollouts_pod: "undo-after-drain",
+    replica_set_goes_at_zero: "orphan-at-zero",
+    verdict_still_stands: "awaiting-adoption",
     plan_sends_back: "missed-target",
 }
 
