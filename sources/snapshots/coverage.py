@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from policies.values.cluster import Cluster
-from policies.values.enrolment import ENROLLED
 from policies.values.formatting import name_some
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
 from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, Raw, field_at, text_at
@@ -19,7 +18,8 @@ from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, Raw, fie
 KUBECTL_GET: Final = "kubectl get nodes,ns,pods,deploy,rs,sts,ds,jobs,pdb,pvc,pv,sc -A -o json"
 # Every namespace has a ServiceAccount, so this output is known to be whole even if only one namespace has pods.
 _WITH_PROOF: Final = KUBECTL_GET.replace(" -A", ",sa -A")
-_ADVICE: Final = "Pass --whole if no pod is missing, or save the whole cluster with"
+_SAVE: Final = "Save the whole cluster with"
+_CONFIRM_OR_SAVE: Final = "Pass --whole if no pod is missing, or save the whole cluster with"
 _SYSTEM: Final = "kube-system"
 _PUBLIC: Final = "kube-public"
 _LEASES: Final = "kube-node-lease"
@@ -30,17 +30,18 @@ _CHURN: Final = 0.02  # the share of pods that may come or go while the lists ar
 _METRICS_CHURN: Final = 0.2  # metrics outlive their pods, and are saved by another command
 _MOST_NAMED: Final = 4
 # The prefixes of labels that admission gives to pods of any workload, so that all pods may have them.
-_ADMITTED: Final = (
+_FROM_NODE: Final = (
     "topology.kubernetes.io/",  # the API server copies these from the node, by default since 1.35
     "topology.k8s.io/",
     "failure-domain.beta.kubernetes.io/",
     "kubernetes.io/hostname",
+)
+_INJECTED: Final = (
     "eks.amazonaws.com/fargate-profile",
     "security.istio.io/",
     "service.istio.io/",
     "topology.istio.io/",
     "linkerd.io/",
-    ENROLLED,
 )
 
 
@@ -59,11 +60,15 @@ class _Saved:
         kinds = self.objects.keys() - {_POD_METRICS}
         return {name for kind in kinds for name in self.texts(kind, "metadata", "namespace")}
 
+    def is_written_by_hand(self) -> bool:
+        """Return whether the nodes lack `nodeInfo`, which every API server returns. Such a file means what it says."""
+        return {field_at(raw, "status", "nodeInfo") is None for raw in self.objects.get("Node", ())} == {True}
+
 
 def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
     """Say which namespaces' pods were saved, why others seem to be missing, and how to save them; or return None."""
     if not cluster.pods:
-        return f"The files hold no pods. {_ADVICE} `{KUBECTL_GET}`."
+        return f"The files hold no pods. {_SAVE} `{KUBECTL_GET}`."
     listed = frozenset(text_at(raw, "metadata", "name") for raw in objects.get("Namespace", ()))
     saved = _Saved(objects, cluster, frozenset(pod.namespace for pod in cluster.pods.values()), listed)
     for sign in _SIGNS:
@@ -71,7 +76,8 @@ def why_partial(objects: ObjectsByKind, cluster: Cluster) -> str | None:
             names = name_some(sorted(saved.with_pods), most=_MOST_NAMED)
             seen = f"the namespace{'s' if len(saved.with_pods) > 1 else ''} {names}"
             command = _WITH_PROOF if len(saved.with_pods) == 1 else KUBECTL_GET
-            return f"The files hold pods of {seen} only, and {why}. {_ADVICE} `{command}`."
+            advice = _SAVE if sign is _broken_off else _CONFIRM_OR_SAVE  # the others are guesses
+            return f"The files hold pods of {seen} only, and {why}. {advice} `{command}`."
     return None
 
 
@@ -101,7 +107,7 @@ def _too_few_lists(saved: _Saved) -> str | None:
 
 def _chosen_namespaces(saved: _Saved) -> str | None:
     """Notice a must-gather or a support bundle of some namespaces, which has the Namespace objects of only those."""
-    if saved.listed and _PUBLIC not in saved.listed:
+    if saved.listed and _PUBLIC not in saved.listed and not saved.is_written_by_hand():
         return f"leave out other namespaces, such as {_PUBLIC}"
     return None
 
@@ -167,12 +173,14 @@ def _volumes_without_claims(saved: _Saved) -> str | None:
 def _one_namespace(saved: _Saved) -> str | None:
     if len(saved.with_pods) > 1 or saved.listed == saved.with_pods or len(saved.with_objects()) > 1:
         return None
+    if saved.is_written_by_hand() and not saved.listed and _SYSTEM not in saved.with_pods:
+        return None
     lists = [one["namespaces"] for one in saved.objects.get(POD_LISTS, ())]
     return None if lists.count([]) > 1 else "seem to have been saved without -A"
 
 
 def _no_system_pods(saved: _Saved) -> str | None:
-    if _SYSTEM in saved.with_pods:
+    if _SYSTEM in saved.with_pods or saved.is_written_by_hand():
         return None
     # OpenShift has namespaces of its own for system pods, and EKS Auto Mode runs them outside of Kubernetes.
     is_auto = "auto" in saved.texts("Node", "metadata", "labels", "eks.amazonaws.com/compute-type")
@@ -193,7 +201,7 @@ def _selected(saved: _Saved) -> str | None:
         bare = ready - {pod.node for pod in pods}
         if bare and 2 * len(bare) >= len(ready):
             return f"not even a DaemonSet's pod on {len(bare):,} of {len(ready):,} Ready nodes"
-    if len(saved.with_pods) > 1:
+    if len(saved.with_pods) > 1 and not saved.is_written_by_hand():
         for key, value in next(iter(pods)).labels.items():
             if all(pod.labels.get(key) == value for pod in pods) and _may_be_selector(saved, key, value):
                 return f"seem to have been selected by the label {key}={value}"
@@ -203,13 +211,24 @@ def _selected(saved: _Saved) -> str | None:
 def _may_be_selector(saved: _Saved, key: str, value: str) -> bool:
     """Return whether a label that all saved pods have may be why they were saved."""
     # A controller without the label was not selected by it. If pods had been, the counts would have shown it.
-    if any(field_at(raw, "metadata", "labels", key) != value for _, raw, _, _ in _counting_controllers(saved)):
+    unlabelled = any(field_at(raw, "metadata", "labels", key) != value for _, raw, _, _ in _counting_controllers(saved))
+    if unlabelled and _has_all_counts(saved):
         return False
-    if key.startswith(_ADMITTED):  # unless there are nodes, as in another zone, whose pods would have another value
-        used = {pod.node for pod in saved.cluster.pods.values()}
-        empty = (node for node in saved.cluster.nodes.values() if node.ready and node.name not in used)
+    used = {pod.node for pod in saved.cluster.pods.values()}
+    empty = [node for node in saved.cluster.nodes.values() if node.ready and node.name not in used]
+    if key.startswith(_FROM_NODE):  # only if there are nodes, as in another zone, whose pods would have another value
         return any(node.labels.get(key, value) != value for node in empty)
-    return True
+    return bool(empty) or not key.startswith(_INJECTED)
+
+
+def _has_all_counts(saved: _Saved) -> bool:
+    """Return whether controllers were saved of each kind and namespace that the pods' owners have."""
+    counted = {
+        (REPLICA_SET.name if kind == DEPLOYMENT.name else kind, raw["metadata"]["namespace"])
+        for kind, raw, _, _ in _counting_controllers(saved)
+    }
+    owners = {(pod.owner.kind, pod.namespace) for pod in saved.cluster.pods.values() if pod.owner}
+    return all(one in counted for one in owners if one[0] in {REPLICA_SET.name, STATEFUL_SET.name, DAEMON_SET.name})
 
 
 _SIGNS: Final = (

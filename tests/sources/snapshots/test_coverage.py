@@ -25,7 +25,8 @@ METRICS = [raw_object("metrics.k8s.io/v1beta1", "PodMetrics", f"cart-{at}", name
 BOUND = raw_volume() | {"spec": {"claimRef": {"namespace": "shop"}}, "status": {"phase": "Bound"}}
 LABELLED = [raw_pod(name, namespace=name, labels={"team": "a"}) for name in ("kube-system", "shop")]
 REGION, ZONE = "topology.kubernetes.io/region", "topology.kubernetes.io/zone"
-ADMITTED = (REGION, ZONE, "eks.amazonaws.com/fargate-profile", "security.istio.io/tlsMode", "bayplan.dev/enrolled")
+INJECTED = ("eks.amazonaws.com/fargate-profile", "security.istio.io/tlsMode")
+ON_EVERY_NODE = [raw_pod(name, node=name) for name in ("n1", "n2", "n3")]
 PODS, CONTROLLERS = [*DNS[2:], *WEB[2:]], [*DNS[:2], *WEB[:2]]
 ELSEWHERE = raw_node("n4", patch={"metadata": {"labels": {ZONE: "b"}}})
 
@@ -59,6 +60,8 @@ PARTIAL = {
     "a label": (get(*LABELLED), "the label team=a"),
     "a label beside the region": (get(*labelled(PODS, REGION, "unit")), "the label unit=a"),
     "a label of the controllers too": (get(*labelled([*PODS, *CONTROLLERS], "team")), "the label team=a"),
+    "a label, and one namespace's controllers": (get(*labelled(PODS, "team"), *WEB[:2]), "the label team=a"),
+    **{f"{key} and an empty node": (get(*labelled(PODS, key), ELSEWHERE), key) for key in INJECTED},
     "one of two zones": (get(*labelled(PODS, ZONE), ELSEWHERE), f"the label {ZONE}=a"),
     "an error": (dump([], [], DNS) + "Error from server (Forbidden): pods is forbidden", "kubectl reported an error"),
 }
@@ -70,7 +73,8 @@ WHOLE = {
     "a bundle": dump(WEB, [], [], DNS, CART, beside=NAMESPACES),
     "a pod that came meanwhile": get(*DNS, *WEB[:-1]),
     "the metrics of a pod that went": get(*DNS, *WEB, METRICS[0]),
-    **{f"{key} on every pod": get(*labelled(PODS, key)) for key in ADMITTED},
+    **{f"{key} on every pod": get(*labelled(PODS, key)) for key in (REGION, ZONE)},
+    **{f"{key} on every node": get(*labelled([*PODS, *ON_EVERY_NODE], key)) for key in INJECTED},
     "any label, if the controllers miss no pod": get(*labelled(PODS, "example.com/injected"), *CONTROLLERS),
     "an empty zone, if the controllers miss no pod": get(*labelled(PODS, ZONE), ELSEWHERE, *CONTROLLERS),
     "OpenShift": get(*NAMESPACES, *WEB, *raw_workload("dns", namespace="openshift-dns")),
@@ -82,7 +86,7 @@ def test_missing_pods_are_noticed(content, why, tmp_path):
     partial = read(tmp_path, content).partial
 
     assert why in partial
-    assert "Pass --whole if" in partial
+    assert ("Pass --whole if" in partial) != any(one in partial for one in ("no pods", "breaks off", "an error"))
     assert partial.endswith(" -A -o json`.")
 
 
@@ -91,7 +95,7 @@ def test_a_whole_cluster_is_not_called_partial(content, tmp_path):
     assert read(tmp_path, content).partial is None
 
 
-@pytest.mark.parametrize("info", [None, {"containerRuntimeVersion": "kwok-v0.7.0"}])
+@pytest.mark.parametrize("info", [{"containerRuntimeVersion": ""}, {"containerRuntimeVersion": "kwok-v0.7.0"}])
 @pytest.mark.parametrize("objects", [WEB, [*WEB, *CART], LABELLED, [*NAMESPACES[:2], *DNS, *WEB]])
 def test_what_the_nodes_run_makes_no_difference(info, objects, tmp_path):
     nodes = [merged(one, {"status": {"nodeInfo": info}}) for one in NODES]
@@ -100,6 +104,13 @@ def test_what_the_nodes_run_makes_no_difference(info, objects, tmp_path):
 
     assert partial is not None
     assert partial == read(tmp_path, get(*objects)).partial
+
+
+@pytest.mark.parametrize("objects", [WEB, [*WEB, *CART], LABELLED, [*NAMESPACES[:2], *DNS, *WEB]])
+def test_a_file_that_was_written_by_hand_needs_no_system_pods(objects, tmp_path):
+    nodes = [merged(one, {"status": {"nodeInfo": None}}) for one in NODES]
+
+    assert read(tmp_path, json.dumps(listed([*nodes, *objects]))).partial is None
 
 
 @pytest.fixture

@@ -126,7 +126,7 @@ def test_every_command_that_reads_a_snapshot_takes_it_and_says_what_it_lacks(com
         monkeypatch.setattr(f"bayplan.{module}.stop_on_signals", threading.Event)
     (tmp_path / "pods.json").write_text(json.dumps(listed([*NODES, *PODS])))
 
-    result = CliRunner().invoke(main, [*command.split(), str(tmp_path), "--whole"], catch_exceptions=False)
+    result = CliRunner().invoke(main, [*command.split(), str(tmp_path)], catch_exceptions=False)
 
     assert result.exit_code == 0
     assert "poddisruptionbudgets: none in the files" in result.output
