@@ -12,7 +12,7 @@ import json
 import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
-from functools import cache, lru_cache, reduce
+from functools import lru_cache, reduce
 from operator import getitem
 from types import NoneType
 from typing import Annotated, Any, Final, TypeVar, get_args, get_origin
@@ -241,7 +241,6 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     )
 
 
-@cache
 def load_preset(name: str) -> LoadedPolicy:
     """Return a preset as a policy."""
     return load(preset_text(name), file=f"{name}.yaml")
