@@ -26,7 +26,7 @@ jobs:
         expected=v$(sed -n 's/^version = "\(.*\)"/\1/p' pyproject.toml)
         [ "$GITHUB_REF_NAME" = "$expected" ] || { echo "expected the tag $expected, got $GITHUB_REF_NAME"; exit 1; }
     - run: git config --system safe.directory "$GITHUB_WORKSPACE"
-    - run: make audit debian-packages test
+    - run: make audit test test-slow
 
   dist:
     runs-on: ubuntu-24.04

@@ -42,7 +42,7 @@ def pytest_runtestloop(session: pytest.Session) -> None:
         importlib.import_module(".".join(path.with_suffix("").parts))
     trials = Trials(LoadedFunctions(paths))
 
-    measured, killers = json.loads(_RESULTS.read_text()) if _RESULTS.exists() else ({}, {})
+    measured, killers = _earlier_results(session.items)
     measured |= trials.measure([test for test in session.items if test.nodeid not in measured])
     killed = 0
     try:
@@ -64,6 +64,16 @@ def pytest_runtestloop(session: pytest.Session) -> None:
         _RESULTS.write_text(json.dumps([measured, killers]))
     rate = killed / max(len(mutants), 1)
     pytest.exit(f"{killed} of {len(mutants)} mutants died: {rate:.1%}, and the goal is {_GOAL:.0%}", int(rate < _GOAL))
+
+
+def _earlier_results(tests: list[pytest.Item]) -> tuple[dict, dict]:
+    """Return the last run's measurements and kills, except those of tests whose files have changed since."""
+    if not _RESULTS.exists():
+        return {}, {}
+    measured, killers = json.loads(_RESULTS.read_text())
+    same = {test.nodeid for test in tests if test.path.stat().st_mtime < _RESULTS.stat().st_mtime}
+    kills = {mutant: test for mutant, test in killers.items() if test in same}
+    return {test: measured[test] for test in same & measured.keys()}, kills
 
 
 def _tests_for(mutant: Mutant, tests: list[pytest.Item], measured: dict) -> list[pytest.Item]:

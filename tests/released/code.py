@@ -60,6 +60,8 @@ def names_in(text):
 
 
 def _names(node):
+    if isinstance(node, ast.If | ast.Try | ast.ExceptHandler | ast.With):
+        return [name for inner in ast.iter_child_nodes(node) for name in _names(inner)]
     if isinstance(node, ast.Assign | ast.AnnAssign):
         targets = node.targets if isinstance(node, ast.Assign) else [node.target]
         return [one.id for target in targets for one in ast.walk(target) if isinstance(one, ast.Name)]

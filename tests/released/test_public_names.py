@@ -30,7 +30,7 @@ def unused_names(sources, recorded):
 def may_have_new_names(text, known):
     """Tell by the lines that are not indented, since parsing every module takes seconds."""
     words = re.findall(r"\b[^\W_]\w*", " ".join(map("".join, DEFINITION.findall(f"\n{text}"))))
-    return not {*words} <= {*known}
+    return not {*words} <= {*known} or bool(re.search(r"(?m)^(if |try:|with |\()", text))
 
 
 def others(sources, module):
@@ -66,6 +66,9 @@ def test_every_new_public_name_is_used_by_another_shipped_file():
         "async def new(): ...",
         "class new: ...",
         "new: int = 1",
+        "if True:\n    new = 1",
+        "try:\n    pass\nexcept OSError:\n    def new(): ...",
+        "(\n    _old,\n    new,\n) = 1, 2",
         "_old, new = 1, 2",
         "_x = new = 1",
         "new = 1\n_x = new",
