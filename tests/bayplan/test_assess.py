@@ -143,6 +143,7 @@ def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):
     assert all(one in text for one in ("41 pods are stuck", "default/big-0: Pending", "Lists are cut short", "helm"))
 
 
+@pytest.mark.slow
 def test_the_next_commands_read_the_same_input_and_reach_the_same_cluster(assess):
     Path("policy.yaml").touch()
 
@@ -265,6 +266,7 @@ class RolledOut(Recorded):
         ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("web_cpu", "moves"), [(2000, 1), (3700, 0)])
 def test_a_pod_and_its_replacements_take_their_room_once(web_cpu, moves):
     web, batch = (
@@ -348,6 +350,7 @@ def test_servers_are_found_by_their_services_the_clusters_own_first(tmp_path):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["metrics-server", "requests"])
 def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(kind, tmp_path):
     lists = {"/api/v1/nodes": NODES, "/api/v1/pods": [], "/api/v1/services": SERVICES[-3:]}

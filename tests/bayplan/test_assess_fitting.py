@@ -168,6 +168,7 @@ def test_what_to_set_beside_an_autoscaler_is_said(assess, objects, said):
     assert advice in found["warnings"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("version", "advised"), [("1.11.0", False), ("1.12.0", True)])
 def test_drains_are_not_advised_beside_a_karpenter_that_would_buy_nodes_for_them(assess, version, advised):
     labels = {"app.kubernetes.io/name": "karpenter", "app.kubernetes.io/version": version}

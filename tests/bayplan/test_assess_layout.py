@@ -54,6 +54,7 @@ def assess_file(tmp_path, monkeypatch):
     return run
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("version", "objects", "layout", "why"),
     [

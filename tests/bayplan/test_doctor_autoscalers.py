@@ -66,6 +66,7 @@ def agent(cpu="10m", **spec):
     return raw_pod("agent-0", patch={"metadata": {"ownerReferences": [owner_reference(daemon_set())]}, "spec": spec})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("found", "node", "advice"),
     [

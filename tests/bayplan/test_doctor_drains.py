@@ -55,6 +55,7 @@ class Draining(FakeInstallation):
         return super().request(method, path.replace("policies", "policys"), **options)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("more", [(), ("drains-cert-manager",)])
 def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more):
     installation = Draining(more=more, evicts_in=("kube-system", "shop"))
@@ -63,6 +64,7 @@ def test_shipped_components_are_healthy_and_probed_where_the_user_may_evict(more
     assert installation.probed == [("/api/v1/namespaces/shop/pods/bayplan-probe/eviction", {"dryRun": "All"})]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("without", "expected"),
     [

@@ -171,6 +171,7 @@ def test_scope_is_never_widened_to_a_scheduler_without_the_extender():
     )
 
 
+@pytest.mark.slow
 def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
     operator = Operator(**PLANS)
     operator.objects += raw_workload("other", namespace="shop", scheduler_name=STOCK)
@@ -179,6 +180,7 @@ def test_pods_that_may_take_reserved_room_are_moved_to_our_scheduler():
     assert_one_round_mends(operator)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("mode", "severity"), [("observe", "note"), ("enforce", "warning")])
 def test_reserved_room_is_at_risk_only_while_enforcing(mode, severity):
     operator = Operator(**PLANS | {"eviction": {"mode": mode}})
@@ -194,6 +196,7 @@ def test_unknown_scheduler_configuration_gives_both_ways():
     assert "fix: if default-scheduler calls the extender, set `scope.schedulerNames" in operator.report("eviction")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "policy",
     [
@@ -211,6 +214,7 @@ def test_fixes_of_the_policy(policy):
     assert_one_round_mends(Operator(**policy))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("key", "value"),
     [
@@ -230,6 +234,7 @@ def test_fixes_of_the_scheduler_configuration(key, value):
     assert_one_round_mends(operator)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("alternative", [False, True])
 def test_both_fixes_for_sampled_nodes(alternative):
     operator = Operator(**PLANS)
@@ -252,6 +257,7 @@ FAULTS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", FAULTS)
 def test_fixes_of_objects(fault):
     operator = Operator()

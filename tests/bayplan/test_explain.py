@@ -389,6 +389,7 @@ def test_replacements_that_fail_in_other_workloads_are_named(api):
     assert "pods-not-starting" in explain("pod", "default/web-0")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("recovered", [False, True])
 def test_surges_that_failed_in_other_workloads_count_until_those_have_new_ready_pods(api, recovered):
     failed = NOW - 200

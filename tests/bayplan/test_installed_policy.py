@@ -112,6 +112,7 @@ def test_a_snapshot_has_the_extenders_scores_and_shares_a_nodes_use_among_its_po
     assert sum(use.values()) == pytest.approx(saved.cluster.nodes["n1"].allocatable["cpu"] / 1000)
 
 
+@pytest.mark.slow
 def test_the_installed_prometheus_is_asked_through_the_api_server_without_local_files(site):
     text = Path("policy.yaml").read_text().replace("timeout: 5s}", "bearerTokenFile: /no/such/token}")
     site.install(text)
@@ -149,6 +150,7 @@ def test_without_a_usable_installed_policy_the_defaults_serve(site, reply, said)
     assert warned.startswith(said)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("line", ["snapshot save saved.json", "plan solve --live --time-limit 1s", "assess"])
 def test_an_installation_in_another_namespace_is_named(site, line):
     site.server.put(raw_object("v1", "ServiceAccount", "bayplan-descheduler", namespace="ops"))
@@ -238,6 +240,7 @@ def test_explain_takes_the_rules_for_load_from_the_services(site):
     assert answer("explain node n1")["pods"][0]["rules"] == found["eviction"]["rules"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("report", [{"staleAt": "2020-01-01T00:00:00Z"}, {"lastRun": {"decisions": [PROPOSAL]}}])
 def test_explain_does_not_take_an_old_cycle_or_another_policys_for_the_present(site, report):
     site.run_services(QUICK_START, **report)

@@ -69,6 +69,7 @@ def dump(path, *objects):
     return path.partition("/")[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", ["dump.json", "dump.yaml", "dump.json.gz", "folder/all.json"])
 @pytest.mark.parametrize("metrics", [node_metrics, pod_metrics])
 @pytest.mark.parametrize(("cpu", "emptied"), [("100m", 1), ("3", 0)])
@@ -78,6 +79,7 @@ def test_saved_metrics_count(agreed, path, metrics, cpu, emptied):
     assert (found["basis"], len(found["nodes"])) == ("load", emptied)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("saved", "basis", "emptied"),
     [
@@ -104,6 +106,7 @@ def test_all_of_a_snapshot_counts(agreed, saved, basis, emptied):
     assert (found["basis"], len(found["nodes"])) == (basis, emptied)
 
 
+@pytest.mark.slow
 def test_without_a_policy_both_go_by_the_preset_recommended(agreed):
     file = dump("dump.json", *map(raw_node, NODES), *raw_workload(nodes=NODES, namespace="monitoring"))
 
@@ -113,6 +116,7 @@ def test_without_a_policy_both_go_by_the_preset_recommended(agreed):
     assert "the preset recommended" in found["notes"][0]
 
 
+@pytest.mark.slow
 def test_a_snapshot_whose_signals_failed_goes_by_requests(agreed, cluster):
     cluster.install(QUICK_START)
     bayplan("snapshot save saved.json")

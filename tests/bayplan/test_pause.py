@@ -248,6 +248,7 @@ def test_a_missing_right_is_an_error(cluster, command, method):
     assert (result.exit_code, result.stdout) == (Exit.UNREACHABLE, "")
 
 
+@pytest.mark.slow
 def test_a_run_with_a_rejected_policy_keeps_its_exit_code_and_says_so_in_the_report(cluster):
     cluster.once()
 

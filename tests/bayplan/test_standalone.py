@@ -58,6 +58,7 @@ def test_explain_says_of_each_rule_whether_it_applies(bayplan):
     assert not any(word in text for word in ("extender", "signal", "Prometheus"))
 
 
+@pytest.mark.slow
 def test_a_recording_replays_restarts_and_clean_ups(bayplan):
     bayplan("record r.jsonl --past 15s")
 

@@ -134,6 +134,7 @@ def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
     assert [one["settings"] for one in found["releases"]] == proposed
 
 
+@pytest.mark.slow
 def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
     pod, file = save(injected=[AGENT]), Path("policy.yaml")
 

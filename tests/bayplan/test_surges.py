@@ -73,6 +73,7 @@ def test_explain_says_whether_a_pod_can_surge_and_that_it_does(site):
     assert "it is detached, and serves until its replacement is Ready" in moving
 
 
+@pytest.mark.slow
 def test_explain_names_a_service_that_prevents_a_surge(site):
     metadata, spec = {"name": "pinned", "namespace": "default"}, {"selector": pods(site)[0]["metadata"]["labels"]}
     site.server.put({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": spec})
@@ -98,6 +99,7 @@ def test_give_back_says_why_a_pod_stays_detached(site):
     assert "is still detached: it is not Ready, and web-" in result.stdout
 
 
+@pytest.mark.slow
 def test_explain_offers_surging_for_a_single_replica(site, tmp_path):
     policy = tmp_path / "policy"
     policy.write_text(policy.read_text().replace("enabled: true", "enabled: false"))

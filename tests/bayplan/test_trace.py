@@ -39,6 +39,7 @@ def test_an_impossible_trace_is_refused_and_overwrites_nothing(file, gap, messag
     assert message in result.stderr
 
 
+@pytest.mark.slow
 def test_the_documented_example_is_played_twice_and_every_figure_is_documented(file):
     result = trace("run", file, "--policy", ROOT / "tools/evaluation/placement/policy.yaml", "-o", "json")
 

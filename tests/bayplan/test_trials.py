@@ -62,6 +62,7 @@ def test_ctrl_c_ends_the_set_up_of_a_trial(monkeypatch):
     assert not bayplan("replay r.jsonl --policy new.yaml", code=130).output
 
 
+@pytest.mark.slow
 def test_a_comparison_names_the_setting_the_pod_and_the_rail():
     text = " ".join(compare("--html page.html", eviction={"minReadyReplicas": 3}).split())
 
@@ -120,6 +121,7 @@ def test_other_schedulers_pods_are_enforced_as_if_enrolled():
     assert (kept["refusalsByRail"], kept["totals"]["overloadedNodeSecondsAfter"]) == ({"scope": 1}, 15)
 
 
+@pytest.mark.slow
 def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
     signals = {"resources": {"cpu": {"node": "other"}}}
     report = json.loads(compare("-o json", code=Exit.BAD_SIGNALS, signals=signals, slos=[SLO]))

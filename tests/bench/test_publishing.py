@@ -57,6 +57,7 @@ def checkout(tmp_path, monkeypatch):
     return made
 
 
+@pytest.mark.slow
 def test_an_interrupted_run_goes_on_with_the_next_row(checkout):
     first, checkout.failing = commits.measured_commit(), {"cycle"}
     with pytest.raises(KeyboardInterrupt):

@@ -103,6 +103,7 @@ def test_a_file(copy, seed):
     assert differing(decisions(copy(full_snapshot(seed)), seed), seed) == {}
 
 
+@pytest.mark.slow
 @seeds
 def test_a_masked_snapshot(seed):
     found = decisions(mask(full_snapshot(seed), salt="salt"), seed, rename=name_masker("salt"))

@@ -203,6 +203,7 @@ BUSY: Final = Fail(
 )
 
 
+@pytest.mark.slow
 def test_fc_025_a_node_that_is_still_hot_when_the_budget_is_back_gives_up_its_pod() -> None:
     site = hot(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction", times=float("inf"))
@@ -271,6 +272,7 @@ def blind() -> Iterator[Callable[[Site], Process]]:
 UNSEEN: Final = [name for name in CHANGES if not name.startswith(("another process", "an upgrade"))]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", UNSEEN)
 def test_no_silent_watch_hides_what_protects_the_victim(name: str, blind: Callable[[Site], Process]) -> None:
     change, rail = CHANGES[name]

@@ -289,6 +289,7 @@ def test_restart_reserves_nothing():
     assert reserve_destination(restart, scene.pod, scene.context) == restart
 
 
+@pytest.mark.slow
 @given(
     faults=st.sets(st.sampled_from(["sick", "young", "left"])),
     others=st.dictionaries(st.sampled_from(["n2", "n3"]), st.floats(0.1, 4.4), min_size=1),
@@ -323,6 +324,7 @@ def test_every_move_that_a_search_proposes_passes_the_verdict(faults, others, ki
 _DEMANDS = st.lists(st.floats(0.05, 2.5), min_size=9, max_size=9)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("strategy", [BuoyancyStrategy, OverloadStrategy])
 @given(demands=st.lists(_DEMANDS, min_size=2, max_size=3))
 def test_every_move_of_the_fast_model_passes_the_verdict(strategy, demands):

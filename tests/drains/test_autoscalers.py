@@ -43,6 +43,7 @@ def test_the_veto_ends_just_before_the_first_retry_after_the_landing(new_site, s
     assert (site.hold().outcome, site.hold().attempt, site.hold().gap) == ("replaced", 1, 0)
 
 
+@pytest.mark.slow
 def test_the_veto_stays_while_karpenter_retries(new_site):
     site = new_site().add().start()
     drain = site.drain(taint=TAINT, retry_every=10)

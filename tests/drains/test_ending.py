@@ -146,6 +146,7 @@ def test_a_caller_whose_many_pods_share_a_rate_limit_is_not_taken_to_have_stoppe
     assert (drain.took, site.gaps) == (48, {})
 
 
+@pytest.mark.slow
 def test_a_pause_lets_everything_pass_and_undoes_what_a_pdb_keeps(new_site):
     site = new_site(start_after=NEVER).add("a").add("b", pdb={"minAvailable": 1}).start()
     drain = site.drain()
@@ -235,6 +236,7 @@ def test_a_deadline_above_the_long_one_holds_for_every_drainer(new_site):
     assert site.hold().deadline == site.hold().requested_at + 600
 
 
+@pytest.mark.slow
 def test_an_undo_that_has_lost_its_right_says_what_to_do(new_site):
     site = new_site().add().start()
     site.drain(timeout=1)

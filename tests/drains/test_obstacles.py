@@ -19,6 +19,7 @@ def share_budget(site, minimum):
     return site.start()
 
 
+@pytest.mark.slow
 def test_a_surge_frees_no_pod_of_another_workload_from_a_shared_budget(new_site):
     site = share_budget(new_site(), 2)
     before = site.names()
@@ -28,6 +29,7 @@ def test_a_surge_frees_no_pod_of_another_workload_from_a_shared_budget(new_site)
     assert "also protects other workloads" in site.hold().message
 
 
+@pytest.mark.slow
 def test_a_workload_that_meets_a_shared_budget_alone_surges(new_site):
     site = share_budget(new_site(), 1)
     drain = site.drain()
@@ -36,6 +38,7 @@ def test_a_workload_that_meets_a_shared_budget_alone_surges(new_site):
     assert set(site.gaps) == {"db"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", [400, 403, 422])
 def test_a_patch_that_admission_denies_lets_the_eviction_pass(new_site, code):
     site = new_site().add().start()
@@ -48,6 +51,7 @@ def test_a_patch_that_admission_denies_lets_the_eviction_pass(new_site, code):
     assert "labels are fixed" in site.hold().message
 
 
+@pytest.mark.slow
 def test_a_surge_is_tried_again_while_a_pdb_keeps_the_pod_anyway(new_site):
     site = new_site().add(pdb={"minAvailable": 1}).start()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "not now")), method="PATCH", path="*/pods/*", times=2)
@@ -57,6 +61,7 @@ def test_a_surge_is_tried_again_while_a_pdb_keeps_the_pod_anyway(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
 def test_a_replica_for_each_node_does_not_cost_the_whole_deadline(new_site):
     term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}
     apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}

@@ -104,6 +104,7 @@ def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
     assert ("the caller's next try evicts it" in text, "Rails that protect it" in text) == (True, False)
 
 
+@pytest.mark.slow
 def test_explain_node_previews_a_drain_with_what_only_the_api_shows(new_site, desk_at):
     site = new_site(drains={"namespaceSelector": {"matchLabels": {"team": "a"}}})
     site.add(pdb={"minAvailable": 1}).add("canary", pod={"volumes": [{"name": "tmp", "emptyDir": {}}]}).start()
@@ -231,6 +232,7 @@ def test_pause_says_what_becomes_of_the_held_pods(new_site, desk_at):
     assert not site.detached()
 
 
+@pytest.mark.slow
 def test_give_back_says_that_the_drain_goes_on(new_site, desk_at):
     site = new_site().add().start()
     (pod,), drain = site.names(), site.drain()

@@ -109,6 +109,7 @@ def test_nodes_tell_what_the_product_is_named_after(memory: ReplicaState) -> Non
     assert value(memory, "extender_slo_compliance", slo="p99") == 0.75
 
 
+@pytest.mark.slow
 def test_of_many_nodes_the_least_buoyant_are_told(memory: ReplicaState) -> None:
     names = [f"n{at}" for at in range(MOST_NODES + 20)]
     memory.cache.nodes.update({name: make_node(name) for name in names})

@@ -20,6 +20,7 @@ def memory() -> ReplicaState:
     return make_memory()
 
 
+@pytest.mark.slow
 def test_fc_087_pods_nodes_workloads_and_records_that_are_gone_are_forgotten(
     memory: ReplicaState, clock: ManualClock
 ) -> None:

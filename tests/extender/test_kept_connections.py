@@ -135,6 +135,7 @@ def test_busy_connections_leave_threads_for_others(shared_server):
         eventually(lambda: not all(one.ask(call()) and one.is_answered_directly() for one in callers))
 
 
+@pytest.mark.slow
 def test_half_a_body_gets_no_answer_and_is_hung_up_on(server):
     with connect(server) as stalled:
         eventually(stalled.is_answered_directly)

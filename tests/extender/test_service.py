@@ -102,6 +102,7 @@ def replica(clock: ManualClock, tmp_path: Path) -> Iterator[Replica]:
     made.service.stop()
 
 
+@pytest.mark.slow
 def test_a_congested_node_is_refused_and_a_pod_waits_where_the_policy_says_so(replica: Replica) -> None:
     eventually(lambda: replica.service.memory.board.ratings.below)
 

@@ -72,6 +72,7 @@ def test_names_can_move_out_of_every_shipped_package(package, monkeypatch):
     del sys.modules[f"{package}.gone"], sys.modules[package].gone
 
 
+@pytest.mark.slow
 def test_old_names_work_in_a_webhook_module_that_is_imported_first():
     entry = "from policies._compat import moved; moved()['webhook.pauses:old'] = 'math:inf'"
 

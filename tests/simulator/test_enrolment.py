@@ -179,6 +179,7 @@ def test_no_pod_is_deleted_while_admission_cannot_be_switched_off():
         assert not shop.server.calls.of("delete", "pods")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bound_before", ["GET", "DELETE"])
 def test_a_pod_that_gets_bound_meanwhile_is_not_lost(bound_before):
     with Shop() as shop:

@@ -77,6 +77,7 @@ def test_node_is_emptied_over_several_plans_and_removed_by_the_autoscaler(site):
     assert site.metric("consolidation_nodes_total", step="removed") == 1
 
 
+@pytest.mark.slow
 def test_node_is_still_emptied_if_a_deployment_is_scaled_during_its_surge():
     with SpareNode(web=()) as site:
         site.start().hurry().until(site.detached)
@@ -176,6 +177,7 @@ def test_node_that_an_autoscaler_is_removing_is_left_to_it(closed):
     assert (closed.taints(), closed.cause()) == ([REMOVING["key"]], "shutdown")
 
 
+@pytest.mark.slow
 def test_no_node_is_closed_soon_after_an_autoscaler_has_drained_one(site):
     site.start().run(20)
     add_taint(site, REMOVING, "n1")

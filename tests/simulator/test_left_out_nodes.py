@@ -62,6 +62,7 @@ def gauge(cluster, name, **labels):
     return cluster.extender.service.memory.metrics.registry.get_sample_value(f"bayplan_extender_{name}", labels)
 
 
+@pytest.mark.slow
 def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():
     with cluster_of("n1", "n2", "w1", "w2") as cluster:
         deploy(cluster, "hog", "n1")
@@ -132,6 +133,7 @@ def test_an_outage_is_blindness_and_leaves_no_node_out(names):
         assert gauge(cluster, "signal_nodes", resource="cpu", state="fresh") == 0
 
 
+@pytest.mark.slow
 def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest():
     with cluster_of("n1", "n2", "w1") as cluster:
         deploy(cluster, "hog", "n1")

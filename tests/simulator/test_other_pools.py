@@ -34,6 +34,7 @@ def stranded(site, *, in_pool):
     site.process.handover.hear_cycle(cluster, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("in_pool", [True, False])
 @pytest.mark.parametrize("trouble", [briefly_pending, stranded])
 def test_a_node_is_closed_unless_it_could_have_helped(trouble, in_pool):

@@ -3,6 +3,7 @@
 from collections import Counter
 from contextlib import closing
 
+import pytest
 import yaml
 
 from simulator.cluster import SimulatedCluster, deployment, node
@@ -44,6 +45,7 @@ def pinned_by_ten_workloads(cluster):
     return sum((start(cluster, f"app{at}") for at in range(10)), Counter())
 
 
+@pytest.mark.slow
 def test_far_fewer_nodes_are_pinned_and_a_full_one_keeps_no_pod_pending():
     with cluster_under("observe") as cluster:
         assert len(pinned_by_ten_workloads(cluster)) == 8

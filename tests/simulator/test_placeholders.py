@@ -39,6 +39,7 @@ def hot_beside_placeholders(shop, *, uses=0):
     shop.deploy("spare", "n2", "n3", uses=uses, requests=6.5, spec=SPARE)
 
 
+@pytest.mark.slow
 def test_replacement_preempts_a_placeholder_and_does_not_return(shop):
     hot_beside_placeholders(shop)
     shop.install(eviction=ROOM)
@@ -48,6 +49,7 @@ def test_replacement_preempts_a_placeholder_and_does_not_return(shop):
     assert set(shop.places("web")) == {"n2", "n3"}
 
 
+@pytest.mark.slow
 def test_pod_of_negative_priority_that_works_holds_its_room(shop):
     hot_beside_placeholders(shop, uses=0.5)
     shop.install(eviction=ROOM)

@@ -93,6 +93,7 @@ CAUSES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("cause", CAUSES)
 def test_rotation_fails_no_call_of_an_api_server_that_lags(server, pair, cause):
     old, bundles = pair[0].tls.identity, [bundle(server)] * 5

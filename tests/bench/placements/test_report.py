@@ -51,6 +51,7 @@ def test_other_rows_keep_their_figures_date_and_machine(run):
     assert "; another machine;" in report._PAGE.read_text()
 
 
+@pytest.mark.slow
 def test_answer_measured_again_replaces_the_published_one(run):
     pairs = zip(PUBLISHED.answers, run("real").answers, strict=True)
 

@@ -77,6 +77,7 @@ def test_trouble_must_last_without_a_break_and_is_then_mended(rule):
     assert surge(world.site)["phase"] == "Done"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seen", "moves"), [("++", 0), ("+++", 1), ("++-++", 0)])
 def test_runs_of_a_cron_job_share_the_wait(seen, moves):
     world = Flapping()

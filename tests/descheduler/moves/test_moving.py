@@ -213,6 +213,7 @@ def test_record_that_is_deleted_during_a_single_run_leaves_no_pod_detached():
     assert (len(layout(site)), is_controlled(pods(site)[0]), site.evictions()) == (1, True, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("restart", [False, True])
 def test_without_the_ledger_the_deadline_decides(restart):
     site, process = without_ledger(restart=restart)

@@ -241,6 +241,7 @@ def test_replica_that_was_added_meanwhile_and_has_run_is_no_victim():
     assert names(site) == expected
 
 
+@pytest.mark.slow
 def test_overdue_undo_is_retried_rarely_and_ages_out_of_the_limits():
     site, process, *_ = landed(replicas=2)
     site.server.put(raw_pdb(allowed=None, spec={"minAvailable": 2}))

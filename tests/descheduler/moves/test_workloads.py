@@ -147,6 +147,7 @@ def test_workload_that_keeps_growing_is_given_back_and_does_not_surge_again():
     assert "gained" not in later(site, 60).message
 
 
+@pytest.mark.slow
 def test_program_that_is_ready_only_as_the_leader_is_named_and_tried_ever_more_rarely():
     site = single(maxFailedWorkloads=0)
     start_no_more_pods(site)

@@ -49,6 +49,7 @@ def test_deleted_plan_is_over() -> None:
     released(site)
 
 
+@pytest.mark.slow
 def test_second_eviction_that_is_refused_ends_the_plan_half_way() -> None:
     site = two_victims()
     process = started(site)

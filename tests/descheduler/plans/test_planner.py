@@ -75,6 +75,7 @@ def test_nobody_pending_is_nothing_to_solve() -> None:
     assert site.solver.asked == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("proof", "times"), [(Proof.NOTHING_BETTER, 1), (Proof.NOTHING_FOUND, 3)])
 def test_same_state_is_solved_once_if_proven_and_three_times_if_not(proof: Proof, times: int) -> None:
     site = paper()

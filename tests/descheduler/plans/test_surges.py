@@ -148,6 +148,7 @@ def test_an_observed_plan_writes_to_no_pod():
     assert (site.most_detached, site.evictions(), site.surges()) == (0, [], [("Observed", "")])
 
 
+@pytest.mark.slow
 def test_surges_run_side_by_side():
     site = Surging()
     site.deploy("a", 200, "n1")

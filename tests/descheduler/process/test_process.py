@@ -133,6 +133,7 @@ def last_run(site: Site) -> dict[str, Any]:
     return found
 
 
+@pytest.mark.slow
 def test_findings_about_queries_are_remarks_of_a_ready_loop(start: Callable[..., Run]) -> None:
     def run_probes(policy, targets, _stop):
         return Report(policy=policy, lost=f"nothing of {min(targets.expected['node'])}")
@@ -176,6 +177,7 @@ def test_readiness_tells_what_is_in_force_and_what_is_wrong(start: Callable[[Sit
     assert b'bayplan_descheduler_policy_changes{result="refused"} 1.0' in run.process.exposition()
 
 
+@pytest.mark.slow
 def test_another_policy_takes_effect_without_a_restart(start: Callable[[Site], Run]) -> None:
     site = hot(mode="observe")
     run = start(site)

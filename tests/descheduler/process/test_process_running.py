@@ -43,6 +43,7 @@ def test_the_loop_follows_the_policys_step_unless_told_otherwise() -> None:
     assert (by_step, process.count("cycles_total", result="done")) == (4, 16)
 
 
+@pytest.mark.slow
 def test_fc_025_a_pod_that_is_refused_for_ever_keeps_the_loop_from_no_other_node() -> None:
     site = hot(retryFor="10m")
     site.server.faults.add(Fail(Failure(429, "TooManyRequests", "no")), path="*/web-0/eviction", times=math.inf)

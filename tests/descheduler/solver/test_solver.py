@@ -65,6 +65,7 @@ def broken(problem: Problem, allowed: Options, solution: Solution) -> list[str]:
 ways = st.sampled_from([replace(variant, price=price) for variant in VARIANTS for price in (None, 8)])
 
 
+@pytest.mark.slow
 @given(scattered_problems(), ways)
 def test_answer_keeps_every_rule(problem: Problem, allowed: Options) -> None:
     assert broken(problem, allowed, solve(in_process("bayplan"), problem, allowed)) == []
@@ -76,6 +77,7 @@ def test_answer_keeps_every_rule_in_the_corners(problem: Problem, allowed: Optio
     assert broken(problem, allowed, solve(in_process("bayplan"), problem, allowed)) == []
 
 
+@pytest.mark.slow
 @given(scattered_problems(), ways)
 def test_answer_of_neighbourhoods_alone_keeps_every_rule(problem: Problem, allowed: Options) -> None:
     with pytest.MonkeyPatch.context() as patch:
@@ -102,6 +104,7 @@ def test_proven_answer_is_the_best_there_is(solver: Solver, *, ties: bool) -> No
     assert proven >= 8
 
 
+@pytest.mark.slow
 def test_same_seed_gives_the_same_answer(solver: Solver) -> None:
     for seed in range(4):
         first, second = (solve(solver, scattered(seed), variant(seed)) for _ in range(2))

@@ -116,6 +116,7 @@ def test_late_worker_is_ended() -> None:
     assert solution.proof is Proof.NOTHING_FOUND
 
 
+@pytest.mark.slow
 def test_closed_solver_has_no_process_left() -> None:
     solver = ResidentSolver("repaired")
     pid = solver.pid

@@ -4,6 +4,8 @@ import random
 from collections.abc import Mapping
 from typing import Any
 
+import pytest
+
 from policies.eviction.choosing import choose
 from policies.values import cluster
 from policies.values.evictions import Outcome, Proposal
@@ -78,6 +80,7 @@ def test_fc_039_young_pod_is_passed_over_for_an_older_one() -> None:
     assert refusals(outcomes)["a-0"].startswith("min-age: too young: Ready for 30 s")
 
 
+@pytest.mark.slow
 def test_fc_041_the_same_choice_in_fifty_random_orders() -> None:
     stage = staged(Case({"n1": {f"w{at}-0": 0.5 for at in range(10)}, "n2": {}, "n3": {}}))
     pods, nodes = list(stage.cluster.pods.values()), list(stage.cluster.nodes.values())

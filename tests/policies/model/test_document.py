@@ -47,6 +47,7 @@ def test_plain_scalars_follow_the_core_schema(text: str, value: object) -> None:
     assert type(document.data["a"]) is type(value)
 
 
+@pytest.mark.slow
 @given(st.dictionaries(TEXTS, TREES, max_size=4))
 def test_json_reads_as_the_same_data(data: dict[str, Any]) -> None:
     document = parse_yaml_document(json.dumps(data), file="f")

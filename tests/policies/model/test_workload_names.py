@@ -40,6 +40,7 @@ def saved(preset):
     return load(text, file="saved.yaml").policy.signals
 
 
+@pytest.mark.slow
 def test_every_pod_is_measured_under_the_name_that_is_looked_up():
     for length in range(1, 254):
         for shift in range(len(WORDS) if 46 <= length <= 60 else 1):

@@ -117,6 +117,7 @@ def test_labels_and_namespaces_have_no_order() -> None:
     assert of(cluster(names)) == of(cluster(names[::-1]))
 
 
+@pytest.mark.slow
 @given(clusters(), st.integers(0, 99))
 def test_a_state_is_the_same_in_any_order(cluster: Cluster, seed: int) -> None:
     pods, nodes = list(cluster.pods.items()), list(cluster.nodes.items())

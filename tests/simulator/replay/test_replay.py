@@ -58,6 +58,7 @@ def replay(recording, **changes):
     )
 
 
+@pytest.mark.slow
 def test_a_moved_pod_takes_its_load_along_and_gets_the_latency_of_its_replicas(file):
     found = replay(record(file, cluster(), past=45, policies=[policy(slos=[SLO])]), slos=[SLO])
 
@@ -116,6 +117,7 @@ def test_a_single_replica_surges(file, masked):
     assert (move.surge.phase, move.verification.replacement) == ("Done", f"{move.pod}-r1")
 
 
+@pytest.mark.slow
 def test_a_surge_that_is_given_back_leaves_the_recorded_pod(file):
     trial = ReplayTrial(record(file, surging(), past=60), policy(eviction={"surge": {"enabled": True}}))
     server = trial.cluster.server

@@ -227,6 +227,7 @@ def test_a_library_that_hangs_holds_up_no_query_and_its_late_answer_is_kept(serv
     assert auth._sign is not None
 
 
+@pytest.mark.slow
 def test_missing_credentials_and_a_missing_library_are_named(server, opening, monkeypatch):
     source = opening(url=server.url, cloudAuth="aws")
     with pytest.raises(SourceUnreachable, match="cloudAuth aws: the URL names no region"):

@@ -73,6 +73,7 @@ def test_the_pods_of_many_hot_nodes_are_read_and_checked_by_name():
     assert not [query for query in source.asked if "by (namespace, pod" in query and 'pod!=""' in query]
 
 
+@pytest.mark.slow
 def test_the_memory_of_their_siblings_is_read_by_name_too():
     """3% of the nodes are hot, and each of their 30 pods has four older siblings elsewhere."""
     source = Source()

@@ -92,6 +92,7 @@ def test_without_preemption_nothing_breaks_and_nobody_is_disturbed(problem: Prob
     assert sum(solution.tally(problem, assignment).moved + solution.tally(problem, assignment).evicted) == 0
 
 
+@pytest.mark.slow
 @given(problems())
 def test_preemption_places_the_most_important_pods_first(problem: Problem) -> None:
     calm, preempting = (least_allocated(problem, preempting=each) for each in (False, True))

@@ -17,6 +17,7 @@ from tests.descheduler.solver.scattered import scattered_problems
 from tests.descheduler.solver.strategies import assignments, options, problems
 
 
+@pytest.mark.slow
 @given(problems(), options(0.1))
 def test_doing_nothing_passes(problem: Problem, allowed: Options) -> None:
     assert check(problem, doing_nothing(problem), allowed, steps=()) == ()

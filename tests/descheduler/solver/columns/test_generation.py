@@ -59,6 +59,7 @@ def test_weights_are_what_it_is_in() -> None:
     assert round(bound_of(problem, (0,), [np.array([0, -1]), np.array([1, 0])]), 3) == 4.0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("weight", [3, 2**30 + 1, 2**44 + 1])
 def test_rounding_lifts_no_bound_where_weights_are_huge(weight: int) -> None:
     runs = [
