@@ -10,10 +10,11 @@ PAGE = (ROOT / "docs" / "architecture.md").read_text()
 PATHS = sorted({path for path in re.findall(r"`([\w./*-]+(?:/|\.py))`", PAGE) if not path.startswith("/")})
 
 
-def homes(path: str) -> list[Path]:
-    """Return where a path can be found: from the root, or as a file's name in one of our packages."""
+def exists(path: str) -> bool:
+    """Return whether a path can be found: from the root, or as a file's name in one of our packages."""
     folders = (folder for folder in ROOT.glob("[a-z]*") if folder.name != "build")  # image layers hold old copies
-    return [*ROOT.glob(path), *(found for folder in folders for found in folder.glob(f"**/{path}"))]
+    below = (found for folder in sorted(folders) for found in folder.glob(f"**/{path}"))
+    return any(ROOT.glob(path)) or any(below)
 
 
 def test_page_names_many_paths() -> None:
@@ -22,11 +23,11 @@ def test_page_names_many_paths() -> None:
 
 @pytest.mark.parametrize("path", PATHS)
 def test_path_exists(path: str) -> None:
-    assert homes(path)
+    assert exists(path)
 
 
 def test_missing_path_is_found() -> None:
-    assert not homes("nowhere.py")
+    assert not exists("nowhere.py")
 
 
 def test_directions_of_imports_are_those_that_are_checked() -> None:

@@ -133,7 +133,6 @@ def test_the_password_in_an_address_is_not_repeated(written: str, seen: str) -> 
     assert "secret" not in str(refused.value)
 
 
-@pytest.mark.slow
 @given(st.text(max_size=300))
 def test_quoted_values_are_short(text: str) -> None:
     assert len(shown(text)) <= 61
