@@ -12,7 +12,6 @@ from descheduler.evictor import AnswerKind
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import surge_of
 from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, is_paused
 from policies.eviction.rails.history import resting_rules
 from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
@@ -20,6 +19,7 @@ from policies.eviction.rails.order import cluster_halts, state_under
 from policies.eviction.reservations import landed_on
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.surge_steps import surge_of
 from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope

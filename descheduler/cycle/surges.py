@@ -11,12 +11,12 @@ from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
 from descheduler.moves import detaching
 from descheduler.moves.rereading import KnownLoad
 from descheduler.moves.surging import LastCheck, Mover
-from policies.eviction import moves
+from policies.eviction import surge_steps
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import surge_of
 from policies.eviction.needless_surges import may_become_needless, needless_surges
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rules.registry import rules_for
+from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.surges import Cause
@@ -154,7 +154,7 @@ class CycleMoves:
     def _is_halted(self) -> bool:
         policy = self._deps.policy().policy
         observing, controls = policy.eviction.mode == "observe", self._deps.controls.read(policy)
-        return moves.is_halted(
+        return surge_steps.is_halted(
             EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=observing, controls=controls)
         )
 
@@ -192,4 +192,4 @@ class CycleMoves:
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
         victim = Victim(candidate=candidate, destination=None)
         context = self._deps.contexts.reread(victim, ledger, self._deps.policy().policy, self.load)
-        return context if isinstance(context, Refusal) else moves.last_refusal(candidate, context)
+        return context if isinstance(context, Refusal) else surge_steps.last_refusal(candidate, context)

@@ -16,7 +16,7 @@ from typing import Final, Protocol
 from descheduler.evictor import AnswerKind, EvictionAnswer, Evictor
 from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, name_for
 from descheduler.moves.surging import Mover
-from policies.eviction import moves
+from policies.eviction import surge_steps
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.surge import NO_SURGE
 from policies.plans.purposes.base import PlanPurpose
@@ -51,7 +51,7 @@ STALE: Final = "stale-decision"
 POLICY: Final = "policy-changed"
 # The values that a move should improve; verification measures them again afterwards.
 
-PLAN_ACTIVE: Final = moves.PLAN_ACTIVE
+PLAN_ACTIVE: Final = surge_steps.PLAN_ACTIVE
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 
 
@@ -292,7 +292,7 @@ class _PendingEviction:
         prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
-            return moves.in_phase(prepared, SurgePhase.OBSERVED)
+            return surge_steps.in_phase(prepared, SurgePhase.OBSERVED)
         return prepared
 
     def _call(self) -> EvictionAnswer | Refusal:

@@ -1,6 +1,6 @@
 """Carries out surges, in which a replacement pod starts before the old pod is evicted.
 
-A surge takes the same steps whether a rule or a plan started it; `policies/eviction/moves.py` decides each step. All of
+A surge takes the same steps whether a rule or a plan started it; `policies/eviction/surge_steps.py` decides each step. All of
 a surge's state is in its eviction record and in its pod's labels and annotations.
 """
 
@@ -15,11 +15,11 @@ from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.drains.deadlines import deadline_of
-from policies.eviction import moves
+from policies.eviction import surge_steps
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import EVICTION_API, MoveState, surge_of
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
+from policies.eviction.surge_steps import EVICTION_API, MoveState, surge_of
 from policies.model.loading import LoadedPolicy
 from policies.values.drains import mark_of
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Refusal
@@ -89,7 +89,7 @@ class Mover(Undoer):
         # The generation that is stored must be one that the rails have seen at rest.
         if workload is None or workload.rollout is not None:
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
-        return replace(draft, surge=moves.begin(candidate, context, plan=plan))
+        return replace(draft, surge=surge_steps.begin(candidate, context, plan=plan))
 
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]
@@ -108,7 +108,7 @@ class Mover(Undoer):
             refused = isinstance(error, StatusError) and error.status < 500  # noqa: PLR2004  # HTTP's own line
             why, cause = f"the patch failed: {error}", Cause.NOT_DETACHED if refused else Cause.HALTED
         if why is None:
-            record = self._store(record, moves.in_phase(record, SurgePhase.DETACHED))
+            record = self._store(record, surge_steps.in_phase(record, SurgePhase.DETACHED))
             if record.surging:
                 return record, EvictionAnswer(AnswerKind.DETACHED)
             why = "another leader ended the move"
@@ -157,7 +157,7 @@ class Mover(Undoer):
             return record
         loaded = self._policy()
         state = replace(self._read(record, troubled=troubled, records=tuple(records)), rules=rules)
-        step = moves.next_step(record, state)
+        step = surge_steps.next_step(record, state)
         if surge_of(step).phase in _MAY_EVICT and not state.context.cluster.unreadable:
             record, step = self._evict(record, step, state, recheck=recheck, policy_hash=loaded.hash)
         if step.surging and surge_of(step).phase is SurgePhase.GIVING_BACK:
@@ -172,18 +172,22 @@ class Mover(Undoer):
     ) -> tuple[EvictionRecord, EvictionRecord]:
         """Evict the pod if the rails allow it. Return the stored record and the surge's next step."""
         pods = state.context.cluster.pods
-        candidate = moves.candidate_of(step, pods[step.pod_uid])
+        candidate = surge_steps.candidate_of(step, pods[step.pod_uid])
         try:
             refusal = recheck(candidate, self._keeper.read_again().without(step.name))
         except LedgerUnreadable as error:
             refusal = Refusal(READABLE, str(error))
         if refusal is not None:
-            return record, moves.after_refusal(step, refusal, state)
+            return record, surge_steps.after_refusal(step, refusal, state)
         try:
             # Always written: that it succeeds proves that no other leader has touched the move.
-            record = self._keeper.update(moves.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now()))
+            record = self._keeper.update(
+                surge_steps.in_phase(step, SurgePhase.EVICTING, called_at=self._server_time.now())
+            )
         except ApiError as error:
-            return record, moves.after_refusal(step, Refusal(READABLE, f"the record was not written: {error}"), state)
+            return record, surge_steps.after_refusal(
+                step, Refusal(READABLE, f"the record was not written: {error}"), state
+            )
         evictor = ApiEvictor(
             self._api,
             barred=last_check_for(
@@ -194,17 +198,17 @@ class Mover(Undoer):
         answer = evictor.evict_detached(candidate.pod, replacement=pods.get(step.verification.replacement_uid or ""))
         # An answer settles this call, but not an earlier one.
         called_at = surge_of(record if answer.kind is AnswerKind.UNKNOWN else step).called_at
-        answered = moves.in_phase(replace(record, answer=str(answer)), SurgePhase.EVICTING, called_at=called_at)
+        answered = surge_steps.in_phase(replace(record, answer=str(answer)), SurgePhase.EVICTING, called_at=called_at)
         return record, self._after_answer(answered, answer, state)
 
     def _after_answer(self, record: EvictionRecord, answer: EvictionAnswer, state: MoveState) -> EvictionRecord:
         if answer.state is RecordState.ACCEPTED:
-            return moves.ended(record, SurgePhase.DONE, now=self._server_time.latest())
+            return surge_steps.ended(record, SurgePhase.DONE, now=self._server_time.latest())
         if answer.kind in _FINAL_REFUSALS:
-            return moves.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
+            return surge_steps.giving_back(record, Cause.REFUSED, f"the eviction was refused: {answer}")
         # After a call without a response the phase stays, so that a pod that then ends counts as evicted.
         phase = SurgePhase.EVICTING if answer.kind is AnswerKind.UNKNOWN else SurgePhase.LANDED
-        return moves.after_refusal(moves.in_phase(record, phase), Refusal(EVICTION_API, str(answer)), state)
+        return surge_steps.after_refusal(surge_steps.in_phase(record, phase), Refusal(EVICTION_API, str(answer)), state)
 
     def _is_left_to_drain(self, pod: Pod, move: str) -> bool:
         settings, now = self._policy().policy.drains, self._server_time.now()

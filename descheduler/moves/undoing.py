@@ -13,8 +13,8 @@ from typing import Final
 from descheduler.evictor import AnswerKind, ApiEvictor
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
-from policies.eviction import moves
-from policies.eviction.moves import surge_of
+from policies.eviction import surge_steps
+from policies.eviction.surge_steps import surge_of
 from policies.eviction.undoing import Risk, find_risk, is_orphan, why_orphan_stays
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
@@ -173,28 +173,30 @@ class Undoer:
         if not record.surging:
             self._restore(_pod_of(record), move=self._mark(record), record=record)
             return record
-        return self._undo(record, record if _is_giving_back(record) else moves.giving_back(record, cause, message))
+        return self._undo(
+            record, record if _is_giving_back(record) else surge_steps.giving_back(record, cause, message)
+        )
 
     def _undo(self, record: EvictionRecord, step: EvictionRecord) -> EvictionRecord:
         # The pod is given back even if the record cannot be written, as that fences the eviction.
         stored = self._store(record, step)
         if stored.surging and stored.resource_version != record.resource_version and not _is_giving_back(stored):
             surge = surge_of(step)  # another process has written first
-            step = moves.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
+            step = surge_steps.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
             stored = self._store(stored, step)
         result = self._restore(_pod_of(record), move=self._mark(record), record=stored)
         if result is None or not stored.surging:
             return stored
         if not _is_giving_back(stored):
-            step = moves.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
+            step = surge_steps.in_phase(step, SurgePhase.GIVING_BACK, called_at=surge_of(stored).called_at)
         step = replace(step, resource_version=stored.resource_version, at=stored.at)
-        step = moves.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
+        step = surge_steps.after_undoing(step, obstacle=result.obstacle, evicted=result.evicted)
         if result.obstacle:
             return self._store(stored, step)
         if result.removed:
-            step = moves.giving_back(step, Cause.POD_ENDED, f"the pod was evicted: {result.removed}")
-            return self._store(stored, moves.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
-        return self._store(stored, moves.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
+            step = surge_steps.giving_back(step, Cause.POD_ENDED, f"the pod was evicted: {result.removed}")
+            return self._store(stored, surge_steps.ended(step, SurgePhase.ABANDONED, now=self._server_time.latest()))
+        return self._store(stored, surge_steps.ended(step, SurgePhase.UNDONE, now=self._server_time.latest()))
 
     def sweep(self, pods: Iterable[Pod], *, halted: bool = False) -> list[Pod]:
         """Reattach the given pods that belong to no unfinished surge, and return the reattached pods.
@@ -212,7 +214,7 @@ class Undoer:
             marks = pod.detached
             if marks is None:
                 continue
-            stray = moves.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
+            stray = surge_steps.is_stray(marks, moving, namespace=self._namespace, now=self._server_time.now())
             result = self._restore(pod, move=marks.move, record=known.get(marks.move)) if stray else None
             if result is not None and result.patched:
                 _LOG.warning("reattached %s, which was detached but not part of any surge", pod)
@@ -260,8 +262,8 @@ class Undoer:
             return self._keeper.update(step)
         except NotFound:
             # Its pod, if still marked, is found by `sweep`.
-            gone = moves.giving_back(record, Cause.HALTED, "the record was deleted")
-            return moves.ended(gone, SurgePhase.UNDONE, now=self._server_time.now())
+            gone = surge_steps.giving_back(record, Cause.HALTED, "the record was deleted")
+            return surge_steps.ended(gone, SurgePhase.UNDONE, now=self._server_time.now())
         except ApiError as error:
             _LOG.warning("failed to update record %s: %s", record.name, error)
         try:

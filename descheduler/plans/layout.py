@@ -17,8 +17,8 @@ from numpy.typing import NDArray
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, awaiting_replacement, representative_pod
-from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
 from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.occupancy import (
     UNLIMITED,

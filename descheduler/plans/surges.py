@@ -8,8 +8,8 @@ from typing import Final
 from descheduler.ledger.keeper import Ledger
 from descheduler.plans.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
-from policies.eviction.moves import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.surge_steps import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
 from policies.plans.validation import check_awaited_room
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry

@@ -10,7 +10,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision, describe_surge
-from policies.eviction.moves import surge_of
+from policies.eviction.surge_steps import surge_of
 from sources.kube.decode_fields import rfc3339
 
 if TYPE_CHECKING:

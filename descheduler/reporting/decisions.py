@@ -13,7 +13,7 @@ from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_benefit
-from policies.eviction.moves import surge_of
+from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
     Benefit,

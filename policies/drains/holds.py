@@ -12,8 +12,8 @@ from policies.drains import eligibility
 from policies.drains.autoscalers import end_of_veto, why_looping
 from policies.drains.deadlines import deadline_of, longest_hold, slowdown_of
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import UNSCHEDULABLE_FOR
 from policies.eviction.rails.failed_starts import why_broken
+from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
 from policies.eviction.undoing import choose_replacement
 from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of

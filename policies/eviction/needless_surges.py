@@ -7,9 +7,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.moves import surge_of
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.violations import CHECKS
+from policies.eviction.surge_steps import surge_of
 from policies.model.policy import Policy
 from policies.values.evictions import CLOCKS_APART, EvictionRecord
 from policies.values.pods import Pod

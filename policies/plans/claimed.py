@@ -6,9 +6,9 @@ from functools import cache
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
-from policies.eviction.moves import PLAN_ACTIVE
 from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rails.order import Trait, rails_with
+from policies.eviction.surge_steps import PLAN_ACTIVE
 from policies.eviction.verdict.destinations import destinations
 from policies.eviction.verdict.judging import judge
 from policies.plans.gains import victim_is_running

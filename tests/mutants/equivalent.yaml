@@ -11,7 +11,7 @@ policies/drains/holds.py::_failures:
 policies/drains/holds.py::why_waiting:
   "if one.detached is [-None and one is not pod)-]{+None)+} if sum(map(is_steady, attached))":
     It is called only for a detached pod, which the first condition leaves out.
-policies/eviction/moves.py::_stands_by:
+policies/eviction/surge_steps.py::_stands_by:
   "and (one.since or [-0.0)-]{+1.0)+} <= first_status for":
     Both times are in 1970, before any pod's start.
 policies/eviction/rails/history.py::cool_down_seconds:

@@ -13,7 +13,7 @@ source:
   - policies/drains/eligibility.py
   - policies/drains/holds.py
   - policies/eviction/halting.py
-  - policies/eviction/moves.py
+  - policies/eviction/surge_steps.py
   - policies/eviction/rails
   - policies/eviction/verdict
   - policies/plans/validation.py

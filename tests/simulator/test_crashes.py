@@ -8,7 +8,7 @@ from descheduler.drains.keeper import HoldKeeper
 from descheduler.moves import detaching, undoing
 from evaluation.crashes.runs import run
 from policies.drains import answers
-from policies.eviction import moves
+from policies.eviction import surge_steps
 
 
 def test_one_run_holds_a_drain_through_failures():
@@ -49,8 +49,8 @@ def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
-    monkeypatch.setattr(moves, "_why_waiting", lambda new, *_: None if new else (moves.Cause.NOT_CREATED, ""))
-    monkeypatch.setattr(moves, "last_refusal", lambda *_: None)
+    monkeypatch.setattr(surge_steps, "_why_waiting", lambda new, *_: None if new else (moves.Cause.NOT_CREATED, ""))
+    monkeypatch.setattr(surge_steps, "last_refusal", lambda *_: None)
     monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
 
     assert finds("Ready pods left, expected")

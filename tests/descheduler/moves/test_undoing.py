@@ -5,7 +5,7 @@ import math
 import pytest
 
 from descheduler.moves import detaching
-from policies.eviction.moves import in_phase
+from policies.eviction.surge_steps import in_phase
 from policies.values.pods import NO_EVICT
 from policies.values.surges import DELETION_COST, LOWEST_COST, Cause
 from simulator.kube.faults import Before, Fail

@@ -230,7 +230,8 @@ def _while_giving_back(record: EvictionRecord, pod: Pod, state: MoveState) -> Ev
     """Finish a move after all, if it could not be undone and the stop has been lifted."""
     surge = surge_of(record)
     if surge.cause is Cause.POD_ENDED and (halt := next(_halts(state.context), None)):
-        return giving_back(record, *halt)  # or the undo would remove the old pod
+        # Change the cause: under POD_ENDED the undo evicts the old pod, which a halt forbids.
+        return giving_back(record, *halt)
     if pod.detached is None or not surge.stalled or surge.cause is not Cause.HALTED:
         return record
     step = _while_detached(in_phase(record, SurgePhase.DETACHED, cause=None, stalled=False), pod, state)
