@@ -1,7 +1,7 @@
 """Carries out surges, in which a replacement pod starts before the old pod is evicted.
 
-A surge takes the same steps whether a rule or a plan started it; `policies/eviction/surge_steps.py` decides each step. All of
-a surge's state is in its eviction record and in its pod's labels and annotations.
+A surge takes the same steps whether a rule or a plan started it; `policies/eviction/surge_steps.py` decides each
+step. All of a surge's state is in its eviction record and in its pod's labels and annotations.
 """
 
 from collections.abc import Callable, Container, Iterable

@@ -49,7 +49,9 @@ def test_runs_notice_an_undo_that_costs_a_bystander(monkeypatch):
 
 @pytest.mark.slow
 def test_runs_notice_an_eviction_that_comes_too_early(monkeypatch):
-    monkeypatch.setattr(surge_steps, "_why_waiting", lambda new, *_: None if new else (moves.Cause.NOT_CREATED, ""))
+    monkeypatch.setattr(
+        surge_steps, "_why_waiting", lambda new, *_: None if new else (surge_steps.Cause.NOT_CREATED, "")
+    )
     monkeypatch.setattr(surge_steps, "last_refusal", lambda *_: None)
     monkeypatch.setattr("descheduler.evictor._check_replacement", lambda *_: None)
 
