@@ -17,6 +17,7 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 
 from extender.state import CompiledPolicyCache
+from policies.values.messages import RemarkCause, cause_of
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from sources.runtime import Health
 
@@ -56,7 +57,7 @@ class Readiness:
 
     def report(self) -> dict[str, Any]:
         """Return the body of `/readyz`."""
-        lacking = self.lacking()
+        lacking, remarks = self.lacking(), list(self.remarks())
         return {
             "ready": not lacking,
             "lacking": list(lacking),
@@ -64,7 +65,8 @@ class Readiness:
             "plan": self.plan(),
             "resources": self.resources(),
             "awaitsSignals": self.awaits_signals(),
-            "remarks": list(self.remarks()),
+            "remarks": remarks,
+            "remarkCauses": [cause_of(text) or RemarkCause.OTHER for text in remarks],
             "tasks": {
                 name: {"state": task.state.value, "restarts": task.restarts, "detail": task.detail}
                 for name, task in sorted(self.health.tasks().items())
@@ -146,6 +148,7 @@ def _without_details(report: dict[str, Any]) -> dict[str, Any]:
     """Remove the free text from a readiness report, but still show whether the replica has problems to report."""
     return report | {
         "remarks": [REMARKS_WITHHELD] if report["remarks"] else [],
+        "remarkCauses": [RemarkCause.WITHHELD] if report["remarks"] else [],
         "tasks": {name: task | {"detail": ""} for name, task in report["tasks"].items()},
     }
 

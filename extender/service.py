@@ -8,6 +8,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
+from itertools import starmap
 from typing import Any, Final
 
 from flask import Flask
@@ -27,6 +28,7 @@ from extender.waking import OwnPod, Waker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.verdicts import describe_nodes
+from policies.values.messages import RemarkCause, cause_of, prefixed, with_cause
 from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode_fields import MalformedObject, decode_checked
@@ -402,9 +404,9 @@ class ExtenderService:
             yield from self.memory.plans.active_plan.remarks()
             yield from self.memory.plans.sampling.remarks(self._clock.monotonic())
         yield from (f"{kind}: {words}" for kind, words in self._watch.troubles().items())
-        yield from (f"{query}: {words}" for query, words in self.memory.board.readings.history.failures.items())
-        yield from (f"{query}: {words}" for query, words in self._poller.sources.troubles().items())
-        yield from self._prober.remarks()
-        yield from self.memory.board.coverage.remarks(self._resources())
+        failures = (*self.memory.board.readings.history.failures.items(), *self._poller.sources.troubles().items())
+        unmeasured = self.memory.board.coverage.remarks(self._resources())
+        for text in (*starmap(prefixed, failures), *self._prober.remarks(), *unmeasured):
+            yield with_cause(text, cause_of(text) or RemarkCause.SIGNALS)
         troubles = (self._around.policy_file.trouble, self._waker.trouble, self._lease.trouble)
         yield from (text for text in (*troubles, self._around.tls_trouble()) if text)

@@ -4,14 +4,16 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
+from itertools import chain, repeat
 from typing import Any, Final, TypeAlias
 
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
 
+from policies._compat.reports import earlier_remark_cause
+from policies.values.messages import RemarkCause, cause_of, with_cause
 from sources.kube.api import ApiError
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
-from sources.loopback import REMARKS_WITHHELD
 from sources.signals.prober import NOT_YET
 
 GetPage: TypeAlias = Callable[[ExtenderPod, str], AdminPage]
@@ -35,7 +37,7 @@ class ReplicaStatus:
     @property
     def remarks(self) -> list[str]:
         """The reported problems that do not affect readiness."""
-        return [text for text in self.readyz.get("remarks", ()) if text != REMARKS_WITHHELD]
+        return [text for text in _decode_remarks(self.readyz) if cause_of(text) is not RemarkCause.WITHHELD]
 
     def series(self, name: str) -> list[Sample]:
         """Return the samples of a metric, given its name without the extender's prefix."""
@@ -44,6 +46,15 @@ class ReplicaStatus:
     def total(self, name: str, **labels: str) -> float:
         """Return the sum of a metric's samples that have these labels."""
         return sum(one.value for one in self.series(name) if labels.items() <= one.labels.items())
+
+
+def _decode_remarks(readyz: Mapping[str, Any]) -> list[str]:
+    causes = chain(readyz.get("remarkCauses", ()), repeat(None))
+    return [*map(_decode_remark, readyz.get("remarks", ()), causes)]
+
+
+def _decode_remark(text: str, cause: str | None) -> str:
+    return with_cause(text, next((one for one in RemarkCause if one == cause), None) or earlier_remark_cause(text))
 
 
 def read_replicas(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[ReplicaStatus]:
@@ -59,7 +70,7 @@ def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     permission on `pods/proxy` is enough to check a healthy replica.
     """
     status = _read(get_page, pod)
-    if REMARKS_WITHHELD not in status.readyz.get("remarks", ()):
+    if RemarkCause.WITHHELD not in map(cause_of, _decode_remarks(status.readyz)):
         return status
     forwarded = _read(get_page, replace(pod, loopback=True))
     return replace(status, remarks_failure=forwarded.failure) if forwarded.failure else forwarded
@@ -99,8 +110,10 @@ def _read_descheduler(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
         return ReplicaStatus(name=pod.name, failure=str(problem))
     if "remarks" not in said:
         return ReplicaStatus(name=pod.name, failure="/readyz has no details")
-    failures = [f"{query}: {why}" for query, why in said["signals"].items()]
-    remarks = [*failures, *said["remarks"]] if said["leading"] else [NOT_YET]
+    by_query = said.get("signalCauses", {})
+    failures = [_decode_remark(f"{query}: {why}", by_query.get(query)) for query, why in said["signals"].items()]
+    remarks = [*failures, *_decode_remarks(said)] if said["leading"] else [NOT_YET]
+    causes = [*map(cause_of, remarks)]
     samples = [
         Sample(f"{_PREFIX}signal_nodes", {"resource": name, "state": state}, count)
         for name, one in said["resources"].items()
@@ -108,6 +121,6 @@ def _read_descheduler(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     ]
     counts = said["resources"].values()
     expected = [one for one in counts if one["nodes"]] or counts  # no node is expected to measure IO without PSI
-    awaits = not failures and (NOT_YET in remarks or not all(one["fresh"] for one in expected))
+    awaits = not failures and (RemarkCause.UNCHECKED in causes or not all(one["fresh"] for one in expected))
     readyz = {"policyHash": said["policy"], "leading": said["leading"], "remarks": remarks, "awaitsSignals": awaits}
-    return ReplicaStatus(name=pod.name, readyz=readyz, samples=samples)
+    return ReplicaStatus(name=pod.name, readyz=readyz | {"remarkCauses": causes}, samples=samples)

@@ -1,6 +1,6 @@
 """Checks the policy's queries as `policy check --live` does, and looks for clock skew that affects samples."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import closing
 from dataclasses import replace
 from typing import Final
@@ -11,16 +11,17 @@ from bayplan.doctor.installation import DESCHEDULER, EXTENDER, InstallationReade
 from bayplan.doctor.replicas import ReplicaStatus
 from bayplan.live_signals import open_prometheus
 from bayplan.policy_live import probe_signals
+from policies._compat.reports import was_about_signals
 from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_prometheus
 from policies.scope import left_out_nodes
 from policies.values.cluster import NODES, PODS
 from policies.values.formatting import printable
+from policies.values.messages import RemarkCause, cause_of
 from sources.kube.decode_fields import unix_seconds
 from sources.kube.listing import list_raw
 from sources.prometheus.responses import QueryError
 from sources.signals import queries
-from sources.signals.prober import NOT_YET
 from sources.signals.probing import NO_NODE_PRESSURE, Report
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory, first_and_count
@@ -31,21 +32,28 @@ _NODE_LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/l
 _SYNCHRONISE: Final = "synchronise the clocks of that host and the control plane: timedatectl set-ntp true"
 _FORWARD: Final = "forward Prometheus' port, then: bayplan doctor --prometheus-url http://127.0.0.1:PORT"
 _ENABLE_PSI: Final = "to measure pressure, run Kubernetes 1.34 or later on nodes with cgroup v2 and PSI"
-_FIXES: Final = {
-    "gave 0 series": "scrape the exporter of this metric, or correct the query's metric name and labels",
-    "of this cluster": "label the series with this cluster's object names; set `signals.nodeLabel` to the node label",
-    "no fresh sample": "fix scraping for these targets, or raise `signals.staleAfter`",
-    "kubelets cannot be read": "correct `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port",
-    "no pressure is reported": _ENABLE_PSI,
-    "no series for": "run and scrape the exporter for the missing objects too",
+_FIXES: Final[Mapping[str | None, str]] = {
+    RemarkCause.NO_SERIES: "scrape the exporter of this metric, or correct the query's metric name and labels",
+    RemarkCause.FOREIGN_SERIES: (
+        "label the series with this cluster's object names; set `signals.nodeLabel` to the node label"
+    ),
+    RemarkCause.STALE: "fix scraping for these targets, or raise `signals.staleAfter`",
+    RemarkCause.KUBELETS_UNREADABLE: (
+        "correct `signals.kubelet`; NetworkPolicies and firewalls must allow the kubelets' port"
+    ),
+    RemarkCause.NO_PRESSURE: _ENABLE_PSI,
+    RemarkCause.GAPS: "run and scrape the exporter for the missing objects too",
 }
 
 
 def about_signals(remark: str, policy: Policy) -> bool:
     """Return whether a problem listed in the extender's `/readyz` concerns a query or its data source."""
-    names = ("signals", "slo/", *(f"{name}." for name in policy.signals.resources))
-    sources = ("Prometheus", "metrics-server", "kubelet", "signals.prometheus", policy.signals.prometheus.url)
-    return remark.startswith(names) or any(word in remark for word in sources)
+    cause = cause_of(remark)
+    return was_about_signals(remark, policy) if cause is None else cause is not RemarkCause.OTHER
+
+
+def _is_skew(message: str) -> bool:
+    return cause_of(message) is RemarkCause.CLOCK_SKEW
 
 
 def _from_here(installation: InstallationReader) -> Policy:
@@ -77,7 +85,7 @@ def _probing_replicas(installation: InstallationReader) -> list[ReplicaStatus]:
         for one in installation.measuring
         if one.readyz.get("policyHash") == installation.loaded.hash
         and one.samples is not None
-        and NOT_YET not in one.remarks
+        and RemarkCause.UNCHECKED not in map(cause_of, one.remarks)
         if not one.remarks_failure
     ]
 
@@ -104,7 +112,7 @@ def _probes_passed(installation: InstallationReader) -> bool:
 
 
 def _fix(message: str) -> str:
-    advice = next((fix for words, fix in _FIXES.items() if words in message), "correct the query or its source")
+    advice = _FIXES.get(cause_of(message), "correct the query or its source")
     return f"{advice}\ntest a change with: bayplan policy check --live FILE"
 
 
@@ -120,7 +128,7 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         direct=bool(installation.prometheus_url),
     )
     if not report.lost:
-        yield from (error(printable(text), _fix(text)) for text in report.errors if not text.startswith(_CLOCK))
+        yield from (error(printable(text), _fix(text)) for text in report.errors if not _is_skew(text))
         yield from (warning(printable(text), _fix(text)) for text in report.warnings)
         yield from (note(text, _ENABLE_PSI) for text in report.notes)
         if report.errors:
@@ -196,7 +204,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
         offset = dated.date - (installation.clock.now() - (installation.clock.monotonic() - dated.received))
         if abs(offset) > _MAX_OFFSET:
             yield error(f"{_CLOCK} is {_apart(offset)}", _SYNCHRONISE)
-    elif reported := [text for one in installation.measuring for text in one.remarks if _CLOCK in text]:
+    elif reported := [text for one in installation.measuring for text in one.remarks if _is_skew(text)]:
         yield error(f"the {_service(installation)} reports: {reported[0]}", _SYNCHRONISE)
     elif not _probes_passed(installation):
         yield unchecked(f"{_CLOCK} could not be read: {why}", _FORWARD)

@@ -39,6 +39,7 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.scoring.resource_scores import Measured
 from policies.values import cluster
 from policies.values.handover import OpenCause
+from policies.values.messages import RemarkCause, cause_of
 from policies.values.plans import CONSOLIDATION
 from policies.values.status import CauseKind, State, Status
 from sources.kube import custom_resources
@@ -412,15 +413,18 @@ class Process:
         standby = policy.current.policy.eviction.mode == "enforce" and not self.elector.leads()
         measured = Measured() if standby or self._cycle is None else self._cycle.measured
         gaps = [_STANDBY] if standby and resources else measured.remarks(resources)
+        failures, remarks = {} if reader is None else dict(reader[1].failures()), [*self._prober.remarks(), *gaps]
         return ready, {
             "leading": self.elector.leads(),
             "policy": policy.current.hash,
             "policyTrouble": policy.trouble,
             "mode": policy.current.policy.eviction.mode,
             "unreadable": {} if watch is None else watch.troubles(),
-            "signals": {} if reader is None else dict(reader[1].failures()),
+            "signals": failures,
+            "signalCauses": {query: cause_of(why) or RemarkCause.SIGNALS for query, why in failures.items()},
             "resources": measured.describe(resources),
-            "remarks": [*self._prober.remarks(), *gaps],
+            "remarks": remarks,
+            "remarkCauses": [cause_of(text) or RemarkCause.SIGNALS for text in remarks],
             "plans": {} if self._plans is None else self._plans.details(),
             "tasks": self.health.troubles(),
         }

@@ -18,6 +18,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.values.cluster import Node
+from policies.values.messages import RemarkCause, with_cause
 from policies.values.signals import Floats, Freshness, Grid, States
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import Series
@@ -381,6 +382,7 @@ def _trouble(rows: _Rows) -> str | None:
             f"none of {rows.total} series matches a node of this cluster "
             f"(example: {rows.foreign[0]}; labels checked: {labels})"
         )
+        return with_cause("; ".join(problems), RemarkCause.FOREIGN_SERIES)
     return "; ".join(problems) or None
 
 

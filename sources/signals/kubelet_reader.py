@@ -21,6 +21,7 @@ from policies.model.workload_names import measured_name_of_pod
 from policies.scoring.expected_use import HISTORY_STEP
 from policies.scoring.resource_scores import capacity
 from policies.values.cluster import Node
+from policies.values.messages import RemarkCause, with_cause
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.kubelet.polling import Answer, KubeletPoller
@@ -253,14 +254,15 @@ class KubeletReader:
         ready = sum(node.ready for node in nodes.values())
         tolerated, errors = (1 - self._signals.min_coverage) * ready + 1e-9, self._poller.errors
         if errors and (len(errors) > tolerated or len(errors) == ready):
-            return f"{len(errors)} of {ready} kubelets cannot be read; {min(errors)}: {errors[min(errors)]}"
+            why = f"{len(errors)} of {ready} kubelets cannot be read; {min(errors)}: {errors[min(errors)]}"
+            return with_cause(why, RemarkCause.KUBELETS_UNREADABLE)
         needed = self._pressures
         newest = ((name, log.before(at)) for name, log in self._logs.items() if name not in self._by_use)
         lacking = sorted(name for name, one in newest if one is not None and np.isnan(one.node[needed]).any())
         if len(lacking) <= tolerated:
             return None
         fix = "" if self._signals.estimate_pressure else "; to go by use there, set signals.estimatePressure: true"
-        return _NO_PSI.format(nodes=first_and_count(lacking)) + fix
+        return with_cause(_NO_PSI.format(nodes=first_and_count(lacking)) + fix, RemarkCause.NO_PRESSURE)
 
     def _times(self, at: float, span: float) -> Floats:
         return evaluation_times(at, span=min(span, max(0.0, at - self._measured_since)), step=self._signals.step)

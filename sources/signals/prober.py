@@ -14,13 +14,14 @@ from dataclasses import replace
 from typing import Final, TypeAlias
 
 from policies.model.policy import Policy
+from policies.values.messages import RemarkCause, with_cause
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.node_copies import for_signals
 from sources.signals.probing import Report, Targets, probe_prometheus
 from sources.workers import Worker, WorkerError, WorkerTimeoutError, parent_connection
 
-NOT_YET: Final = "signals: the queries of this policy have not been checked yet"
+NOT_YET: Final = with_cause("signals: the queries of this policy have not been checked yet", RemarkCause.UNCHECKED)
 _PERIOD: Final = 600.0
 _RETRY: Final = 60.0
 _TICK: Final = 0.5

@@ -20,6 +20,7 @@ from policies.model.queries import fixed_ranges
 from policies.model.workload_names import measured_name
 from policies.scope import EXCLUDED, excluded_nodes, left_out_nodes, nodes_with_series, workload_of
 from policies.values.cluster import Node
+from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.pods import Phase, Pod
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from sources.kube.api import KubeApi
@@ -43,6 +44,7 @@ _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are 
 _NEED_RULES: Final = 1_000  # nodes
 _USE_RULES: Final = "; a cluster of this size needs recording rules (docs/large-clusters.md)"
 _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh sample", Freshness.NAN: "no number"}
+_CAUSES: Final = {Freshness.STALE: RemarkCause.STALE, Freshness.MISSING: RemarkCause.GAPS}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -182,7 +184,7 @@ def _grouped(findings: Iterable[tuple[str, str]]) -> list[str]:
     names: dict[str, list[str]] = {}
     for name, message in findings:
         names.setdefault(message, []).append(name)
-    return [f"{', '.join(each)}: {message}" for message, each in names.items()]
+    return [prefixed(", ".join(each), message) for message, each in names.items()]
 
 
 def probe(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> tuple[Probe, ...]:
@@ -238,7 +240,7 @@ def _probe_reader(policy: Policy, reader: SignalReader, targets: Targets, *, pat
     """Probe a source that takes no queries. `paths` are where it serves the values of nodes and of pods."""
     history, probes = reader.latest(targets.at), []
     if history.lost:
-        return Report(policy=policy, lost=f"{policy.signals.source}: {history.lost}")
+        return Report(policy=policy, lost=prefixed(policy.signals.source, history.lost))
     targets = targets.given(history, policy)
     for name, readings in history.resources.items():
         for kind, path, grid in (
@@ -310,11 +312,11 @@ class _Probing:
             return found
         if not answer and resolver.what == "pod" and not _of_slo(name) and "container_pressure_" in query:
             return replace(found, note=_NO_POD_PRESSURE)  # the nodes' pressure comes from node_exporter
-        why = (
-            f"no series matches a {resolver.what} of this cluster (example: {answer[0]})"
-            if answer
-            else self._empty(query)
-        )
+        if answer:
+            why = f"no series matches a {resolver.what} of this cluster (example: {answer[0]})"
+            why = with_cause(why, RemarkCause.FOREIGN_SERIES)
+        else:
+            why = with_cause(self._empty(query), RemarkCause.NO_SERIES)
         # An indicator is empty while there is no traffic.
         optional = (_of_slo(name) and expected) or queries.is_optional(name)
         return replace(found, warnings=(why,)) if optional else replace(found, trouble=why)
@@ -362,14 +364,17 @@ def _covered(found: Probe, grid: Grid, *, expected: Collection[str], policy: Pol
     gaps = tuple(_gap(found, state, names) for state, names in by_state.items())
     if not gaps or found.trouble or _of_slo(found.name) or queries.is_optional(found.name):
         return replace(found, warnings=gaps)
-    least = policy.signals.min_coverage
+    least, cause = policy.signals.min_coverage, next((_CAUSES[one] for one in _CAUSES if one in by_state), None)
     if found.kind == "node" and fresh / len(expected) < least:
-        return replace(found, trouble="; ".join((*gaps, f"signals.minCoverage requires {least:.0%} fresh")))
-    return replace(found, warnings=gaps) if fresh else replace(found, trouble="; ".join(gaps))
+        gaps = (*gaps, f"signals.minCoverage requires {least:.0%} fresh")
+    elif fresh:
+        return replace(found, warnings=gaps)
+    return replace(found, trouble=with_cause("; ".join(gaps), cause))
 
 
 def _gap(found: Probe, state: Freshness, names: Sequence[str]) -> str:
-    return f"{_UNUSABLE[state]} for {len(names)} of {found.expected} {found.kind}s ({first_and_count(names)})"
+    text = f"{_UNUSABLE[state]} for {len(names)} of {found.expected} {found.kind}s ({first_and_count(names)})"
+    return with_cause(text, _CAUSES.get(state))
 
 
 def _misfits(found: Probe, stale_after: float) -> Iterator[str]:

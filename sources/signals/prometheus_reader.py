@@ -11,6 +11,7 @@ from typing import Final, Protocol
 import numpy as np
 
 from policies.model.policy import Policy, with_rate_windows
+from policies.values.messages import RemarkCause, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
@@ -396,7 +397,8 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
     ahead = 0.0 if dated is None else dated.date - (at + dated.received - began)
     if ahead <= _MAX_CLOCK_SKEW:
         return None
-    return f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
+    why = f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
+    return with_cause(why, RemarkCause.CLOCK_SKEW)
 
 
 def _expected(name: str, inventory: Inventory) -> bool:

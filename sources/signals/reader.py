@@ -9,10 +9,11 @@ from typing import Final, Protocol, TypeAlias
 import numpy as np
 
 from policies.values.cluster import Node
+from policies.values.messages import RemarkCause, cause_of, with_cause
 from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
 
 LOG = logging.getLogger("sources.signals.troubles")
-NO_SERIES: Final = "gave no series"
+NO_SERIES: Final = with_cause("gave no series", RemarkCause.NO_SERIES)
 METRICS_SERVER_PODS: Final = "metrics-server pods"
 
 
@@ -151,7 +152,7 @@ def pod_use_failure(use: Grid, failures: Mapping[str, str], resource: str) -> st
     if (use.states == Freshness.FRESH).any():  # a stray series is among the failures too
         return None
     found = map(failures.get, (f"{resource}.pod", f"{resource}.pod_age", METRICS_SERVER_PODS))
-    if failure := next((words for words in found if words not in (None, NO_SERIES)), None):
+    if failure := next((words for words in found if words and cause_of(words) is not RemarkCause.NO_SERIES), None):
         return failure
     # A sample without an age is stale too, but that only means that the series for ages do not exist.
     if ((use.states == Freshness.STALE) & np.isfinite(use.ages)).any():

@@ -93,6 +93,8 @@ class FakeInstallation:
         if self.readyz is None or (pod.loopback and "pods/portforward" in self.forbidden):
             raise Unreachable("no route")
         withheld = {"remarks": [REMARKS_WITHHELD]} if self.readyz.get("remarks") and not pod.loopback else {}
+        if withheld and "remarkCauses" in self.readyz:
+            withheld = {"remarks": ["reworded"], "remarkCauses": ["withheld"]}
         return AdminPage(200, (json.dumps(self.readyz | withheld) if path == "/readyz" else self.metrics).encode())
 
     def report(self, *checks, namespace=NAMESPACE):
@@ -283,6 +285,26 @@ def test_extender_speaks_for_a_prometheus_that_is_out_of_reach(remarks, metrics,
 
     assert report.startswith(begins)
     assert "of-the-pod" not in report
+
+
+@pytest.mark.parametrize(
+    ("remark", "cause", "expected"),
+    [
+        ("reworded", "clock-skew", "1. error [clocks]"),
+        ("reworded", "stale", "raise `signals.staleAfter`"),
+        ("no fresh sample", "foreign-series", "set `signals.nodeLabel`"),
+        ("reworded", "signals", "correct the query or its source"),
+        ("the policy file is invalid: signals.kubelet", "other", "No problems found."),
+    ],
+)
+def test_the_cause_of_a_remark_chooses_the_finding_whatever_its_words(remark, cause, expected):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        prometheus = {"url": f"127.0.0.1:{closed.getsockname()[1]}"}
+        fake = FakeInstallation(signals={"prometheus": prometheus, "resources": {"cpu": {"node": "q", "age": "q"}}})
+        fake.readyz["remarks"], fake.readyz["remarkCauses"], fake.metrics = [remark], [cause], FRESH
+
+        assert expected in fake.report("clocks", "signals")
 
 
 @pytest.mark.parametrize(

@@ -62,6 +62,7 @@ def test_a_ready_replica_tells_policy_remarks_and_tasks(client: FlaskClient) -> 
         "resources": {},
         "awaitsSignals": False,
         "remarks": ["cpu.node: HTTP 503"],
+        "remarkCauses": ["other"],
         "tasks": {"poll": {"state": "failing", "restarts": 0, "detail": "ValueError: lost"}},
     }
 

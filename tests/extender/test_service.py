@@ -148,6 +148,7 @@ def test_findings_about_queries_are_remarks_of_a_ready_replica(clock: ManualCloc
 
     replica = Replica(clock, tmp_path, run_probes=run_probes)
     try:
+        assert "unchecked" in replica.admin.get("/readyz").get_json()["remarkCauses"]
         assert NOT_YET in replica.admin.get("/readyz").get_json()["remarks"]
         assert replica.admin.get("/readyz").get_json()["awaitsSignals"]
         answered.set()

@@ -1,0 +1,44 @@
+"""Messages that carry a typed cause, so that no code has to read their words.
+
+They are strings, because released interfaces pass them as such. Formatting one drops its cause, and so does JSON: use
+`prefixed`, and store the cause in a field of its own.
+"""
+
+from enum import StrEnum
+
+
+class RemarkCause(StrEnum):
+    """What a failure of signals, or another remark in `/readyz`, is about."""
+
+    NO_SERIES = "no-series"
+    FOREIGN_SERIES = "foreign-series"  # none belongs to an object of this cluster
+    GAPS = "gaps"  # some objects have no series
+    STALE = "stale"
+    KUBELETS_UNREADABLE = "kubelets-unreadable"
+    NO_PRESSURE = "no-pressure"
+    CLOCK_SKEW = "clock-skew"
+    UNCHECKED = "unchecked"  # the check of the queries is still to come
+    SIGNALS = "signals"  # any other trouble with a query or its source
+    WITHHELD = "withheld"
+    OTHER = "other"
+
+
+class _Message(str):  # noqa: SLOT000  # a string's subclass can have no slots
+    cause: StrEnum | None
+
+
+def with_cause(text: str, cause: StrEnum | None) -> str:
+    """Return a text that carries a cause, also to another process."""
+    message = _Message(text)
+    message.cause = cause
+    return message
+
+
+def cause_of(text: str | None) -> StrEnum | None:
+    """Return the cause that a text carries, or None."""
+    return text.cause if isinstance(text, _Message) else None
+
+
+def prefixed(subject: str, text: str) -> str:
+    """Return `subject: text`, with the text's cause."""
+    return with_cause(f"{subject}: {text}", cause_of(text))
