@@ -3,7 +3,7 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from functools import partial
@@ -69,7 +69,7 @@ class CycleSignals:
         self._open_reader = open_reader
         self._timed = timed
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
-        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Inventory] | None = None
+        self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
 
     def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0) -> CycleState:
         """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago."""
@@ -244,14 +244,15 @@ class CycleSignals:
     ) -> SignalReader:
         """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
-            return self._open_reader(loaded, replace(self._index(cluster)[1], history=scope, age=age))
+            inventory = Inventory(nodes=cluster.nodes, pods=self._index(cluster)[1], history=scope, age=age)
+            return self._open_reader(loaded, inventory)
 
-    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Inventory]:
-        """Index the pods, once per snapshot."""
+    def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Container[str] | None]:
+        """Return the bound pods and the names of all live ones, which are kept until a pod changes."""
         known = self._indexed
         if known is None or known[0] is not cluster.pods or known[1].workload_of is not cluster.workload_of:
             bound_pods = LiveBoundPods.of(cluster)
-            known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods)
+            known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods).pods
         return known[1:]
 
 

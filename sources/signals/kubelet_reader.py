@@ -69,6 +69,7 @@ class KubeletReader:
         self._window = DEFAULT_RATE_WINDOW if cpu is None else cpu.rate_window
         self._windows: dict[str, RateWindow] = {}
         self._logs: dict[str, SampleLog[_Sample]] = {}
+        self._uids: dict[str, str] = {}
         self._pressure_seen: dict[str, float] = {}
         self._by_use: frozenset[str] = frozenset()
         self._past_use = HistoryCache()
@@ -189,6 +190,7 @@ class KubeletReader:
             words = f"signals.source: kubelet serves up to {MAX_NODES} nodes, got {len(nodes):,}; use prometheus"
             self._troubles.tell(KUBELETS, words)
             return
+        self._forget_replaced(nodes)
         for answer in self._poller.poll(nodes, at):
             self._store(answer, nodes[answer.endpoint.node], now=at)
         # As in Prometheus, a series that has ended is stale first and missing later.
@@ -199,6 +201,14 @@ class KubeletReader:
         self._record_use(at)
         self._node_errors.replace({f"kubelet/{name}": words for name, words in self._poller.errors.items()})
         self._troubles.tell(KUBELETS, self._trouble(nodes, at))
+
+    def _forget_replaced(self, nodes: Mapping[str, Node]) -> None:
+        """Drop what is known of machines that are gone, even if another has taken the name."""
+        before, self._uids = self._uids, {name: node.uid for name, node in nodes.items()}
+        for name, _ in before.items() - self._uids.items():
+            self._logs.pop(name, None)
+            self._windows.pop(name, None)
+            self._pressure_seen.pop(name, None)
 
     def _store(self, answer: Answer, node: Node, *, now: float) -> None:
         rates = self._windows.setdefault(node.name, RateWindow(self._window)).add(answer.summary)

@@ -242,3 +242,15 @@ def test_too_many_nodes_are_refused(site):
 
     assert site.after(0).lost == "signals.source: kubelet serves up to 500 nodes, got 501; use prometheus"
     assert not site.kubelets.asked
+
+
+def test_replaced_node_inherits_nothing_from_its_namesake(site):
+    site.after(90)
+    site.n1.psi = False
+    site.inventory = Inventory(nodes={**site.inventory.nodes, "n1": make_node("n1", uid="another")})
+
+    site.after(15)
+
+    cpu = site.reader.history(site.kubelets.now, span=45).resources["cpu"]
+    assert np.isfinite(cpu.node.values[cpu.node.row["n1"]]).tolist() == [False, False, False, True]
+    assert cpu.by_use == {"n1"}
