@@ -9,9 +9,9 @@ from typing import Final
 
 import numpy as np
 
-from policies.eviction.rules.analysis import SignalAnalysis
+from policies.eviction.rules.analysis import SignalAnalysis, buoyancy_trigger
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import Anchors
+from policies.scoring.resource_scores import Anchors, below
 from policies.values.formatting import format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -19,6 +19,7 @@ from policies.values.resources import CPU, MEMORY
 OWN_LIMIT: Final = "own-limit"
 _REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
 _NEAR_AT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
+_LIMIT_PER_THREAD: Final = 100  # millicores; threads are not measured, so allow for ten times the limit
 
 
 def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
@@ -28,15 +29,38 @@ def describe_throttling(analysis: SignalAnalysis, pod: Pod) -> str | None:
 
 
 def explain_pressure(analysis: SignalAnalysis, node: str) -> str | None:
-    """Say which pod's CPU limit may be the cause of a node's pressure, and what to do; None if no pod's can be."""
+    """Say whose CPU limit may be why a node seems overloaded, and what to do; None if limits explain too little."""
     if not _measures_cores(analysis):
         return None
-    limited = [pod for pod in analysis.bound_pods.on(node) if pod.limits[CPU]]
-    for pod in limited:
-        newest, peak = _cores(analysis, pod)
-        if _reaches(pod, peak, _NEAR_AT):
-            return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
-    return next((words for pod in limited if (words := describe_unknown_use(analysis, pod))), None)
+    suspects = [one for pod in analysis.bound_pods.on(node) if pod.limits[CPU] and (one := _suspect(analysis, pod))]
+    if not suspects or _stays_overloaded(analysis, node, stalled=sum(cpus for cpus, _ in suspects)):
+        return None
+    return max(suspects)[1]
+
+
+def _suspect(analysis: SignalAnalysis, pod: Pod) -> tuple[float, str] | None:
+    """Return on how many CPUs a pod's limit may keep it waiting, and why; None if it is not throttled."""
+    cpus, (newest, peak) = max(1.0, pod.limits[CPU] / _LIMIT_PER_THREAD), _cores(analysis, pod)
+    if _reaches(pod, peak, _NEAR_AT):
+        periods = min(1.0, peak * 1000 / pod.limits[CPU])  # it is throttled only in those that use up its quota
+        words = f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
+        return cpus * periods, words
+    unknown = describe_unknown_use(analysis, pod)
+    return None if unknown is None else (cpus, unknown)
+
+
+def _stays_overloaded(analysis: SignalAnalysis, node: str, *, stalled: float) -> bool:
+    """Return whether a node is overloaded without the waits on `stalled` CPUs, now and on average over the debounce.
+
+    The kernel's pressure is a mean over the CPUs, weighted by their busy time: one CPU adds at most 1 / busy cores.
+    """
+    saturation, signal = analysis.contention.saturation, analysis.policy.signals.resources[CPU]
+    anchors, trigger = Anchors(signal.zero, signal.full), buoyancy_trigger(analysis.policy, step=saturation.step)
+    at = saturation.resources.index(CPU), saturation.row[node]
+    scores, pressure = saturation.scores[at][-trigger.needed :], saturation.pressure[at][-trigger.needed :]
+    busy = (scores - pressure) * full_capacity(analysis.cluster.nodes.get(node), CPU, anchors)
+    left = scores - np.minimum(pressure, stalled / np.fmax(busy, stalled) / anchors.span)
+    return below(1.0 - float(np.fmin(left[-1], np.nanmean(left))), trigger.below)
 
 
 def describe_unknown_use(analysis: SignalAnalysis, pod: Pod) -> str | None:

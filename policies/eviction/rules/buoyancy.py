@@ -250,7 +250,7 @@ def _too_early(analysis: SignalAnalysis, node: str, resource: str) -> Refusal | 
 
 
 def _own_limit(analysis: SignalAnalysis, node: str) -> Refusal | None:
-    """Judge a node with a throttled pod by its use, since the kernel counts throttled time as pressure."""
+    """Refuse if throttled time, which the kernel counts as pressure, may be all that overloads a node."""
     if (use := use_without_pressure(analysis, node)) is None or (cause := explain_pressure(analysis, node)) is None:
         return None
     return Refusal(OWN_LIMIT, f"{node} uses only {format_share(use)} of its CPU, and {cause}", Scope.NODE)

@@ -11,7 +11,7 @@ from policies.values.health import ContainerHealth, PodHealth
 from policies.values.resources import Resources
 from policies.values.signals import ResourceReadings, Traces
 from sources.kube.decode_pods import decode_pod
-from tests.builders import make_pod
+from tests.builders import make_node, make_pod
 from tests.policies.eviction.rules.breaches import WEB, breached
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
 from tests.policies.scoring.histories import make_grid, make_history, make_times
@@ -58,6 +58,29 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     (proposal,) = propose(use=0.78, **given)
 
     assert words in str(proposal.refusal)
+
+
+@pytest.mark.parametrize(
+    ("cores", "limit", "uses", "refused"),
+    [
+        (16, 100, [0.08], False),
+        (16, 100, [None], False),
+        (64, 1000, [1.0], False),
+        (16, 1000, [1.0], True),
+        (16, 100, [0.1] * 4, True),
+        (2, 100, [0.08], True),
+        (2, 10, [0.01], True),
+    ],
+)
+def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses, refused):
+    pods = [make_pod(f"limited-{at}", limits=Resources({"cpu": limit})) for at in range(len(uses))]
+    given = Given(pods=[*pods, make_pod("other")], nodes=[make_node(allocatable=Resources({"cpu": cores * 1000}))])
+    readings = ResourceReadings(node=make_grid({"n1": steady(0.81)}), pressure=make_grid({"n1": steady(0.4)}))
+    policy = make_policy("cpu", signal={"pressure": "q"})
+    analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
+    use = make_grid({"default/other": [1.0]} | {str(pod): [one] for pod, one in zip(pods, uses, strict=True)})
+
+    assert rails(buoyancy.propose(with_pod_use(analysis, {"cpu": use}))) == ["own-limit"] * refused
 
 
 def test_one_quiet_sample_does_not_hide_a_full_node():

@@ -8,14 +8,19 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
+from policies.eviction.rules import buoyancy
+from policies.eviction.rules.analysis import analyse_signals, with_pod_use
 from policies.values.resources import Resources, whole
+from policies.values.signals import ResourceReadings
 from sources.kubelet.client import Endpoint
 from sources.kubelet.polling import KubeletPoller
 from sources.kubelet.summary import decode_summary
 from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
-from tests.builders import make_node
+from tests.builders import make_cluster, make_node, make_pod
+from tests.policies.eviction.rules.worlds import make_policy, rails, steady
+from tests.policies.scoring.histories import make_grid, make_history
 from tests.policies.test_presets import policy, run_promtool
 from tests.sources.kubelet.fake import POLICY
 
@@ -54,8 +59,8 @@ def test_queries_of_recommended(story, tmp_path):
     assert run_promtool("test", "rules", "test.yaml", folder=tmp_path) == ""
 
 
-@pytest.mark.parametrize("story", EXPECTED)
-def test_summaries_of_the_kubelet(story):
+def read_kubelet(story):
+    """Return the node's signals and its pods' CPU use, from a story's summaries."""
     recorded = read(story)
     summaries = [*map(decode_summary, recorded["summaries"])]
     answers = iter(summaries)
@@ -66,6 +71,31 @@ def test_summaries_of_the_kubelet(story):
 
     with closing(KubeletReader(POLICY, poller, lambda: inventory)) as reader:
         *_, latest = (reader.latest(summary.at) for summary in summaries)
+        return latest, reader.pods("cpu", summaries[-1].at)
+
+
+def test_the_throttled_pod_explains_its_nodes_pressure():
+    latest, use = read_kubelet("throttled")
+    names = [name.split("/") for name in use.objects]
+    pods = [
+        make_pod(name, namespace=space, node=NODE, limits=Resources({"cpu": 200} if "encoder" in name else {}))
+        for space, name in names
+    ]
+    cpu = latest.resources["cpu"]
+    node, pressure = (make_grid({NODE: steady(one.newest(NODE))}) for one in (cpu.node, cpu.pressure))
+    history = make_history({"cpu": ResourceReadings(node=node, pressure=pressure)})
+    cluster = make_cluster([make_node(NODE, allocatable=Resources({"cpu": 1000}))], pods)
+
+    seen = analyse_signals(
+        cluster, history, records=(), policy=make_policy("cpu", signal={"pressure": "q", "gate": 0.6})
+    )
+
+    assert rails(buoyancy.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
+
+
+@pytest.mark.parametrize("story", EXPECTED)
+def test_summaries_of_the_kubelet(story):
+    latest, _ = read_kubelet(story)
 
     for name, (low, high) in EXPECTED[story]["kubelet"].items():
         resource, field = name.split(".")
