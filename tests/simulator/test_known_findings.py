@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from controlplane.findings import Finding
+from controlplane.soak.headroom import UseSample, overloading
 from evaluation.crashes import __main__ as crashes
 from evaluation.crashes.runs import CrashRun
 from evaluation.known.causes import CAUSES, KnownFinding, triage
@@ -14,6 +15,7 @@ from evaluation.known.evidence import Evidence
 from evaluation.soak import __main__ as soak
 from evaluation.soak.comparison import SoakPair
 from evaluation.soak.runs import Soak
+from evaluation.soak.setting import HEADROOM
 from tests.controlplane.draining import OWNER, Script
 
 DEPLOYMENT = OWNER | {"kind": "Deployment", "name": "web"}
@@ -86,6 +88,14 @@ def plan_sends_back(caused):
     return script.detach("b", mark="move").start("c", node="n1").evict("b")
 
 
+def plan_overloads(caused):
+    spec = {"trigger": "periodic", "entries": [{"uid": "a" if caused else "other", "pod": "a", "target": "n2"}]}
+    script = Script().edit("PlacementPlan", "plan", spec=spec).detach("a", mark="move").start("b").evict("a")
+    nodes, use = {"t/a": "n1", "t/b": "n2"}, {name: {"t/a": full, "t/b": full} for name, full in HEADROOM.full.items()}
+    script.samples += [UseSample(script.at + offset, nodes, use) for offset in (-15, 15)]
+    return script
+
+
 CASES = {
     sibling_turns_unready: "undo-race",
     patch_is_held_up: "undo-race",
@@ -98,13 +108,15 @@ CASES = {
     replica_set_goes_at_zero: "orphan-at-zero",
     verdict_still_stands: "awaiting-adoption",
     plan_sends_back: "missed-target",
+    plan_overloads: "unmeasured-step",
 }
 
 
 def traced(script):
     """Return the causes of the findings about single events, whose words are taken away. None stands for unknown."""
     audit = script.audit_moves()
-    found = [replace(one, text="") for one in (*audit.violations, *script.audit_holds().findings) if one.seen]
+    findings = *audit.violations, *script.audit_holds().findings, *overloading(audit.moves, script.samples, HEADROOM)
+    found = [replace(one, text="") for one in findings if one.seen]
     new, known = triage(found, Evidence(script.changes, script.requests, script.writes, audit.moves))
     return {*(None for _ in new), *(one.cause for one in known)}
 

@@ -15,6 +15,7 @@ class Violation(Enum):
     GAP = auto()
     WRONG_VICTIM = auto()
     SENT_BACK = auto()
+    OVERLOADED = auto()
     LET_THROUGH = auto()
     HELD_TOO_LONG = auto()
     STALLED_DRAIN = auto()

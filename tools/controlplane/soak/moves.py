@@ -18,6 +18,7 @@ from controlplane.surges import is_marked_for_drain
 SINGLE: Final = "single"
 PLAN: Final = "plan"
 CONSOLIDATION: Final = "consolidation"
+SWAP: Final = "swap"
 NO_RULE: Final = "no rule"
 _FOR_RULE: Final = "forRule."
 _REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
@@ -39,7 +40,8 @@ class AuditedMove:
 
     `budget` is `SINGLE`, `PLAN` or `CONSOLIDATION`. `earlier` is the move of which this pod was the replacement.
     `asked_by` is the rule for which a relief plan made the move, or else the same as `rule`. `seen` has the pod
-    as it was when the move began.
+    as it was when the move began, and `plan` the open plan that listed it. `departing` has the pods that were then
+    terminating or surging away; like `replacement`, they are given as `namespace/name`.
     """
 
     pod: str
@@ -51,9 +53,13 @@ class AuditedMove:
     budget: str
     earlier: "AuditedMove | None"
     seen: ObjectRevision
+    plan: Object | None
+    meant_for: str | None
+    departing: frozenset[str]
     ended: float = math.inf
     done: bool = False
     target: str = ""
+    replacement: str = ""
 
     def __str__(self) -> str:
         return f"{self.rule} moved {self.pod} from {self.source} to {self.target or 'no node'} at {clock(self.began)}"
@@ -91,7 +97,7 @@ class _Tracer:
             elif is_active_pod(before):
                 self._changed(before, change)
             if origin := self.origins.get(body["metadata"]["uid"]):
-                origin.target = body["spec"].get("nodeName", "")
+                origin.target, origin.replacement = body["spec"].get("nodeName", ""), _name(body)
         self.state.apply(change)
 
     def _created(self, pod: Object, at: float) -> None:
@@ -119,6 +125,10 @@ class _Tracer:
         pod, metadata = seen.body, seen.body["metadata"]
         record = self.records.get(metadata["uid"], {})
         rule, evidence = record.get("rule", NO_RULE), record.get("evidence") or ()
+        plan, entry = self._find_plan(metadata["uid"])
+        planned = plan is not None and plan["spec"]["trigger"] != SWAP  # a swap counts as two single moves
+        pods = (body for (kind, _, _), body in self.state.objects.items() if kind == "Pod")
+        departing = (one for one in pods if not is_active_pod(one) or one["metadata"]["uid"] in self.surging)
         move = AuditedMove(
             pod=metadata["name"],
             workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),
@@ -127,18 +137,29 @@ class _Tracer:
             seen=seen,
             rule=rule,
             asked_by=next((key.removeprefix(_FOR_RULE) for key in evidence if key.startswith(_FOR_RULE)), rule),
-            budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if self._is_planned(metadata["uid"]) else SINGLE,
+            budget=CONSOLIDATION if rule == CONSOLIDATION else PLAN if planned else SINGLE,
+            plan=plan,
+            meant_for=entry.get("target") or record.get("destination"),
+            departing=frozenset(map(_name, departing)),
             earlier=self.origins.get(metadata["uid"]),
         )
         self.moves.append(move)
         self.unreplaced[move] = _seat(pod)
         return move
 
-    def _is_planned(self, uid: str) -> bool:
-        """Return whether an open plan lists the pod. A swap counts as two single moves."""
-        plans = (body for (kind, _, _), body in self.state.objects.items() if kind == "PlacementPlan")
-        specs = (plan["spec"] for plan in plans if is_open("PlacementPlan", plan) and plan["spec"]["trigger"] != "swap")
-        return any(entry.get("uid") == uid for spec in specs for entry in spec.get("entries") or ())
+    def _find_plan(self, uid: str) -> tuple[Object | None, Object]:
+        """Return the open plan that lists a pod, and that entry."""
+        objects = self.state.objects.items()
+        plans = (body for (kind, _, _), body in objects if kind == "PlacementPlan" and is_open(kind, body))
+        for plan in plans:
+            for entry in plan["spec"].get("entries") or ():
+                if entry.get("uid") == uid:
+                    return plan, entry
+        return None, {}
+
+
+def _name(pod: Object) -> str:
+    return f"{pod['metadata']['namespace']}/{pod['metadata']['name']}"
 
 
 def _seat(pod: Object) -> str:

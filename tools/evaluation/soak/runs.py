@@ -12,6 +12,7 @@ from typing import Any, Final
 from controlplane.holds import HOLD_KINDS, audit_holds, held_pods
 from controlplane.observer import ObjectRevision
 from controlplane.soak.audit import AUDITED_KINDS, SoakRules, audit_soak
+from controlplane.soak.headroom import UseSample, overloading
 from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
 from evaluation.crashes.autoscalers import MemoryAutoscalers
@@ -22,14 +23,16 @@ from evaluation.crashes.processes import RequestLog
 from evaluation.crashes.webhooks import Webhooks
 from evaluation.known.causes import KnownFinding, triage
 from evaluation.known.evidence import Evidence
+from evaluation.soak.achievements import count_plans, node_minutes
 from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
-from evaluation.soak.setting import HOLDS, LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
+from evaluation.soak.setting import HEADROOM, HOLDS, LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import is_ready
-from simulator.memory import MemoryEnforcer
+from simulator.loads import CPU
+from simulator.memory import WORKING_SET, MemoryEnforcer
 
 CYCLE: Final = 15.0  # the preset's `signals.step`
 _AGE: Final = 900.0  # of the cluster when Bayplan starts, so that pods may move and nodes may close
@@ -74,16 +77,25 @@ class Soak:
 
 
 class _History:
-    """Keeps what a watch would see, and tells of nodes, plans, holds and refused relief."""
+    """Keeps what a watch would see and what the pods use, and tells of nodes, plans, holds and refused relief."""
 
     def __init__(self, stage: Stage) -> None:
         self.changes: list[ObjectRevision] = []
         self.story: list[tuple[float, str]] = []
         self.unfinished: set[tuple[str, str]] = set()
-        self._clock = stage.clock
+        self.samples: list[UseSample] = []
+        self._clock, self._scraper = stage.clock, stage.cluster.scraper
         self._refused: set[tuple[str, str, str]] = set()
         stage.server.join(self)
         stage.on_start = lambda descheduler: descheduler.on_cycle(self._note_refusals)
+        self._keep_sampling()
+
+    def _keep_sampling(self) -> None:
+        """Copy each scrape's use, which is the truth since the soak has no noise."""
+        scrape = self._scraper.scrapes[-1]
+        use = {"CPU": scrape.values[f"{CPU}.pod"], "memory": scrape.values[f"{WORKING_SET}.pod"]}
+        self.samples.append(UseSample(scrape.at, scrape.places, use))
+        self._clock.call_after(self._scraper.interval, self._keep_sampling)
 
     def _note_refusals(self, result: Any) -> None:  # noqa: ANN401  # naming its class would tie this to a module
         urgent = (one for one in result.decisions if one.rule in _URGENT_RULES and one.rail not in {"", "veto"})
@@ -156,15 +168,20 @@ def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "ex
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
     holds = audit_holds(history.changes, drainer.requests, HOLDS)
     evidence = Evidence(history.changes, drainer.requests, log.writes, audit.moves)
-    findings, known = triage((*audit.violations, *holds.findings), evidence)
+    overloads = overloading(audit.moves, history.samples, HEADROOM)
+    findings, known = triage((*audit.violations, *overloads, *holds.findings), evidence)
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
     story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
+    # Not until the run ends, since that depends on the policy.
+    paid = node_minutes(history.changes, since=START + _AGE, until=START + _AGE + 60 * minutes)
     return Soak(
         findings=findings,
         known=known,
         reliefs={f"{one.kind} on {one.node} at {clock(one.began)}": _relief(one, audit.moves) for one in acute},
         lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
         counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves)
+        + count_plans(history.changes)
+        + Counter({"node-minutes": paid})
         + autoscalers.counts
         + disturbances.counts
         + (holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()),

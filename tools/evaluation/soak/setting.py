@@ -7,8 +7,9 @@ from typing import Final
 import yaml
 
 from controlplane.holds import HoldRules
+from controlplane.soak.headroom import HeadroomRules
 from controlplane.soak.moves import CONSOLIDATION, PLAN, SINGLE, Limit
-from evaluation.stage import FURTHER_RULES, HOST, ZONE, Stage, make_node
+from evaluation.stage import CORES, FURTHER_RULES, GIB, HOST, ZONE, Stage, make_node
 from simulator.autoscaling.nodes import NodeGroup
 from simulator.cluster import budget
 from simulator.kube.objects import Raw, merged
@@ -60,6 +61,15 @@ RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     "duplicates": (Limit("cluster", 3, 600),),
     "expectedOverload": (Limit("cluster", 4, 600),),
 }
+HEADROOM: Final = HeadroomRules(
+    full={"CPU": CORES, "memory": 0.95 * 4 * CORES * GIB},
+    keep=0.1,
+    known_after=90,  # the rate's window, a scrape and a cycle
+    repairs=frozenset(
+        {"nodeTaints", "nodeAffinity", "nodeConditions", "podAffinity", "podAntiAffinity", "topologySpread"}
+        | {"tooManyRestarts", "podLifetime", "failedPods"}  # restarts
+    ),
+)
 HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
