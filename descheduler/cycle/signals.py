@@ -35,6 +35,7 @@ from policies.eviction.rules.analysis import (
     with_memory,
     with_pod_use,
 )
+from policies.eviction.rules.departures import has_left
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import RULES, Rule
 from policies.eviction.verdict.intents import intent_of
@@ -263,6 +264,8 @@ def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -
     """
     cluster, policy = replace(state.cluster, now=state.ledger.now), state.policy  # the time that records carry
     moves = benefit.unjudged(state.ledger.records, now=cluster.now, settled_after=settling_time(policy))
+    # A pod can outlast its grace period.
+    moves = tuple(one for one in moves if one.verification.landing is not Landing.MOVED or has_left(one, cluster))
     if not any(benefit.is_due(record, cluster.now) for record in moves):
         return ()
     uids = (one.verification.replacement_uid for one in moves if one.verification.landing is Landing.MOVED)

@@ -296,7 +296,8 @@ def measure_landed(state: CycleState) -> Landed:
 
 
 def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:
-    return verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
+    due = verifying.unmeasured(state.ledger.records, now=state.cluster.now, settled_after=settling_time(state.policy))
+    return [record for record in due if departures.has_left(record, state.cluster)]
 
 
 def _nodes_of(records: Iterable[EvictionRecord]) -> set[str]:

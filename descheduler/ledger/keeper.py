@@ -48,7 +48,7 @@ _SETTLE_EVERY: Final = 5.0
 # A record has two writers: its creator writes the call's outcome, the leader where the replacement landed. Each patches
 # only its own fields, so neither overwrites the other.
 _ATTEMPT_FIELDS: Final = frozenset({"state", "answer", "endedAt"})
-_LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "after"})
+_LANDING_FIELDS: Final = frozenset({"landing", "replacement", "node", "readyAt", "leftAt", "after"})
 # A backlog is deleted over several cycles, to keep each cycle short. The number is arbitrary.
 _FORGET_AT_ONCE: Final = 100
 _KEEP_CLEAN_UPS: Final = 3600.0  # seconds; arbitrary: long enough to look one up
@@ -279,6 +279,7 @@ class LedgerKeeper:
         self._called: dict[str, float] = {}
         self._timed_out: set[str] = set()
         self._unwritten: dict[str, EvictionAnswer] = {}
+        self._unstored_exits: dict[str, float] = {}  # `leftAt` by record, where an older CRD has dropped it
 
     def read(self) -> Ledger:
         """List all records, at a resource version that includes every earlier write.
@@ -330,7 +331,14 @@ class LedgerKeeper:
     def _dated_ledger(self, page: listing.RawList, records: Iterable[EvictionRecord]) -> Ledger:
         now = self._time_of(page)
         self._period = period_at(now)
+        if self._unstored_exits:
+            records = map(self._with_exit, records)
         return Ledger(records=tuple(_dated(record, now) for record in records), now=now)
+
+    def _with_exit(self, record: EvictionRecord) -> EvictionRecord:
+        if (left_at := self._unstored_exits.get(record.name)) is None:
+            return record
+        return replace(record, verification=replace(record.verification, left_at=left_at))
 
     def _change(self, method: str, name: str, **how: Any) -> api.ApiResponse:  # noqa: ANN401  # those of `request`
         """Patch or delete a record. Whatever the response, the archive no longer vouches for it."""
@@ -471,10 +479,12 @@ class LedgerKeeper:
     def land(self, record: EvictionRecord, verification: Verification) -> bool:
         """Write where the replacement landed. Return False on failure; the next run tries again."""
         try:
-            self._patch(replace(record, verification=verification), _LANDING_FIELDS)
+            stored = self._patch(replace(record, verification=verification), _LANDING_FIELDS)
         except api.ApiError as error:
             _LOG.warning("failed to update record %s with the replacement's outcome: %s", record.name, error)
             return False
+        if verification.left_at is not None and "leftAt" not in stored:
+            self._unstored_exits[record.name] = verification.left_at
         return True
 
     def write_benefit(self, record: EvictionRecord, verification: Verification) -> bool:
@@ -496,6 +506,7 @@ class LedgerKeeper:
             body = {"preconditions": {"resourceVersion": record.resource_version}}
             try:
                 self._change("DELETE", record.name, body=body)
+                self._unstored_exits.pop(record.name, None)
                 gone += 1
             except api.ApiError as error:
                 _LOG.warning("failed to delete record %s: %s", record.name, error)

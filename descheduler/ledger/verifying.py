@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 from descheduler.ledger import keeper
 from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at, why_broken
+from policies.eviction.rules.departures import has_left
 from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
@@ -19,7 +20,7 @@ from policies.values.workload_kinds import traits_of
 def verify(
     records: Iterable[EvictionRecord], cluster: Cluster, patience: LandingTimes
 ) -> tuple[tuple[EvictionRecord, Verification], ...]:
-    """Check what became of each evicted pod's replacement.
+    """Check what became of each evicted pod and its replacement.
 
     Return a pair of the record and its new `Verification` for each eviction where something changed.
     """
@@ -32,14 +33,21 @@ def verify(
     for record in records:
         if record.surging:
             continue
+        seen = record.verification
         if keeper.is_open(record):
-            verification = _verify_record(record, search, patience)
-            if verification != record.verification:
-                found.append((record, verification))
+            seen = _verify_record(record, search, patience)
         elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
             # Recorded, because the pod that shows the recovery may be scaled away.
-            found.append((record, replace(record.verification, ready_at=ready_at)))
+            seen = replace(seen, ready_at=ready_at)
+        if record.has_long_grace and seen.left_at is None and _left_early(record, cluster):
+            seen = replace(seen, left_at=cluster.now)
+        if seen is not record.verification and seen != record.verification:
+            found.append((record, seen))
     return tuple(found)
+
+
+def _left_early(record: EvictionRecord, cluster: Cluster) -> bool:
+    return cluster.now < record.gone_by and record.counts and has_left(record, cluster)
 
 
 def _verify_record(record: EvictionRecord, search: "_ReplacementFinder", patience: LandingTimes) -> Verification:
@@ -79,8 +87,8 @@ class HeadroomAndSlack:
 def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
     """Return the records of completed moves whose effect can now be measured for the first time.
 
-    `settled_after` is how many seconds a replacement must have been ready before the samples reflect only its new
-    placement.
+    `settled_after` is how many seconds a replacement must have been ready, and the old pod gone, before the samples
+    reflect only the new placement.
     """
     landed = {Landing.MOVED, Landing.RETURNED}
     return tuple(
@@ -90,7 +98,8 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
         and seen.before
         and not seen.after
         and seen.ready_at is not None
-        and now - max(seen.ready_at, record.at if record.surge else 0.0) >= settled_after
+        and now - max(seen.ready_at, record.effective_at if record.surge or record.has_long_grace else 0.0)
+        >= settled_after
     )
 
 

@@ -75,14 +75,15 @@ def _describe_change(resource: str, removed: float) -> str:
 def unjudged(records: Iterable[EvictionRecord], *, now: float, settled_after: float) -> tuple[EvictionRecord, ...]:
     """Return the finished moves for load that have no final verdict, newest first.
 
-    A move is left out until its replacement has been Ready for `settled_after` seconds, since rates show the time
-    before the move until then.
+    A move is left out until its replacement has been Ready, and the old pod gone, for `settled_after` seconds, since
+    rates show the time before the move until then.
     """
     oldest = now - 2 * OBSERVE_FOR
     found = []
     for record in records:
         seen = record.verification
-        if (seen.benefit.final if seen.benefit else record.at < oldest) or record.surging or not is_for_load(record):
+        closed = seen.benefit.final if seen.benefit else record.effective_at < oldest
+        if closed or record.surging or not is_for_load(record):
             continue
         if seen.landing in _FAILED or (seen.landing is Landing.MOVED and now - _moved_at(record) >= settled_after):
             found.append(record)
@@ -96,7 +97,7 @@ def is_due(record: EvictionRecord, now: float) -> bool:
 
 
 def _moved_at(record: EvictionRecord) -> float:
-    return max(record.at, record.verification.ready_at or 0.0)
+    return max(record.effective_at, record.verification.ready_at or 0.0)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,6 +8,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rules.departures import split_by_grace
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
@@ -189,12 +190,27 @@ def best_first(
 ) -> list[Candidate]:
     """Order a node's candidates so that the first one that passes `check` is the best move.
 
-    Candidates are checked by falling upper bound, until none of the rest can beat the best so far. Those that were
-    refused on the way come first, so that the outcome says why they stay. Other rules' candidates keep their order.
+    Pods that leave soon come first. Other rules' candidates keep their order.
     """
     rows, gain = forecast.occupancy.rows.row, candidates[0].gain if candidates else None
     if not isinstance(gain, OverloadGain) or candidates[0].node not in rows:
         return [*candidates]
+    groups = split_by_grace(candidates, gain.resource, policy=forecast.context.policy)
+    return [one for group in groups if group for one in _by_gain(group, gain, forecast=forecast, check=check)]
+
+
+def _by_gain(
+    candidates: Sequence[Candidate],
+    gain: OverloadGain,
+    *,
+    forecast: "ClusterForecast",
+    check: Callable[[Candidate], Victim | Refusal],
+) -> list[Candidate]:
+    """Check candidates by falling upper bound, until none of the rest can beat the best so far.
+
+    Those that were refused on the way come first, so that the outcome says why they stay.
+    """
+    rows = forecast.occupancy.rows.row
     bounds = dict(zip((one.pod.uid for one in candidates), gain.at_most(candidates, forecast).tolist(), strict=True))
     waiting = sorted(candidates, key=lambda one: -bounds[one.pod.uid])
     refused, passed, net = list[Candidate](), list[Candidate](), dict[str, float]()

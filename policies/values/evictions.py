@@ -353,6 +353,7 @@ class Verification:
     `ready_at` is when the replacement became Ready, in Unix seconds. After a timeout, any new pod of the workload
     counts as the replacement. `before` and `after` hold the values that the eviction should improve, such as the source
     node's headroom and the pod's slack. They are measured at the eviction and once the replacement is Ready.
+    `left_at` is when the evicted pod was first seen to be gone, if that was within a long grace period.
     """
 
     landing: Landing = Landing.PENDING
@@ -363,6 +364,7 @@ class Verification:
     before: Mapping[str, float] = field(default_factory=dict)
     after: Mapping[str, float] = field(default_factory=dict)
     benefit: Benefit | None = None
+    left_at: float | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -410,6 +412,21 @@ class EvictionRecord(_Facts):
     def gone_by(self) -> float:
         """When the pod's grace period ends."""
         return self.at + (DEFAULT_GRACE if self.grace is None else self.grace)
+
+    @property
+    def left_by(self) -> float:
+        """When the pod was seen to be gone, or else when its grace period ends."""
+        return self.gone_by if self.verification.left_at is None else self.verification.left_at
+
+    @property
+    def has_long_grace(self) -> bool:
+        """Whether the pod may outlive its eviction by more than a cycle or two, so that its exit is worth noting."""
+        return self.grace is not None and self.grace > DEFAULT_GRACE
+
+    @property
+    def effective_at(self) -> float:
+        """From when the move's effect on its node is measured."""
+        return self.left_by if self.has_long_grace else self.at
 
     def is_for_rule(self, rule: str) -> bool:
         """Return whether the eviction counts against a rule's own limits."""

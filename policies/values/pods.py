@@ -284,6 +284,7 @@ class Pod:
     unschedulable_since: float | None = None
     unscheduled: str = ""
     terminating: bool = False
+    grace_ends_at: float | None = field(default=None, compare=False)  # while it is terminating
     gated: bool = False
     static: bool = False
     grace_seconds: float = 30.0

@@ -82,7 +82,7 @@ def encode_pod(pod: Pod, *, now: float) -> Raw:
     if pod.owner is not None:
         meta["ownerReferences"] = [encode_owner(pod.owner)]
     if pod.terminating:
-        meta["deletionTimestamp"] = timestamp(now + pod.grace_seconds)
+        meta["deletionTimestamp"] = timestamp(pod.grace_ends_at or now + pod.grace_seconds)
         meta["deletionGracePeriodSeconds"] = int(pod.grace_seconds)
     return manifest("pods", **meta) | {"spec": _pod_spec(pod), "status": _pod_status(pod)}
 

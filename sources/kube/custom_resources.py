@@ -127,6 +127,7 @@ def encode_record_status(record: EvictionRecord) -> dict[str, Any]:
         "readyAt": seen.ready_at,
         "before": finite(seen.before),
         "after": finite(seen.after),
+        **({} if seen.left_at is None else {"leftAt": seen.left_at}),
         **({} if seen.benefit is None else {"benefit": encode_benefit(seen.benefit)}),
         **({} if record.surge is None else {"surge": _encode_surge(record.surge)}),
     }
@@ -231,13 +232,14 @@ def decode_record(raw: Mapping[str, Any]) -> EvictionRecord:
 
 def _decode_verification(status: Mapping[str, Any]) -> Verification:
     replacement = status.get("replacement") or {}
-    ready_at = status.get("readyAt")
+    ready_at, left_at = status.get("readyAt"), status.get("leftAt")
     return Verification(
         landing=decode_enum(Landing, status.get("landing"), Landing.PENDING),
         replacement=replacement.get("name"),
         replacement_uid=replacement.get("uid"),
         node=status.get("node"),
         ready_at=None if ready_at is None else float(ready_at),
+        left_at=None if left_at is None else float(left_at),
         before=_figures(status.get("before")),
         after=_figures(status.get("after")),
         benefit=_decode_benefit(status["benefit"]) if status.get("benefit") else None,

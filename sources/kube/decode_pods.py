@@ -221,6 +221,8 @@ def _read_protections(pod: Any, metadata: _Raw, spec: _Raw, status: _Raw) -> Non
     pod.annotations = relevant_annotations(annotations)
     pod.static = _is_static(annotations, metadata)
     pod.grace_seconds = float(_grace(metadata, spec))
+    if pod.terminating:
+        pod.grace_ends_at = unix_seconds(metadata["deletionTimestamp"])
     pod.devices = _devices(spec, status)
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:

@@ -47,7 +47,9 @@ _ALLOWED: Final[Mapping[str, str]] = {
 
 LARGEST_AMOUNT: Final = 2**62  # two of them still add up in 64 bits
 MAX_TIME: Final = 1e10  # Unix seconds, in the year 2286
-_TIMES: Final = frozenset({"now", "at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since"})
+_TIMES: Final = frozenset(
+    {"now", "at", "created_at", "bound_at", "started_at", "ready_since", "unschedulable_since", "grace_ends_at"}
+)
 _WHOLE: Final = "expected a complete file from `bayplan snapshot save`"
 _BEGINNINGS: Final[Mapping[bytes, str]] = {
     b"\xef\xbb\xbf": "a byte order mark; expected UTF-8 without one",

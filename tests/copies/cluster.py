@@ -123,7 +123,7 @@ PODS = {
     "critical": {"priority": 2_000_000_000, "priority_class": "system-cluster-critical", "preempts": False},
     "placeholder": {"priority": -10, "pauses": True, "grace_seconds": 0.0},
     "slow": {"grace_seconds": 600.0},
-    "leaving": {"terminating": True},
+    "leaving": {"terminating": True, "grace_ends_at": NOW + 20},
     "detached": {
         "detached": Detachment(template_hash="hash", move="bayplan-system/move", deadline=NOW + 60, controlled=True)
     },
@@ -186,7 +186,7 @@ def _workload(name, rng, *, kind="Deployment", **given):
     usual = {"namespace": SHOP, "owner": owner, "labels": labels, "as_created": True}
     places = rng.choice(WORKERS[:3]), rng.choice(WORKERS[3:])
     pods = [make_pod(f"{name}-{at}", **{"node": node} | usual | given) for at, node in enumerate(places)]
-    pods[1] = replace(pods[1], terminating=False)
+    pods[1] = replace(pods[1], terminating=False, grace_ends_at=None)
     own = {"strategy": Strategy(generation=1)} if staged else {"update_revision": "second"}
     workload = Workload(ref=ref, uid=f"uid-{name}", wanted=2, **own | WORKLOADS.get(name, {}))
     one = RequestParts(containers=(ContainerRequests("main", pods[0].requests.without({"pods"})),))

@@ -109,6 +109,7 @@ spec:
                   uid: {type: string, description: Its UID.}
               node: {type: string, description: The node that the replacement runs on.}
               readyAt: {type: number, description: "When the replacement, or a later pod of its workload, was ready, in Unix seconds."}
+              leftAt: {type: number, description: "When the evicted pod was seen to be gone, in Unix seconds, if within a grace period above 30 s."}
               before:
                 <<: *figures
                 description: The measurements that the move should improve, taken at the eviction.

@@ -6,7 +6,7 @@ them.
 """
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import Final, NamedTuple
@@ -20,6 +20,7 @@ from policies.eviction.rules.analysis import (
     check_memory_known,
     use_without_pressure,
 )
+from policies.eviction.rules.departures import patience_for, split_by_grace
 from policies.eviction.rules.objectives import slack_by_pod
 from policies.model.policy import Policy, memory_rules, move_cost
 from policies.model.rules.expected_overload import ExpectedOverloadRule
@@ -47,7 +48,7 @@ class _Trouble(NamedTuple):
 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
-    """Return one proposal for each oversubscribed node, sorted by node name.
+    """Return the proposals for the oversubscribed nodes, sorted by node name.
 
     Additive resources are left to the rule `expectedOverload` if the policy enables it.
     """
@@ -71,10 +72,11 @@ def propose_for(
         return tuple(_refused(analysis, node, thin) for node in nodes)
     slack = slack_by_pod(analysis.objectives) if nodes else {}
     since = f"for {format_duration(analysis.policy.buoyancy.deschedule_after)}"
-    return tuple(
-        _proposal(analysis, _Trouble(node, contested[node], since), slack, cheapest_first=cheapest_first)
-        for node in nodes
-    )
+    proposals: list[Proposal] = []
+    for node in nodes:
+        proposal = _proposal(analysis, _Trouble(node, contested[node], since), slack, cheapest_first=cheapest_first)
+        proposals.extend(without_slow_followers(analysis, proposal, contested[node]))
+    return tuple(proposals)
 
 
 def relieve(analysis: SignalAnalysis, node: str, resource: str, *, since: str, rise: float) -> Proposal:
@@ -143,13 +145,43 @@ def _proposal(
         ordered = _cheapest_first(ordered, overload, analysis.policy)
     tried = apply_fall_back([one.pod for one in ordered], fall_back=eviction.fall_back)
     by_uid = {one.pod.uid: one for one in ordered}
+    candidates = _soonest_first(analysis, trouble, [by_uid[pod.uid] for pod in tried], overload=overload)
     return Proposal(
         rule=NAME,
         trouble=_trouble(analysis, node, resource),
         node=node,
-        candidates=tuple(by_uid[pod.uid] for pod in tried),
+        candidates=candidates,
         overload=overload if has_minimum else None,
     )
+
+
+def _soonest_first(
+    analysis: SignalAnalysis, trouble: _Trouble, candidates: Sequence[Candidate], *, overload: Overload
+) -> tuple[Candidate, ...]:
+    """Put the pods that leave soon first, among those that would relieve the node on their own."""
+    enough = [*takewhile(overload.suffices, candidates)]
+    first, rest = split_by_grace(enough, trouble.resource, policy=analysis.policy)
+    return (*first, *rest, *candidates[len(enough) :])
+
+
+def without_slow_followers(analysis: SignalAnalysis, proposal: Proposal, resource: str) -> Iterator[Proposal]:
+    """Refuse pods with a long grace period while an evicted one runs on, or they would all go without any relief."""
+    record, patience = analysis.evictions.terminating.get(proposal.node or ""), patience_for(resource)
+    soon = tuple(one for one in proposal.candidates if one.pod.grace_seconds <= patience)
+    if (
+        record is None
+        or (left := record.gone_by - analysis.cluster.now) <= patience
+        or len(soon) == len(proposal.candidates)
+    ):
+        yield proposal
+        return
+    if soon:
+        yield replace(proposal, candidates=soon)
+    message = (
+        f"{record.namespace}/{record.pod} was evicted but may run for another {format_duration(left)}; "
+        f"until it has gone, no pod with a grace period above {format_duration(patience)} follows it"
+    )
+    yield replace(proposal, candidates=(), overload=None, refusal=Refusal("still-terminating", message, Scope.NODE))
 
 
 def _note_backups(candidates: list[Candidate], overload: Overload) -> list[Candidate]:

@@ -5,20 +5,26 @@ the snapshot and from samples that still show the pod, so a single run finds the
 """
 
 import math
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from typing import Final
 
 import numpy as np
 
-from policies.model.policy import Policy
+from policies.model.policy import Policy, move_cost
 from policies.model.signals import ResourceSignal
 from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
-from policies.values.evictions import EvictionRecord
+from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.plans import RULE
 from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Traces
+
+# Seconds for which a node waits for a terminating pod, rather than give up another.
+_PATIENCE: Final = 180.0  # as long as an overload must last by default
+_PATIENCE_FOR_MEMORY: Final = 60.0  # the kubelet may soon evict
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -26,6 +32,7 @@ class PastEvictions:
     """Past evictions, and the time of the latest one for each node and workload.
 
     `left_at` maps a pod's `namespace/name` and node to the time it left, which is infinity while it is terminating.
+    `terminating` maps a node to the evicted pod that may keep running there for longest.
     """
 
     departures: tuple[Departure, ...] = ()
@@ -33,13 +40,14 @@ class PastEvictions:
     last_by_node: Mapping[str, float] = field(default_factory=dict)
     last_by_workload: Mapping[WorkloadRef, float] = field(default_factory=dict)
     origins: Mapping[str, EvictionRecord] = field(default_factory=dict)  # by the UID of the replacement
+    terminating: Mapping[str, EvictionRecord] = field(default_factory=dict)
 
 
 def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: Policy | None = None) -> PastEvictions:
     """Return the evictions that removed, or may have removed, load from a node.
 
-    The ledger does not record when a pod exited, so the end of its grace period is assumed. A terminating pod has not
-    left yet. Assuming too late an exit is safe, whereas too early an exit could cause a needless second eviction.
+    A pod that was not seen to go is taken to have used its whole grace period: too early an exit could cause a needless
+    second eviction. A terminating pod is a departure at infinity while it is expected to go soon, and otherwise none.
 
     Observed and refused evictions are skipped. Records in the Intent and Unknown states count, so that the same load
     never causes two evictions. Given the `policy`, a surge that is not for load counts only once its pod goes:
@@ -50,12 +58,19 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
     departed: dict[tuple[str, str], float] = {}
     found: list[Departure] = []
     origins: dict[str, EvictionRecord] = {}
+    terminating: dict[str, EvictionRecord] = {}
     for record in records:
         if not record.counts:
             continue
         if not (record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy)):
             left_at = _left_at(record, cluster)
-            found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
+            if left_at < math.inf:
+                found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
+            else:
+                found.extend(_expected_departure(record, cluster))
+                terminating[record.node] = max(
+                    record, terminating.get(record.node, record), key=lambda one: one.gone_by
+                )
             pod = f"{record.namespace}/{record.pod}", record.node
             departed[pod] = max(left_at, departed.get(pod, -math.inf))
             by_node[record.node] = max(record.at, by_node.get(record.node, -math.inf))
@@ -64,7 +79,12 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
         if record.verification.replacement_uid is not None:
             origins[record.verification.replacement_uid] = record
     return PastEvictions(
-        departures=tuple(found), left_at=departed, last_by_node=by_node, last_by_workload=by_workload, origins=origins
+        departures=tuple(found),
+        left_at=departed,
+        last_by_node=by_node,
+        last_by_workload=by_workload,
+        origins=origins,
+        terminating=terminating,
     )
 
 
@@ -73,11 +93,52 @@ def _relieves_nothing_yet(record: EvictionRecord, cluster: Cluster, policy: Poli
     return pod is not None and _stays(pod) and (record.rule == RULE or policy.urgency_of(record.rule).can_wait)
 
 
-def _left_at(record: EvictionRecord, cluster: Cluster) -> float:
+def has_left(record: EvictionRecord, cluster: Cluster) -> bool:
+    """Return whether a record's pod has ended or is gone."""
     pod = cluster.pods.get(record.pod_uid)
-    if pod is None or pod.ended:
-        return max(record.at, min(record.gone_by, cluster.now))
-    return math.inf if pod.terminating else record.at
+    return pod is None or pod.ended
+
+
+def _left_at(record: EvictionRecord, cluster: Cluster) -> float:
+    if has_left(record, cluster):
+        return max(record.at, min(record.left_by, cluster.now))
+    return math.inf if cluster.pods[record.pod_uid].terminating else record.at
+
+
+def _expected_departure(record: EvictionRecord, cluster: Cluster) -> Iterator[Departure]:
+    """Yield the load of an evicted pod that is terminating, as far as its node still waits for that to go."""
+    pod = cluster.pods[record.pod_uid]
+    if not _runs_on(pod, CPU, now=cluster.now):
+        kept = {MEMORY: 0.0} if _runs_on(pod, MEMORY, now=cluster.now) else {}
+        yield Departure(node=record.node, at=math.inf, scores=record.pod_scores | kept)
+
+
+def _runs_on(pod: Pod, resource: str, *, now: float) -> bool:
+    """Return whether a pod is terminating, but its node no longer waits for it."""
+    if not pod.terminating or pod.ended or pod.grace_ends_at is None:
+        return False
+    # Most pods go when they are told to, or when they are killed.
+    likely_exits = pod.grace_ends_at - pod.grace_seconds, pod.grace_ends_at
+    return all(abs(now - at) > patience_for(resource) for at in likely_exits)
+
+
+def patience_for(resource: str) -> float:
+    """Return for how many seconds a node that is short of a resource waits for a terminating pod."""
+    return _PATIENCE_FOR_MEMORY if resource == MEMORY else _PATIENCE
+
+
+def split_by_grace(
+    candidates: Sequence[Candidate], resource: str, *, policy: Policy
+) -> tuple[list[Candidate], list[Candidate]]:
+    """Return the candidates to try first, which leave soon and cost no more than any slow one, and then the rest."""
+    patience = patience_for(resource)
+    slow = (one.pod for one in candidates if one.pod.grace_seconds > patience)
+    most = min((move_cost(pod, policy) for pod in slow), default=None)
+    first, rest = list[Candidate](), list[Candidate]()
+    for one in candidates:
+        preferred = most is None or (one.pod.grace_seconds <= patience and move_cost(one.pod, policy) <= most)
+        (first if preferred else rest).append(one)
+    return first, rest
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,6 +191,8 @@ def departed_loads(
     standing = {str(pod): pod for pod in sorted(named, key=_stays)}
     for name, used in zip(traces.use.objects, fresh_values(traces.use), strict=True):
         pod = standing.get(name)
+        if pod is not None and _runs_on(pod, resource, now=cluster.now):
+            continue
         stays_from = _bound_at(pod) if pod is not None and _stays(pod) else math.inf
         # A successor of the same name shares the series, whose rate shows both pods for one more window.
         taken = np.where(traces.times < stays_from + signal.rate_window, used, np.nan)

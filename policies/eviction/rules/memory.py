@@ -60,7 +60,7 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
     uids = {pod.uid for pod in leaking}
     candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
-    yield replace(proposal, candidates=tuple(candidates))
+    yield from buoyancy.without_slow_followers(analysis, replace(proposal, candidates=tuple(candidates)), MEMORY)
 
 
 def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:

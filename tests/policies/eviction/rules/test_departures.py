@@ -9,10 +9,10 @@ import pytest
 
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis, analyse_signals, without_departed_load
-from policies.eviction.rules.departures import departed_loads, possible_departures, read_ledger
+from policies.eviction.rules.departures import departed_loads, possible_departures, read_ledger, split_by_grace
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import RecordState, as_evidence
-from policies.values.pods import Phase, Pod
+from policies.values.evictions import Candidate, RecordState, as_evidence
+from policies.values.pods import PREFER_NO_EVICTION, Phase, Pod
 from policies.values.signals import Traces
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, rails, steady, victims
@@ -203,3 +203,32 @@ def test_load_on_a_deleted_node_is_left_out() -> None:
     ((name, load),) = departed_loads(traces, make_cluster([make_node("n1")]), resource="cpu", signal=signal)
 
     assert (name, load.node, list(load.scores)) == (GONE, "n1", pytest.approx([0.4, 0.4, 0.4, 0.3]))
+
+
+@pytest.mark.parametrize(
+    ("grace", "ago", "subtracted"),
+    [
+        (3600, 50, [{"cpu": 0.2, "memory": 0.3}]),
+        (3600, 100, [{"cpu": 0.2, "memory": 0.0}]),
+        (3600, 200, []),
+        (3600, 3550, [{"cpu": 0.2, "memory": 0.3}]),
+        (120, 70, [{"cpu": 0.2, "memory": 0.3}]),
+        (30, 300, []),
+    ],
+)
+def test_a_node_waits_for_a_pod_only_near_the_ends_of_its_grace(grace, ago, subtracted) -> None:
+    pod = make_pod("gone", terminating=True, grace_seconds=grace, grace_ends_at=NOW - ago + grace)
+    record = make_record("gone", evidence={"pod.cpu": 0.2, "pod.memory": 0.3})
+
+    found = read_ledger([record], make_cluster(pods=[pod]))
+
+    assert [one.scores for one in found.departures] == subtracted
+
+
+def test_a_long_grace_does_not_send_a_pod_that_asks_to_go_last_ahead() -> None:
+    pods = make_pod("slow", grace_seconds=3600), make_pod("last", annotations={PREFER_NO_EVICTION: ""}), make_pod("web")
+    candidates = [Candidate(pod=pod, node="n1", rule="", reason="") for pod in pods]
+
+    groups = split_by_grace(candidates, "cpu", policy=make_policy("cpu"))
+
+    assert [[one.pod.name for one in group] for group in groups] == [["web"], ["slow", "last"]]
