@@ -19,7 +19,7 @@ from bayplan.assess.workloads import WorkloadRow
 from bayplan.consolidation import describe_gain, headline, pins_by_rail
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
-from policies.values.consolidation import Consolidation, PinGain
+from policies.values.consolidation import Consolidation, PinGain, StayReason
 from policies.values.formatting import (
     format_count,
     format_duration,
@@ -214,9 +214,11 @@ def _changes(gain: PinGain) -> list[str]:
 
 
 def _most_common_stay(answer: Consolidation) -> Iterator[Detail]:
-    """Yield the most common reason why nodes that no pod pins stay, if no node could go."""
+    """Yield the most common reasons why nodes that no pod pins stay, if no node could go."""
     stays = {} if answer.nodes else {name: stay for name, stay in answer.stays.items() if not stay.pins}
-    for reason, count in Counter(stay.reason for stay in stays.values()).most_common(1):
+    counts = Counter(stay.reason for stay in stays.values()).most_common()
+    # Nobody expects the control plane to go, and one node usually stays for a rollout's room.
+    for reason, count in sorted(counts, key=lambda pair: pair[0] is StayReason.CONTROL_PLANE)[:2]:
         name = next(name for name, stay in stays.items() if stay.reason is reason)
         yield Detail(f"{format_count(count, 'node')} kept ({reason})", f", such as {name}: {stays[name].message}")
 

@@ -6,6 +6,7 @@ from bayplan.explain.inputs import Inputs, Json, SavedInputs
 from descheduler.consolidation.dry_run import consolidate_snapshot, pin_as_dict
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from policies.eviction.context import EvictionContext
+from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Stay, StayReason
@@ -41,7 +42,7 @@ def explain_emptying(inputs: Inputs, context: EvictionContext, name: str) -> Jso
     if isinstance(inputs, SavedInputs):
         return _from_snapshot(inputs, name)
     stay = _own_stay(_survey(context, name), name)
-    return _from_report(inputs, name) if stay is None else _staying(stay)
+    return _from_report(inputs, context, name) if stay is None else _staying(stay)
 
 
 def _survey(context: EvictionContext, node: str) -> Survey:
@@ -67,12 +68,17 @@ def _from_snapshot(inputs: SavedInputs, name: str) -> Json:
     return _going(moves[name]) if name in moves else _answer(f"the search failed: {answer.failure}", could_go=None)
 
 
-def _from_report(inputs: Inputs, name: str) -> Json:
+def _has_daemon(node: str, pod: str, context: EvictionContext) -> bool:
+    return any(str(one) == pod and goes_with_node(one) for one in context.view.pods_on.get(node, ()))
+
+
+def _from_report(inputs: Inputs, context: EvictionContext, name: str) -> Json:
     report = decode_consolidation(inputs.report)
     if report is not None and name in report.removable:
         return _going(report.removable[name], waiting=report.waiting)
     for one in report.staying if report else ():
-        if one.name == name and not one.pod:  # its pins have just been looked for
+        # Its pins have just been looked for, but for those that only the search finds.
+        if one.name == name and (not one.pod or one.reason == NO_DESTINATION or _has_daemon(name, one.pod, context)):
             return _answer(f"it stays: {one.message}", could_go=False) | {"reason": one.reason}
     return _answer("no pod pins it; `bayplan plan solve --consolidate --live` tells if there is room", could_go=None)
 

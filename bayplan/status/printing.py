@@ -1,5 +1,6 @@
 """Renders a status: in at most 25 lines the state and what a person on call asks next, then what may act."""
 
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
@@ -13,6 +14,7 @@ from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
 
 _Json: TypeAlias = Mapping[str, Any]
 MOST_LINES: Final = 25
+_MOST_REASONS: Final = 3
 _MOST_ROWS: Final = 3
 _PART_TITLES: Final = {"hot nodes": "overloaded nodes"}  # programs read the key
 _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.healthy)})
@@ -165,7 +167,16 @@ def _consolidation(found: _Json | None, now: float, most: int) -> list[str]:
     return [
         *(_section(title, rows, most) or [title]),
         *([f"  Waiting: {found['waiting']}"] if found["waiting"] else []),
+        *([] if count else _staying(found)),
     ]
+
+
+def _staying(found: _Json) -> Iterator[str]:
+    """Yield the most common reasons why nodes stay, each with an example if the report has one."""
+    for reason, count in Counter(found.get("stayingByReason") or {}).most_common(_MOST_REASONS):
+        node = next((one for one in found.get("staying", ()) if one["reason"] == reason), None)
+        example = ", such as " + ": ".join(filter(None, map(node.get, ("name", "pod", "message")))) if node else ""
+        yield f"  {format_count(count, 'node')} kept ({reason}){example}"
 
 
 def _describe_closed(node: _Json, now: float) -> str:

@@ -4,29 +4,28 @@ import math
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
 from typing import Final
 
+from descheduler.consolidation.causes import NO_PLAN, breaks_constraint, find_causes, lacks_margin
 from descheduler.consolidation.problem import PosedConsolidation, pose
-from descheduler.consolidation.survey import ConsolidationInput, Survey, pinned
+from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.consolidation.tie_breaking import break_ties
 from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate
 from descheduler.solver.solution import Options, Solver, Stop
-from policies.eviction.verdict.intents import NO_DESTINATION
+from policies.plans.consolidation.daemons import (
+    why_daemons_fill,
+)
+from policies.plans.consolidation.last_pods import DEFAULT_THRESHOLD
 from policies.plans.consolidation.local_data import (
     why_data_is_not_located,
     why_data_is_unknown,
     why_volumes_are_missing,
 )
 from policies.plans.consolidation.pacing import own_moves, seconds_needed
-from policies.plans.consolidation.pins import pin_by
 from policies.values.consolidation import Consolidation, EmptiedNode, Move, Stay, StayReason
-from policies.values.evictions import Refusal
-from policies.values.formatting import format_count, format_share
-from policies.values.node_sizes import count_accelerators
-from policies.values.pods import Pod
+from policies.values.formatting import format_count
 from policies.values.resources import CPU, MEMORY
 from sources.runtime import COLLECTOR
 
@@ -42,6 +41,12 @@ def find_consolidation(
     with COLLECTOR.paused():
         survey = Survey(question)
         survey.reserve_spare_room()
+    return _search(survey, stop, solver)
+
+
+def _search(survey: Survey, stop: Stop, solver: Solver | Consolidating | None) -> Consolidation:
+    question = survey.question
+    with COLLECTOR.paused():
         posed = pose(survey) if len(survey.stays) < len(survey.context.cluster.nodes) else None
     answer = Consolidation(
         at=survey.context.now,
@@ -57,23 +62,23 @@ def find_consolidation(
     found = consolidate(posed.problem, Options(time_limit=question.time_limit, seed=question.seed), stop, solver=solver)
     if found.troubles:
         return replace(answer, proven=False, failure=found.troubles[0])
-    if not (stop.is_set() or question.lifted):  # then the destinations are of no interest
-        with COLLECTOR.paused():
-            found = break_ties(posed, found)
-    return _with_solution(answer, posed, found)
+    detailed = not (stop.is_set() or question.lifted)  # otherwise, destinations and causes are of no interest
+    with COLLECTOR.paused():
+        found = break_ties(posed, found) if detailed else found
+        if not survey.keep_beyond_budgets([posed.layout.rows.nodes[row].name for row in found.nodes]):
+            return _with_solution(answer, posed, found, _stays(posed, found, detailed=detailed))
+    return replace(_search(survey, stop, solver), proven=False)  # the budgets might be better spent on other nodes
 
 
-def _with_solution(answer: Consolidation, posed: PosedConsolidation, found: solved.Consolidation) -> Consolidation:
+def _with_solution(
+    answer: Consolidation, posed: PosedConsolidation, found: solved.Consolidation, stays: Mapping[str, Stay]
+) -> Consolidation:
     survey, nodes = posed.survey, posed.layout.rows.nodes
     moves = tuple(_move(one, posed) for one in found.moves)
     serving, price_of = Counter(one.serves for one in found.moves), survey.context.policy.plan.consolidation.price_of
     emptied = tuple(
         EmptiedNode(name=nodes[row].name, price=price_of(nodes[row].labels), moves=serving[row]) for row in found.nodes
     )
-    stays = {
-        nodes[row].name: _stay(found.obstacles.get(row, Obstacle(ObstacleKind.NO_ROOM)), posed)
-        for row in posed.problem.weights.keys() - set(found.nodes)
-    }
     saving, seconds = sum(node.price for node in emptied), seconds_needed(own_moves(moves), survey.question.context)
     nodes_bound, short = max(found.nodes_bound, len(emptied)), max(0, found.weight_bound - found.weight)
     priced = bool(survey.context.policy.plan.consolidation.prices)
@@ -87,6 +92,7 @@ def _with_solution(answer: Consolidation, posed: PosedConsolidation, found: solv
         proven=found.proven,
         free=_free_shares(survey, [node.name for node in emptied], moves),
         duration=seconds if math.isfinite(seconds) else None,
+        notes=(*answer.notes, *_note_on_daemons(survey, emptied)),
     )
 
 
@@ -105,40 +111,33 @@ def _move(move: solved.Move, posed: PosedConsolidation) -> Move:
     )
 
 
-def _stay(obstacle: Obstacle, posed: PosedConsolidation) -> Stay:
-    """Put the solver's reason for keeping a node into words."""
-    pod = None if obstacle.item is None else posed.layout.pods[obstacle.item]
-    match obstacle.kind:
-        case ObstacleKind.NO_DESTINATION if pod is not None:
-            return _without_destination(pod, posed)
-        case ObstacleKind.MARGIN:
-            margin = format_share(posed.survey.context.policy.plan.consolidation.margin)
-            rollout = ", or too little for a rollout's extra pod" if posed.survey.for_rollouts else ""
-            return Stay(reason=StayReason.MARGIN, message=f"without it, less than {margin} would stay free{rollout}")
-        case ObstacleKind.MAX_NODES:
+def _stays(posed: PosedConsolidation, found: solved.Consolidation, *, detailed: bool) -> dict[str, Stay]:
+    rows = posed.problem.weights.keys() - set(found.nodes)
+    stays = {row: _stay(found.obstacles.get(row), posed.survey) for row in rows}
+    if detailed and (unexplained := [row for row, stay in stays.items() if stay is NO_PLAN]):
+        stays |= find_causes(posed, found, unexplained)
+    return {posed.layout.rows.nodes[row].name: stay for row, stay in stays.items()}
+
+
+def _stay(obstacle: Obstacle | None, survey: Survey) -> Stay:
+    """Put the solver's reason for keeping a node into words, unless it only knows that a pod found no place."""
+    match obstacle:
+        case Obstacle(kind=ObstacleKind.MARGIN):
+            return lacks_margin(survey)
+        case Obstacle(kind=ObstacleKind.MAX_NODES):
             return Stay(reason=StayReason.NOT_CHOSEN, message="other nodes are emptied first")
-        case ObstacleKind.CONSTRAINT | ObstacleKind.BUDGET:
-            return Stay(reason=StayReason.CONSTRAINT, message=f"emptying it would break a constraint: {obstacle.name}")
-    room = "room or headroom" if posed.survey.load.in_force else "room"
-    message = f"the remaining nodes have no {room} for {pod or 'its pods'}{_ruled_out(pod, posed)}"
-    return Stay(reason=StayReason.NO_ROOM, message=message)
+        case Obstacle(kind=ObstacleKind.CONSTRAINT | ObstacleKind.BUDGET, name=name):
+            return breaks_constraint(name)
+    return NO_PLAN
 
 
-def _ruled_out(pod: Pod | None, posed: PosedConsolidation) -> str:
-    """Name the nodes that only consolidation keeps a pod off, as a remark."""
-    if pod is not None and pod.uid in posed.zone_keepers:
-        return " (plan.consolidation.keepZones rules out the zones of its other replicas)"
-    accelerated = posed.layout.occupancy.mask(count_accelerators, partial(posed.layout.rows.where, count_accelerators))
-    return " (nodes with idle accelerators do not count)" if accelerated.any() and not accelerated.all() else ""
-
-
-def _without_destination(pod: Pod, posed: PosedConsolidation) -> Stay:
-    """Tell a pod that no other node allows from one whose nodes refuse pods at the moment, or are too full."""
-    problem, remark = posed.problem.problem, _ruled_out(pod, posed)
-    item = problem.items[posed.layout.number[pod.uid]]
-    if any(site != item.node for site in problem.eligibility[item.eligible]):
-        return Stay(reason=StayReason.NO_ROOM, message=f"no node that accepts pods now has room for {pod}{remark}")
-    return pinned([pin_by(pod, Refusal(NO_DESTINATION, f"the constraints of {pod} allow no other node{remark}"))])
+def _note_on_daemons(survey: Survey, emptied: Sequence[EmptiedNode]) -> Iterator[str]:
+    """Warn of a Cluster Autoscaler that cannot be seen, such as a cloud's own."""
+    context = survey.context
+    for node in emptied if context.policy.plan.consolidation.max_daemon_share is None else ():
+        if stay := why_daemons_fill(context.cluster.nodes[node.name], context, most=DEFAULT_THRESHOLD):
+            yield f"{node.name} might not be removed: {stay.message}"
+            return
 
 
 def _free_shares(survey: Survey, emptied: Sequence[str], moves: Sequence[Move]) -> Mapping[str, float]:

@@ -52,12 +52,13 @@ def _exceeds(gain: PinGain, saving: float) -> bool:
 
 
 def _search(lifted: Mapping[str, Remedy], question: ConsolidationInput, stop: Stop) -> PinGain:
-    """Search without the pins of these pods. Only those that then move need their remedies."""
+    """Search without the pins of these pods. Only those that then leave need their remedies."""
     limit = min(question.time_limit, _TIME_LIMIT)
     answer = find_consolidation(replace(question, lifted=lifted, time_limit=limit), stop)
-    moves = sorted((move for move in answer.moves if move.uid in lifted), key=lambda move: move.pod)
-    changes = [*dict.fromkeys(line for move in moves for line in lifted[move.uid].changes)]
-    if grace := max((lifted[move.uid].max_grace for move in moves), default=0.0):
+    cluster, moved, emptied = question.context.cluster, {move.uid for move in answer.moves}, {*answer.names}
+    pods = sorted((cluster.pods[uid] for uid in lifted if uid in moved or cluster.pods[uid].node in emptied), key=str)
+    changes = [*dict.fromkeys(line for pod in pods for line in lifted[pod.uid].changes)]
+    if grace := max((lifted[pod.uid].max_grace for pod in pods), default=0.0):
         changes.append(f"set plan.maxGrace to {duration_text(grace)}")
-    workloads = tuple(sorted({move.workload for move in moves if move.workload is not None}))
+    workloads = tuple(sorted({ref for pod in pods if (ref := cluster.workload_of.get(pod.uid)) is not None}))
     return PinGain(nodes=len(answer.nodes), saving=answer.saving, workloads=workloads, changes=tuple(changes))

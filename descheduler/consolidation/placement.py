@@ -36,17 +36,24 @@ _NODE_AIMS: Final = (
     (soft.PreferNoScheduleRule, preferences.TAINTS),
     (soft.PreferredNodeAffinityRule, preferences.NODE_AFFINITY),
 )
+_ZONES: Final = "that could leave its workload in fewer zones (plan.consolidation.keepZones)"
+_ACCELERATORS: Final = "no ordinary pod is moved to idle accelerators"
+_PREFERENCES: Final = "it suits preferences less well, which an enabled rule would then mend"
+_PARTNER: Final = "another pod has an affinity to it where it is"
+_ORIGINAL: Final = "the pod's own affinity or spread keeps its replacement from there while it runs"
 
 
 class PlacementGuards:
     """Further constraints for the solver. `within` has the masks, by UID, that a pod's destination must be in.
 
-    `zone_keepers` has the UIDs of the pods on which one of their workload's zones depends.
+    `zone_keepers` has the UIDs of the pods on which one of their workload's zones depends. `confined` has the masks of
+    `within`, each with the reason why it leaves nodes out.
     """
 
     def __init__(self, layout: ProblemLayout, *, closed: Collection[str]) -> None:
         self._layout, self._closed = layout, closed
         self.within: dict[str, list[Mask]] = defaultdict(list)
+        self.confined: dict[str, list[tuple[str, Mask]]] = defaultdict(list)
         self.zone_keepers: set[str] = set()
         self.separations: list[PodAntiAffinity] = []
         self.spreads = [*self._replica_caps(), *self._soft_spreads()]
@@ -63,8 +70,12 @@ class PlacementGuards:
         for guard in guard_zones(self._layout, self._closed, staying=staying):
             self.separations += filter(None, [guard.apart])
             for uid, mask in guard.within.items():
-                self.within[uid].append(mask)
+                self._confine(uid, mask, why=_ZONES)
                 self.zone_keepers.add(uid)
+
+    def _confine(self, uid: str, nodes: Mask, *, why: str) -> None:
+        self.within[uid].append(nodes)
+        self.confined[uid].append((why, nodes))
 
     def _avoid_idle_accelerators(self) -> None:
         """Keep pods of ordinary nodes away from unused accelerators, which they would strand or keep from removal."""
@@ -76,7 +87,7 @@ class PlacementGuards:
             allowed[row] = bool(names) and all(occupancy.free(name)[row] <= 0 for name in names)
         for pod in () if allowed.all() else self._layout.pods:
             if not accelerated[occupancy.row_of(pod)]:
-                self.within[pod.uid].append(allowed)
+                self._confine(pod.uid, allowed, why=_ACCELERATORS)
 
     def _covered_by(self, kind: type[RuleSettings]) -> Callable[[Pod], bool] | None:
         """Return a test of whether an enabled rule of one type covers a pod, or None if there is no such rule."""
@@ -100,12 +111,13 @@ class PlacementGuards:
             rows = [layout.occupancy.row_of(layout.pods[at]) for at in members]
             counts = Counter(rows) + fixed[ref]
             replicas = counts.total()
-            most = replicas - (len(counts) > 1 and not self._were_together(ref, counts))
+            most = apart = replicas - (len(counts) > 1 and not self._were_together(ref, counts))
             if evenly is not None and evenly(first):
                 most = min(most, math.ceil(replicas / self._remaining_nodes(first, rows)))
             if most < min(replicas, slots):
+                keeper = "consolidation always keeps" if most == apart else "a duplicates rule asks for"
                 yield Spread(
-                    name=f"the spread of {ref} (at most {most} of {replicas} replicas on a node)",
+                    name=f"the spread of {ref} (at most {most} of {replicas} replicas on a node), which {keeper}",
                     carriers=members,
                     counted=members,
                     domains=nodes,
@@ -160,7 +172,7 @@ class PlacementGuards:
                 cost = int(costs[key][occupancy.row_of(pod)])
                 if (key, cost) not in masks:
                     masks[key, cost] = costs[key] <= cost
-                self.within[pod.uid].append(masks[key, cost])
+                self._confine(pod.uid, masks[key, cost], why=_PREFERENCES)
 
     def _keep_pod_preferences(self) -> None:
         layout, covered = self._layout, self._covered_by(soft.PreferredPodAffinityRule)
@@ -204,7 +216,7 @@ class PlacementGuards:
             if (domain := domains[layout.occupancy.row_of(pod)]) in needed:
                 last[domain] = pod
         for pod in last.values():
-            self.within[pod.uid].append(self._domain(pod, key))
+            self._confine(pod.uid, self._domain(pod, key), why=_PARTNER)
 
     def _stay_near(self, term: PodTerm, carriers: list[Pod]) -> None:
         """Let a pod that has a partner move only within its domain, or to one with a partner that cannot leave."""
@@ -214,7 +226,7 @@ class PlacementGuards:
         present = self._domains_of((*fixed, *layout.crowd.matching(term)), key)
         for pod in carriers:
             if pod.uid in layout.number and self._domains_of([pod], key) & present:
-                self.within[pod.uid].append(certain | self._domain(pod, key))
+                self._confine(pod.uid, certain | self._domain(pod, key), why=_PREFERENCES)
 
     def _stay_apart(self, term: PodTerm, carriers: list[Pod]) -> None:
         """Keep pods that avoid each other on different nodes. With wider domains, keep each pod in its own."""
@@ -222,13 +234,13 @@ class PlacementGuards:
         moving, avoided = [pod for pod in carriers if pod.uid in layout.number], layout.crowd.matching(term)
         if not self._is_per_node(key):
             for pod in (*moving, *avoided):
-                self.within[pod.uid].append(self._domain(pod, key))
+                self._confine(pod.uid, self._domain(pod, key), why=_PREFERENCES)
             return
         standing = [pod for pod in carriers if pod.uid not in layout.number]
         for pods, fixed in ((moving, self._fixed_matches(term)), (avoided, standing)):
             elsewhere = ~layout.rows.named(pod.node or "" for pod in fixed)
             for pod in pods if fixed else ():
-                self.within[pod.uid].append(elsewhere)
+                self._confine(pod.uid, elsewhere, why=_PREFERENCES)
         if moving and avoided:
             self.separations.append(
                 PodAntiAffinity(
@@ -250,14 +262,14 @@ class PlacementGuards:
             for term in () if is_stateful(pod) else pod.constraints.anti_affinity:  # a StatefulSet waits for it to go
                 wide = not self._is_per_node(term.topology_key)
                 if wide and term_matches_pod(term, pod, layout.cluster, unknown=True):
-                    self.within[pod.uid].append(~self._domain(pod, term.topology_key))
+                    self._confine(pod.uid, ~self._domain(pod, term.topology_key), why=_ORIGINAL)
             for term in () if is_stateful(pod) else pod.constraints.affinity:
                 if self._is_only_match(term, pod):
-                    self.within[pod.uid].append(self._domain(pod, term.topology_key))
+                    self._confine(pod.uid, self._domain(pod, term.topology_key), why=_ORIGINAL)
             if pod.constraints.spread and pod.uid in layout.partition.surge_only:
                 home = layout.rows.named([pod.node or ""])  # left in, so that most pods share one set of nodes
                 closures = filter_spread(beside_original(pod), layout.occupancy)
-                self.within[pod.uid].append(home | ~np.any([one.rows for one in closures], axis=0))
+                self._confine(pod.uid, home | ~np.any([one.rows for one in closures], axis=0), why=_ORIGINAL)
 
 
 def _carriers(pods: Iterable[Pod], terms_of: Callable[[Pod], Iterable[Term]]) -> dict[Term, list[Pod]]:

@@ -1,8 +1,8 @@
 """Builds the solver's consolidation problem from a survey of the cluster."""
 
 import math
-from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from fractions import Fraction
 from typing import Final
 
@@ -11,11 +11,11 @@ import numpy as np
 from descheduler.consolidation.placement import PlacementGuards
 from descheduler.consolidation.survey import Survey
 from descheduler.plans import constraints
-from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, replacement_amounts
+from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, grown_resources, replacement_amounts
 from descheduler.plans.problem import item_of
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Problem, Site
-from policies.eviction.verdict.intents import CONSOLIDATE
+from policies.eviction.verdict.intents import CONSOLIDATE, Intent
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.occupancy import Mask
 from policies.values.node_sizes import weight_in_cores
@@ -26,13 +26,29 @@ _PRICE_STEPS: Final = 10_000  # the weight of the dearest node
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PosedConsolidation:
-    """A consolidation problem with the pods and nodes behind its numbers. A weight of 1 is worth `unit_price`."""
+    """A consolidation problem with the pods and nodes behind its numbers. A weight of 1 is worth `unit_price`.
+
+    `requested` has the request that each of the solver's resources counts, or None for a load at the peak. `confined`
+    is that of `PlacementGuards`.
+    """
 
     survey: Survey
     layout: ProblemLayout
     problem: ConsolidationProblem
     unit_price: float
     zone_keepers: frozenset[str] = frozenset()
+    requested: tuple[str | None, ...] = ()
+    confined: Mapping[str, Sequence[tuple[str, Mask]]] = field(default_factory=dict)
+
+    @property
+    def peaks(self) -> list[int]:
+        """The indices of the solver's resources that are loads at the peak."""
+        return [at for at, name in enumerate(self.requested) if name is None]
+
+
+def intent_of(survey: Survey) -> Intent:
+    """Return the intent of a survey's moves."""
+    return replace(CONSOLIDATE, needs_signals=survey.load.in_force)
 
 
 def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
@@ -45,7 +61,7 @@ def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
     guards = PlacementGuards(layout, closed=question.must_empty)
     if zones:
         guards.keep_zones(survey.stays)
-    problem = _placement_problem(survey, layout, guards)
+    problem, requested = _placement_problem(survey, layout, guards)
     prices = {
         row: settings.price_of(node.labels) if settings.prices else weight_in_cores(node)
         for row, node in enumerate(layout.rows.nodes)
@@ -66,22 +82,28 @@ def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
         problem=consolidation,
         unit_price=unit if settings.prices else 1.0,
         zone_keepers=frozenset(guards.zone_keepers),
+        requested=requested,
+        confined=guards.confined,
     )
 
 
-def _placement_problem(survey: Survey, layout: ProblemLayout, guards: PlacementGuards) -> Problem:
+def _placement_problem(
+    survey: Survey, layout: ProblemLayout, guards: PlacementGuards
+) -> tuple[Problem, tuple[str | None, ...]]:
     demand = ResourceDemand.of(layout)
-    allowed = allowed_nodes(replace(CONSOLIDATE, needs_signals=survey.load.in_force), layout.forecast)
+    allowed = allowed_nodes(intent_of(survey), layout.forecast)
     # A node that is closed to all accepts no pod. As a constraint of each pod, it would look as if they were pinned.
     closed = ~allowed(None)
     eligible = constraints.eligibility(layout, demand, within=guards.within, allowed=lambda pod: allowed(pod) | closed)
-    amounts = demand.amounts.plus(survey.load.amounts(layout, survey.coming))
+    peaks = survey.load.amounts(layout, survey.coming)
+    amounts = demand.amounts.plus(peaks)
+    requested = (*demand.amounts.resources, *(None for _ in peaks.resources), *grown_resources(layout))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
     tiers = dict.fromkeys((pod.priority for pod in layout.pods), 0)
-    return Problem(
+    problem = Problem(
         resources=amounts.resources,
-        sites=tuple(_sites(survey, amounts, ~closed)),
+        sites=tuple(_sites(survey, amounts, requested, ~closed)),
         items=tuple(
             item_of(pod, layout, requests=amounts.requests[at], eligible=eligible.of[at], priorities=tiers)
             for at, pod in enumerate(layout.pods)
@@ -93,16 +115,18 @@ def _placement_problem(survey: Survey, layout: ProblemLayout, guards: PlacementG
         attractions=constraints.affinity_constraints(layout),
         spreads=(*constraints.spreads(layout), *guards.spreads),
     )
+    return problem, requested
 
 
-def _sites(survey: Survey, amounts: Amounts, allowed: Mask) -> Iterator[Site]:
+def _sites(survey: Survey, amounts: Amounts, requested: Sequence[str | None], allowed: Mask) -> Iterator[Site]:
     refusing = survey.refusing | survey.load.overloaded(survey.coming)
-    names = [name.removesuffix(" of replacements") for name in amounts.resources]
     for row, node in enumerate(survey.occupancy.rows.nodes):
         reserved = survey.reserved.get(node.name, NOTHING)
         yield Site(
             name=node.name,
-            room=tuple(room - reserved[name] for name, room in zip(names, amounts.room[row], strict=True)),
+            room=tuple(
+                room - reserved[name] if name else room for name, room in zip(requested, amounts.room[row], strict=True)
+            ),
             allocatable=amounts.allocatable[row],
             accepts=bool(survey.serving[row] and allowed[row]) and node.name not in refusing,
         )

@@ -1,6 +1,6 @@
 """Sorts the nodes and pods of a cluster by the part that they may play in a consolidation."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
@@ -13,6 +13,11 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.plans.consolidation import spare
+from policies.plans.consolidation.daemons import (
+    DaemonBudgets,
+    daemon_share_limit,
+    why_daemons_fill,
+)
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import NOT_DRAINED, why_too_full_to_drain
 from policies.plans.consolidation.limits import under_consolidation
@@ -22,6 +27,7 @@ from policies.plans.consolidation.nodes import (
     why_never_emptied,
     why_not_yet,
     why_out_of_service,
+    why_runs_control_plane,
     why_too_full,
 )
 from policies.plans.consolidation.pins import UNMEASURED, PinFinder, can_wait_for, is_leaving, pin_by
@@ -120,12 +126,18 @@ class Survey:
 
     def _judge_nodes(self) -> set[str]:
         """Note the nodes that stay whatever runs on them, and return those that are out of service."""
-        out_of_service = set()
+        out_of_service, most = set(), daemon_share_limit(self.context)
         for name, node in self.context.cluster.nodes.items():
             unusable = why_out_of_service(node, self.context, closed=name in self.question.must_empty)
             if unusable is not None:
                 out_of_service.add(name)
-            stay = unusable or why_never_emptied(node, self.context.policy) or why_too_full(node, self.context)
+            stay = (
+                unusable
+                or why_never_emptied(node, self.context.policy)
+                or why_runs_control_plane(node, self.context)
+                or why_too_full(node, self.context)
+                or why_daemons_fill(node, self.context, most=most)
+            )
             if stay is not None:
                 self.stays[name] = stay
         return out_of_service
@@ -230,6 +242,16 @@ class Survey:
                     self._keep(node, StayReason.MARGIN, f"it keeps room for the extra pod of a rollout of {workload}")
         for node, requests in self.for_rollouts.items():
             self.reserved[node] = self.reserved.get(node, NOTHING) + requests
+
+    def keep_beyond_budgets(self, emptied: Sequence[str]) -> bool:
+        """If DaemonSets' PDBs let only the first of these nodes go, pin their other nodes and return True."""
+        budgets = DaemonBudgets(self.context, lifted=self.question.lifted)
+        if len(going := {*budgets.spend(emptied)}) == len(emptied):
+            return False
+        for name in self.context.cluster.nodes.keys() - self.stays.keys() - going:
+            if pins := budgets.pins_on(name):
+                self.stays[name] = pinned(pins)
+        return True
 
     def partition(self) -> PodPartition:
         """Return the pods that may move, and all others that occupy a node."""

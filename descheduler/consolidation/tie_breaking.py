@@ -10,7 +10,6 @@ from typing import Final, NamedTuple
 
 import numpy as np
 
-from descheduler.consolidation.load import AT_THE_PEAK
 from descheduler.consolidation.problem import PosedConsolidation
 from descheduler.solver.arrays import NOWHERE, Bools
 from descheduler.solver.checker.consolidation import check_consolidation
@@ -70,8 +69,7 @@ class _DestinationChooser:
         self._posed, self.cluster = posed, Cluster(posed.problem)
         self._packing, problem = Packing(self.cluster), posed.problem.problem
         self._accelerated = posed.layout.rows.where(count_accelerators)
-        peaks = [at for at, name in enumerate(problem.resources) if name.endswith(AT_THE_PEAK)]
-        loads = peaks or [problem.resources.index(name) for name in (CPU, MEMORY)]
+        loads = posed.peaks or [problem.resources.index(name) for name in (CPU, MEMORY)]
         self._use: Reals = np.array([item.requests for item in problem.items], np.float64)[:, loads]
         self._capacity: Reals = np.array([site.allocatable for site in problem.sites], np.float64)[:, loads].clip(1)
         self._used: Reals = self._capacity - np.array([site.room for site in problem.sites], np.float64)[:, loads]

@@ -75,15 +75,12 @@ def eligibility(
     has further masks, by UID, that a pod's nodes must be in. `allowed` returns the nodes that the verdict allows a pod
     that moves.
     """
-    shelf, known = _SiteSets(tuple(range(len(layout.rows.nodes)))), dict[Hashable, Mask]()
+    shelf, schedulable = _SiteSets(tuple(range(len(layout.rows.nodes)))), schedulable_nodes(layout)
     numbers = []
     placed = allowed_nodes(PLACE_PENDING, layout.forecast)
     moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
     for at, pod in enumerate(layout.pods):
-        key = _eligibility_key(pod)
-        if key not in known:
-            known[key] = _mask(pod, layout)
-        mask = known[key] & (placed(pod) if pod.node is None else moved(pod))
+        mask = schedulable(pod) & (placed(pod) if pod.node is None else moved(pod))
         for closed in demand.closed_to(at):
             mask = mask & ~closed
         for kept in within.get(pod.uid, ()) if within else ():
@@ -92,6 +89,18 @@ def eligibility(
             mask = mask & ~layout.rows.named([pod.node or ""])
         numbers.append(shelf.number(mask))
     return Eligibility(tuple(shelf.sets), tuple(numbers))
+
+
+def schedulable_nodes(layout: ProblemLayout) -> Callable[[Pod], Mask]:
+    """Return a quick lookup of the nodes that kube-scheduler allows a pod, leaving aside room and the other items."""
+    known: dict[Hashable, Mask] = {}
+
+    def of(pod: Pod) -> Mask:
+        if (key := _eligibility_key(pod)) not in known:
+            known[key] = _mask(pod, layout)
+        return known[key]
+
+    return of
 
 
 def _eligibility_key(pod: Pod) -> Hashable:

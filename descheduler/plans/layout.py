@@ -396,6 +396,13 @@ def requested(layout: ProblemLayout) -> Amounts:
     )
 
 
+def grown_resources(layout: ProblemLayout) -> list[str]:
+    """Return the resources of which some replacement requests more than its running pod."""
+    larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
+    grown = {name for pod in larger for name in layout.arriving[pod.uid].lacking(pod.requests)}
+    return sorted(grown - layout.occupancy.ignored)
+
+
 def replacement_amounts(layout: ProblemLayout) -> Amounts:
     """Return extra solver resources that account for replacements being larger than their running pods.
 
@@ -403,9 +410,7 @@ def replacement_amounts(layout: ProblemLayout) -> Amounts:
     the pod's current node gets the difference as extra room. A pod therefore needs the larger size wherever it goes.
     The ordinary resources from `requested` ensure that it frees only what it holds now.
     """
-    larger = [pod for pod in layout.pods if pod.uid in layout.arriving]
-    grown = {name for pod in larger for name in layout.arriving[pod.uid].lacking(pod.requests)}
-    names = sorted(grown - layout.occupancy.ignored)
+    names = grown_resources(layout)
     residents = grouped((pod.node, at) for at, pod in enumerate(layout.pods))
     room = []
     for node in layout.rows.nodes:

@@ -216,6 +216,11 @@ class ConsolidationSettings(Section):
         description="What becomes of pods that are critical, protected, out of scope or slow to end. With `pin` their "
         "node stays; with `leave` the autoscaler drains them, if that causes no gap. Default `pin`.",
     )
+    max_daemon_share: Share | None = Field(
+        default=None,
+        description="A node stays if its DaemonSet and static pods request more than this share, since Cluster "
+        "Autoscaler would not remove it. Default: 50% if that runs in the cluster, else no limit.",
+    )
     pack: Flag = Field(
         default=False,
         description="Whether, while enforcing, the extender prefers the fullest node that has room for a new pod at "

@@ -15,6 +15,7 @@ class StayReason(StrEnum):
     UNUSABLE = "unusable"  # not Ready, cordoned or being drained
     PROTECTED = "protected"  # by an annotation on the node
     EVENED_OUT = "evened-out"  # a lowNodeUtilization rule covers it
+    DAEMONS = "daemons"  # they alone request more than Cluster Autoscaler's threshold
     PINNED = "pinned"
     LOCAL_DATA = "local-data"  # a volume on its disk; it comes before pins that pass
     KEPT_ROOM = "kept-room"
@@ -23,7 +24,9 @@ class StayReason(StrEnum):
     NEEDED = "needed"  # for a pod that is pending, or on a node that is being drained
     MARGIN = "margin"  # without it, too little would stay free
     CONSTRAINT = "constraint"  # such as anti-affinity or topology spread
-    NO_ROOM = "no-room"  # its pods fit on no remaining node
+    HEADROOM = "headroom"  # the nodes with room for its pods are too busy, or not measured
+    NO_ROOM = "no-room"  # by their requests, its pods do not fit on the remaining nodes
+    NO_PLAN = "no-plan"  # the search found neither a way nor a cause
     NOT_CHOSEN = "not-chosen"  # the question was about other nodes, or fewer
 
 

@@ -8,9 +8,10 @@ import re
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Final
 
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, Node
 from policies.values.formatting import name_some
 from policies.values.workload_kinds import DAEMON_SET, DEPLOYMENT, REPLICA_SET, STATEFUL_SET, traits_of
 from sources.snapshots.kubectl import ERRORS, POD_LISTS, ObjectsByKind, Raw, field_at, text_at
@@ -45,7 +46,7 @@ _INJECTED: Final = (
 )
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class _Saved:
     objects: ObjectsByKind
     cluster: Cluster
@@ -59,6 +60,12 @@ class _Saved:
         """Return the namespaces that have any object but metrics."""
         kinds = self.objects.keys() - {_POD_METRICS}
         return {name for kind in kinds for name in self.texts(kind, "metadata", "namespace")}
+
+    @cached_property
+    def bare_nodes(self) -> list[Node]:
+        """The Ready nodes without a saved pod."""
+        used = {pod.node for pod in self.cluster.pods.values()}
+        return [node for node in self.cluster.nodes.values() if node.ready and node.name not in used]
 
     def is_written_by_hand(self) -> bool:
         """Return whether the nodes lack `nodeInfo`, which every API server returns. Such a file means what it says."""
@@ -197,10 +204,9 @@ def _selected(saved: _Saved) -> str | None:
     """Look for the traces of a selector. Where controllers were saved, their counts are the better evidence."""
     pods = saved.cluster.pods.values()
     if not saved.objects.get(f"{DAEMON_SET.name}.apps") and any(traits_of(pod.owner).per_node for pod in pods):
-        ready = {node.name for node in saved.cluster.nodes.values() if node.ready}
-        bare = ready - {pod.node for pod in pods}
-        if bare and 2 * len(bare) >= len(ready):
-            return f"not even a DaemonSet's pod on {len(bare):,} of {len(ready):,} Ready nodes"
+        bare, ready = len(saved.bare_nodes), sum(node.ready for node in saved.cluster.nodes.values())
+        if bare and 2 * bare >= ready:
+            return f"not even a DaemonSet's pod on {bare:,} of {ready:,} Ready nodes"
     if len(saved.with_pods) > 1 and not saved.is_written_by_hand():
         for key, value in next(iter(pods)).labels.items():
             if all(pod.labels.get(key) == value for pod in pods) and _may_be_selector(saved, key, value):
@@ -214,11 +220,9 @@ def _may_be_selector(saved: _Saved, key: str, value: str) -> bool:
     unlabelled = any(field_at(raw, "metadata", "labels", key) != value for _, raw, _, _ in _counting_controllers(saved))
     if unlabelled and _has_all_counts(saved):
         return False
-    used = {pod.node for pod in saved.cluster.pods.values()}
-    empty = [node for node in saved.cluster.nodes.values() if node.ready and node.name not in used]
     if key.startswith(_FROM_NODE):  # only if there are nodes, as in another zone, whose pods would have another value
-        return any(node.labels.get(key, value) != value for node in empty)
-    return bool(empty) or not key.startswith(_INJECTED)
+        return any(node.labels.get(key, value) != value for node in saved.bare_nodes)
+    return bool(saved.bare_nodes) or not key.startswith(_INJECTED)
 
 
 def _has_all_counts(saved: _Saved) -> bool:

@@ -24,6 +24,7 @@ from policies.model.scratch import MountMatch
 from policies.plans.purposes.registry import PURPOSES
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
+from policies.values.control_plane import ROLE_LABELS, ROLE_MARKS, ROLES
 from policies.values.data_stores import DATA_STORES
 from policies.values.drains import mark_of
 from policies.values.enrolment import ENROLL, ENROLLED
@@ -85,7 +86,6 @@ _WORDS: Final = frozenset(
         "topology.kubernetes.io/region",
         "kubernetes.io/metadata.name",
         "node.kubernetes.io/instance-type",
-        "node-role.kubernetes.io/control-plane",
         "node.kubernetes.io/not-ready",
         "node.kubernetes.io/unreachable",
         "node.kubernetes.io/unschedulable",
@@ -112,7 +112,9 @@ _WORDS: Final = frozenset(
         SURGE,
         MOVE_FOR_LOAD,
         SCALE_DOWN_DISABLED,
-        "node-role.kubernetes.io/master",
+        *ROLE_MARKS,
+        *ROLE_LABELS,
+        *ROLES,
     }
 )
 _BELOW: Final = {

@@ -12,7 +12,7 @@ from descheduler.consolidation.emptying import SINGLE_RUN
 from descheduler.process.service import DeschedulerConfig, Process, report_rejected_policy
 from descheduler.solver.opening import open_solver
 from policies.values.cluster import CLOSED_TAINT
-from policies.values.handover import ClosedNode, ConsolidationReport, format_time
+from policies.values.handover import ClosedNode, ConsolidationReport, StayingNode, format_time
 from policies.values.pods import CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, merged
@@ -128,6 +128,14 @@ def test_status_shows_the_answer_and_the_closed_nodes(api):  # noqa: F811  # the
         "n3 closed, empty, waits for the autoscaler; past its deadline\n"
         "Waiting: n1 was added\n"
     ) in status()
+
+
+def test_status_says_why_no_node_could_go(api):  # noqa: F811  # the fixture
+    node = StayingNode(name="n2", reason="pdb", pod="logs/agent", message="it allows 0")
+    found = ConsolidationReport(at=NOW, mode="observe", staying=(node,), staying_by_reason={"pdb": 2, "margin": 1})
+    api.answers["deschedulerreports"] = {"status": REPORT | {"consolidation": encode_consolidation(found)}}
+
+    assert "2 nodes kept (pdb), such as n2: logs/agent: it allows 0\n1 node kept (margin)\n" in status()
 
 
 class Consolidating(FakeInstallation):

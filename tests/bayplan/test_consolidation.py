@@ -17,7 +17,7 @@ from policies.values.signals import Confidence, NodeStanding
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.builders import NOW
-from tests.descheduler.consolidation.clusters import QUARTER_FULL, cluster_of
+from tests.descheduler.consolidation.clusters import QUARTER_FULL, cluster_of, under_karpenter
 
 PINNED = cluster_of(pods={"web-0": {"local_storage": ("data",)}, "db-0": {"ready_since": NOW - 20}})
 THREE = cluster_of({"n1": "web", "n2": "web", "n3": "web"})
@@ -188,3 +188,23 @@ def test_explain_says_whether_a_pod_pins_and_a_node_could_go(run, subject, words
 
 def test_explain_leaves_consolidation_out_while_it_is_off(run):
     assert "consolidation" not in run("explain node n1 --snapshot FILE -ojson")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["plan solve --consolidate", "assess", "explain node n1 --snapshot"])
+@pytest.mark.parametrize(
+    ("cluster", "cause"),
+    [
+        (cluster_of({"n1": ""}, nodes={"n1": {"labels": {"node-role.kubernetes.io/etcd": "true"}}}), "control plane"),
+        (under_karpenter({"disruptions_allowed": 0, "desired_healthy": 4}), "tolerate karpenter.sh/disrupted"),
+        (cluster_of({"n1": "web web", "n2": "web web web"}), "the spread of Deployment default/web"),
+    ],
+)
+def test_every_command_names_the_true_cause(run, command, cluster, cause):
+    assert cause in run(f"{command} FILE", cluster, policy=OBSERVE)
+
+
+def test_the_gain_of_lifting_a_daemon_sets_pdb_is_counted(run):
+    text = run("plan solve --consolidate FILE", under_karpenter({"disruptions_allowed": 0, "desired_healthy": 4}))
+
+    assert "No node could go now; 2 if default/logs may move let DaemonSet default/logs tolerate" in text

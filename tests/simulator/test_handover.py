@@ -15,6 +15,7 @@ from policies.values.handover import DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import deployment, node
+from simulator.controllers.daemons import DaemonSets
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.kube.faults import Before, Fail, LostAnswer, LostRequest
 from simulator.kube.objects import Failure, merged
@@ -307,3 +308,22 @@ def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, m
     assert site.report().node_count == 0
 
     assert site.until(site.is_closed, within=400) <= 180
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("label", "reason"), [("node-role.kubernetes.io/etcd", "control-plane"), ("karpenter.sh/nodepool", "pdb")]
+)
+def test_a_node_that_the_autoscaler_would_keep_is_not_closed(site, label, reason):
+    site.change_node({"metadata": {"labels": {label: "true"}}})
+    agent = deployment("agent", namespace="shop", replicas=1, cores=0.1) | {"kind": "DaemonSet"}
+    budget = {"minAvailable": 3, "selector": agent["spec"]["selector"]}
+    site.server.join(DaemonSets())
+    site.server.put(agent)
+    site.server.put(agent | {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "spec": budget})
+    site.run(30)
+
+    site.start().hurry().until(site.report)
+    site.run(10)
+
+    assert ([one.reason for one in site.report().staying if one.name == "n2"], site.is_closed()) == ([reason], False)

@@ -104,6 +104,13 @@ def _check_deployed(
             f"of {format_share(threshold)}",
             "give it --ignore-daemonsets-utilization=true",
         )
+    unset = installation.policy.plan.consolidation.max_daemon_share is None
+    lenient = threshold > DEFAULT_THRESHOLD or not counts_agents
+    if unset and lenient and (kept := _kept_by_daemon_sets(installation.cluster(), nodes, DEFAULT_THRESHOLD)):
+        yield note(
+            f"consolidation goes by the defaults of {name}, under which DaemonSets keep {first_and_count(kept)}",
+            f"set plan.consolidation.maxDaemonShare to {format_share(threshold if counts_agents else 1.0)}",
+        )
     agents_near = counts_agents and _kept_by_daemon_sets(installation.cluster(), nodes, threshold - _NEARLY_EMPTY)
     lowered = threshold <= _NEARLY_EMPTY or (threshold < DEFAULT_THRESHOLD and bool(agents_near))
     if installation.policy.plan.consolidation.last_pods == "leave" and nodes and not lowered:

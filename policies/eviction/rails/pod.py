@@ -217,14 +217,14 @@ def check_vetoes(candidate: Candidate, context: EvictionContext) -> Refusal | No
     return next(find_vetoes(candidate, context), None)
 
 
-def find_vetoes(candidate: Candidate, context: EvictionContext) -> Iterator[Refusal]:
+def find_vetoes(candidate: Candidate, context: EvictionContext, *, pod_as: str = "the pod") -> Iterator[Refusal]:
     """Yield a refusal for each annotation that vetoes an eviction: on the pod, then its workload, then its node."""
     workload, node = context.workload(candidate), context.cluster.nodes.get(candidate.node)
     pod, started = candidate.pod, candidate.pod.started_at
     mandatory = context.policy.eviction.descheduler_annotations.no_eviction_policy == "Mandatory"
     keys = VETO_KEYS if mandatory else _WITHOUT_PREFERENCE
     if pod.annotations:
-        for found in _vetoes(keys, pod.annotations, "the pod", age=0.0 if started is None else context.now - started):
+        for found in _vetoes(keys, pod.annotations, pod_as, age=0.0 if started is None else context.now - started):
             yield Refusal(VETOES, found)
     if workload is not None and workload.annotations:
         for found in _vetoes(keys, workload.annotations, str(workload.ref)):

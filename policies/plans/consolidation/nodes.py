@@ -1,23 +1,30 @@
 """Decides from a node's own state whether consolidation may empty it, and whether it may send pods to it."""
 
-from typing import Final
-
 from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.scope import sick_nodes
 from policies.values.cluster import CLOSED_TAINT, Node, is_closed, ready_for, why_unusable
 from policies.values.consolidation import Stay, StayReason
+from policies.values.control_plane import ROLE_LABELS, ROLE_MARKS, ROLES, STATIC_PODS
 from policies.values.formatting import format_duration, format_share
 from policies.values.handover import DELETION_CANDIDATE, rests_until
 from policies.values.pods import NODE_VETOES, SCALE_DOWN_DISABLED
 from policies.values.taints import belongs_to_drain
 
-_CONTROL_PLANE: Final = frozenset({"node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"})
-
 
 def is_control_plane(node: Node) -> bool:
-    """Return whether a node has the control plane's label or taint."""
-    return not _CONTROL_PLANE.isdisjoint((*node.labels, *(taint.key for taint in node.taints)))
+    """Return whether a node has a label or taint of the control plane or of etcd."""
+    marked = not ROLE_MARKS.isdisjoint((*node.labels, *(taint.key for taint in node.taints)))
+    return marked or not ROLES.isdisjoint(map(node.labels.get, ROLE_LABELS))
+
+
+def why_runs_control_plane(node: Node, context: EvictionContext) -> Stay | None:
+    """Return the reason of a node that only its static pods show to be of the control plane, or None."""
+    for pod in context.view.pods_on.get(node.name, ()):
+        # Some installers run a proxy to the API server on each worker.
+        if pod.static and pod.name.startswith(STATIC_PODS) and "proxy" not in pod.name.removesuffix(node.name):
+            return Stay(reason=StayReason.CONTROL_PLANE, message=f"it runs the control plane's static pod {pod}")
+    return None
 
 
 def why_never_emptied(node: Node, policy: Policy) -> Stay | None:

@@ -12,6 +12,9 @@ from policies.eviction.rails.order import Hold
 from policies.eviction.rails.pod import VETOES
 from policies.eviction.verdict.method import find_protections
 from policies.model.plan import DAY
+from policies.plans.consolidation.daemons import (
+    pin_by_pdb,
+)
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles
 from policies.values.cluster import WorkloadRef
@@ -85,7 +88,7 @@ class PinFinder:
             return None
         candidate = as_candidate(pod)
         if goes_with_node(pod):
-            return self._veto_of_daemon(candidate)
+            return _gravest(filter(None, (self.veto_of_daemon(candidate), pin_by_pdb(candidate, self._context))))
         if self._context.cluster.pods[pod.uid].node is None:
             return pin_by(pod, Refusal(NOMINATED, f"{pod} is about to be placed there"), lasting=False)
         likeness = self._likeness(pod)
@@ -129,7 +132,7 @@ class PinFinder:
     def _with_history(self) -> set[WorkloadRef | None]:
         return {*self._context.view.records_of, *(ref for ref, _ in self._resting)}
 
-    def _veto_of_daemon(self, candidate: Candidate) -> Pin | None:
+    def veto_of_daemon(self, candidate: Candidate) -> Pin | None:
         """Karpenter heeds its annotation on DaemonSet and static pods too. Cluster Autoscaler ignores its own there."""
         value = candidate.pod.annotations.get(DO_NOT_DISRUPT)
         if value is None:

@@ -7,13 +7,18 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order, state, storage
 from policies.eviction.rails import pod as pod_rails
+from policies.plans.consolidation.daemons import (
+    TOLERATE,
+    pin_by_pdb,
+)
+from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
 from policies.plans.consolidation.pins import PinFinder, as_candidate, can_wait_for
 from policies.scope import PodScope, opts_out
 from policies.values.cluster import WorkloadRef
 from policies.values.consolidation import Pin, Remedy
 from policies.values.enrolment import ENROLL
-from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
+from policies.values.pods import DO_NOT_DISRUPT, MOVE_FOR_LOAD, Pod, has_lasting_volume
 
 _GRACE_SHARE: Final = 0.2  # of `removeWithin`; with longer ones, two plans in a row would miss the deadline
 
@@ -26,6 +31,8 @@ class Remedies:
 
     def of(self, pod: Pod) -> Remedy | None:
         """Return what lifts all lasting pins of a pod, or None if one of them has no safe remedy."""
+        if goes_with_node(pod):
+            return self._for_daemon(pod)
         found = [*self._finder.pins_of_move(pod)]
         if not all(pin.lasting or can_wait_for(pin) for pin in found):  # it would stay for hours all the same
             return None
@@ -39,6 +46,16 @@ class Remedies:
         if None in lines or not (lines or grace):
             return None
         return Remedy(changes=tuple(filter(None, lines)), max_grace=grace, by_drain=by_drain)
+
+    def _for_daemon(self, pod: Pod) -> Remedy | None:
+        candidate, ref = as_candidate(pod), self._context.cluster.workload_of.get(pod.uid)
+        veto, budget = self._finder.veto_of_daemon(candidate), pin_by_pdb(candidate, self._context)
+        if pod.static or ref is None or not all(pin.lasting for pin in (veto, budget) if pin):
+            return None
+        changes = [f"if {ref} can do without it, remove the annotation {DO_NOT_DISRUPT}"] if veto else []
+        if budget or not veto:  # with neither, other nodes use up its budget
+            changes.append(f"let {ref} {TOLERATE}, or remove its PDB")
+        return Remedy(changes=tuple(changes))
 
     def _for_drain(self, pod: Pod) -> Iterator[str | None]:
         if self._context.policy.plan.consolidation.last_pods == "pin":
@@ -62,10 +79,9 @@ class Remedies:
             case storage.LOCAL_STORAGE:
                 return [release_volumes(pod, ref)]
             case pod_rails.VETOES:
-                vetoes = (one.message for one in pod_rails.find_vetoes(as_candidate(pod), self._context))
                 # Or the annotation returns with the next pod.
-                lines = (one.replace(" on the pod", " on its pod template") for one in vetoes)
-                return [f"if {ref} can do without it, remove the {one}" for one in lines]
+                vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
+                return [f"if {ref} can do without it, remove the {one.message}" for one in vetoes]
         return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
 
     def _lacks_label(self, pod: Pod) -> bool:

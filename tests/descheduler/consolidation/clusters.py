@@ -8,6 +8,8 @@ from descheduler.consolidation.finding import ConsolidationInput, find_consolida
 from descheduler.consolidation.recheck import check_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
 from policies.eviction.context import EvictionContext
+from policies.values.cluster import Pdb, WorkloadRef
+from policies.values.handover import NODE_POOL
 from policies.values.pods import Owner, PodTerm
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import Strategy
@@ -46,6 +48,15 @@ def cluster_of(layout=QUARTER_FULL, *, nodes=None, pods=None, more=(), **changes
     workloads = [make_workload(name, wanted=count, strategy=Strategy()) for name, count in replicas.items()]
     cluster = make_cluster([make_node(name, **dict(nodes.get(name, {}))) for name in layout], made, workloads)
     return replace(cluster, **changes)
+
+
+def under_karpenter(*pdbs, **daemon):
+    """Return the usual cluster on Karpenter's nodes, with these PDBs for its DaemonSet."""
+    budgets = [Pdb(namespace="default", name=f"b{at}", selector=selector("logs"), **one) for at, one in enumerate(pdbs)]
+    nodes = {name: {"labels": {NODE_POOL: "general"}} for name in QUARTER_FULL}
+    cluster = cluster_of(nodes=nodes, pods={"logs": daemon}, pdbs=tuple(budgets))
+    refs = {f"uid-logs-{name}": WorkloadRef("DaemonSet", "default", "logs") for name in nodes}
+    return replace(cluster, workload_of={**cluster.workload_of, **refs})
 
 
 def context_of(cluster, *, records=(), consolidation=None, plan=None, **sections):

@@ -93,7 +93,7 @@ def test_without_any_measurement_looking_goes_by_requests_and_enforcing_moves_no
 
     assert (len(looking.nodes), looking.by_load) == (1, False)
     assert "requests alone" in looking.notes[0]
-    assert {stay.reason for stay in enforcing.stays.values()} <= {"no-room", "margin"}
+    assert {stay.reason for stay in enforcing.stays.values()} == {"headroom", "margin"}
     assert len(find(cluster_of(THREE), signals={"source": "none"}, ask={"enforcing": True}).nodes) == 1
 
 
