@@ -7,7 +7,7 @@ Every SLO query returns per-pod latency.
 
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from itertools import groupby
 from operator import itemgetter
@@ -46,7 +46,15 @@ from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
 from sources.signals.prometheus_reader import PrometheusReader
-from sources.signals.queries import QueryFailure, RunQuery, age_as_timestamp, all_queries, is_age, is_history
+from sources.signals.queries import (
+    QueryFailure,
+    RunQuery,
+    age_as_timestamp,
+    all_queries,
+    is_age,
+    is_history,
+    newest_queries,
+)
 from sources.signals.reader import InventoryProvider
 from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
@@ -227,11 +235,14 @@ class SimulatedPrometheus:
     scraper: Scraper
     down: bool = False
     _names: dict[str, str] = field(init=False)
+    _newest: dict[str, str] = field(init=False)
 
     def __post_init__(self) -> None:
         """Map each query's text to its name; if two queries have the same text, the first wins."""
         asked = reversed(all_queries(self.policy).items())
         self._names = {age_as_timestamp(name, text): name for name, text in asked}
+        newest = (newest_queries(self.policy, resource) for resource in self.policy.signals.resources)
+        self._newest = {text: name for some in newest for name, text in some.items() if text not in self._names}
 
     @property
     def dated(self) -> DateHeader | None:
@@ -258,12 +269,15 @@ class SimulatedPrometheus:
     def _evaluate(self, query: str, times: Floats) -> Sequence[Series]:
         if self.down:
             raise SourceUnreachable("the simulated Prometheus is down")
-        name = self._names.get(query)
+        name = self._names.get(query) or self._newest.get(query)
         if name is None:
             raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus only supports the policy's queries: {query}")
         if self.scraper.replayed is not None:
-            return self.scraper.replayed.evaluate(name, times)
+            # A recording holds rates, but not the samples behind them.
+            return [] if query in self._newest else self.scraper.replayed.evaluate(name, times)
         what = _QuerySpec.of(name, self.policy)
+        if query in self._newest:
+            what = replace(what, window=0.0, lookback=what.window)
         if what.age or not what.window:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.lookback)
             found = _newest(moments, values, times, taken=what.age, lookback=what.lookback)

@@ -25,6 +25,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.failed_starts import may_stop_cluster
 from policies.eviction.rules import violations
+from policies.eviction.rules.analysis import troubled_source_nodes
 from policies.eviction.rules.registry import rules_for
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
@@ -338,11 +339,12 @@ class LiveInputs:
             self.missing |= {f"signal {name}": cause for name, cause in reader.failures().items()}
             if memory_rules(policy) and MEMORY in use:
                 case = replace(case, pod_memory_failure=pod_use_failure(use[MEMORY], reader.failures(), MEMORY))
+            context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
+            memory, cpu = self.traces.get(MEMORY, Traces()), self.traces.get(CPU, Traces())
+            case = replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
+            return _with_newest_samples(case, reader)
         finally:
             reader.close()
-        context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
-        memory, cpu = self.traces.get(MEMORY, Traces()), self.traces.get(CPU, Traces())
-        return replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
 
     def prometheus(self, *, min_timeout: float = 0.0) -> QuerySource:
         """Connect to the policy's Prometheus. From outside a pod, a Service is reached through the API server."""
@@ -393,3 +395,13 @@ class LiveInputs:
         except (NotFound, Forbidden) as error:
             self.missing[subject] = str(error)
             return {}
+
+
+def _with_newest_samples(case: EvictionCase, reader: PrometheusReader) -> EvictionCase:
+    """Add the samples that could call off a move."""
+    if (seen := case.analysis) is None:
+        return case
+    busiest = {node: name for node in troubled_source_nodes(seen) if (name := seen.contention.contested_on(node))}
+    now, span = seen.cluster.now, seen.policy.history_span
+    read = {name: reader.newest(name, now, nodes=busiest, span=span) for name in set(busiest.values())}
+    return replace(case, newest={node: read[name] for node, name in busiest.items()}) if read else case

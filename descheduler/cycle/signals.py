@@ -10,6 +10,7 @@ from functools import partial
 from itertools import compress, islice
 from typing import Any, Final
 
+from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.state import (
     CycleState,
     Landed,
@@ -47,7 +48,14 @@ from policies.values.evictions import Action, Candidate, Landing, Proposal
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
-from sources.signals.reader import HistoryScope, Inventory, SignalReader, TraceScope, pod_use_failure
+from sources.signals.reader import (
+    HistoryScope,
+    Inventory,
+    NewestSampleReader,
+    SignalReader,
+    TraceScope,
+    pod_use_failure,
+)
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
@@ -113,6 +121,13 @@ class CycleSignals:
             return candidate if known is None else replace(candidate, scores=known.scores)
 
         return [replace(one, candidates=tuple(map(with_use, one.candidates))) if measured else one for one in proposals]
+
+    def newest(self, state: CycleState, loaded: LoadedPolicy, *, at: float) -> NewestSamples | None:
+        """Return the newest samples, which are read on demand; None if the source has none behind its values."""
+        if state.analysis is None:
+            return None
+        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes))
+        return NewestSamples(state.analysis, reader, at) if isinstance(reader, NewestSampleReader) else None
 
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
         """Read each workload's usage of the additive resources, whose load moves with a pod."""

@@ -240,7 +240,10 @@ class Cycle:
         proposals = self._signals.with_own_use(sorted(proposals, key=lambda one: urgency(one.rule)), state, loaded)
         claims = self._plan_claims(context) if proposals else None
         context = context if claims is None else replace(context, beside_plan=claims.usable)
+        newest = self._signals.newest(state, loaded, at=state.cluster.now)
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
+        while newest and (lasting := newest.call_off(proposals, outcomes)):
+            proposals, outcomes = lasting, choosing.choose(lasting, context, state.standings, state.troubled)
         if claims and (first := claims.in_the_way_of(outcomes, state.standings, state.troubled)):
             self._deps.gate.ask_to_end(claims.plan.name, f"the move of {first.pod} by the rule {first.rule}")
         if not swapping_rules(state.policy) or why_plans_would_miss(context):
@@ -249,6 +252,8 @@ class Cycle:
             return outcomes, ()  # a swap cannot end this plan, and would be outdated after it
         urgent = tuple(one for one in outcomes if not urgency(one.proposal.rule).can_wait)
         swaps = swapping.search(urgent, state, context, open_reader=partial(self._deps.signals, loaded))
+        if swaps and newest and (lasting := newest.call_off(proposals, urgent, swaps)):
+            return self._choose(lasting, state, context, loaded)
         if swaps and (others := [one for one in proposals if urgency(one.rule).can_wait]):
             # A pod that arrived on one of its nodes would outdate the swap.
             taken = state.troubled | {*swaps[0].targets.values()}
@@ -349,6 +354,11 @@ class Cycle:
         recheck = Recheck(deps, state, again, at=at)
 
         def revalidate(victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+            waited = deps.clock.monotonic() - at  # for a budget, or for earlier victims
+            if waited >= state.policy.signals.step:
+                newest = self._signals.newest(state, loaded, at=state.cluster.now + waited)
+                if newest and (ended := newest.first_refusal([victim.candidate])):
+                    return ended
             # The plan may have begun since the decision.
             claims = self._plan_claims(state.context(own_namespace=deps.own_namespace)) if deps.gate.plan else None
             if claims is None:

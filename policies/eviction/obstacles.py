@@ -22,6 +22,7 @@ from policies.eviction.rules.analysis import (
     with_memory,
     with_pod_use,
 )
+from policies.eviction.rules.ended_load import without_ended_load
 from policies.eviction.rules.registry import RuleInput, rules_for, typical_candidate
 from policies.eviction.verdict.method import find_protections
 from policies.scoring.assumed_load import full_capacity
@@ -45,6 +46,7 @@ class EvictionCase:
     and pod UID) are given only if the whole cluster was read, as the destination search needs every pod.
     `siblings_unknown` holds the UIDs of pods whose siblings were not read. `settled` holds, by rule, proposals that
     are reused instead of running the rule again. `past_memory` and `past_cpu` are None if they could not be read.
+    `newest` holds the newest samples by node.
     """
 
     context: EvictionContext
@@ -58,6 +60,7 @@ class EvictionCase:
     settled: Mapping[str, tuple[Proposal, ...]] = field(default_factory=dict)
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_memory_failure: str | None = None
+    newest: Mapping[str, SignalHistory] = field(default_factory=dict)
 
     @cached_property
     def analysis(self) -> SignalAnalysis | None:
@@ -81,7 +84,8 @@ class EvictionCase:
         given = RuleInput(self.context.cluster, self.context.policy, self.analysis, self.context)
         rules = rules_for(given.policy)
         found = (self.settled[rule.name] if rule.name in self.settled else rule.proposals(given) for rule in rules)
-        return tuple(chain.from_iterable(found))
+        proposals = chain.from_iterable(found)
+        return tuple(proposals if self.analysis is None else without_ended_load(proposals, self.analysis, self.newest))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

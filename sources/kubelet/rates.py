@@ -12,6 +12,7 @@ from sources.kubelet.summary import Summary
 
 WORKING_SET: Final = 3  # the column after the rates
 _SHORTEST: Final = 20.0  # seconds between two samples; their times are whole seconds, so a rate errs by up to 5%
+_SHORTEST_FOR_NEWEST: Final = 10.0  # such a rate can only call a move off
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -53,6 +54,13 @@ class RateWindow:
             lags=np.append(summary.at - summary.times, np.zeros(len(left))),
             present=len(summary.names),
         )
+
+    def newest(self) -> Floats:
+        """Return the rates of the machine and of all its pods since the previous summary; NaN where unknown."""
+        new = self._summaries[-1]
+        old = next((one for one in reversed(self._summaries) if new.at - one.at >= _SHORTEST_FOR_NEWEST), new)
+        seconds, increase = (new.times[:2] - old.times[:2])[:, None], new.counters[:2] - old.counters[:2]
+        return np.where((seconds > 0) & (increase >= 0), increase / np.maximum(seconds, 1.0), np.nan)
 
     def _rates(self, new: Summary) -> Floats:
         """Return each row's rates. Without two usable samples, as after a reset, they are the kubelet's averages."""

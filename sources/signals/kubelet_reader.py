@@ -7,7 +7,7 @@ import logging
 import math
 import threading
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final
@@ -45,11 +45,13 @@ _NO_PSI: Final = "no pressure is reported by {nodes}: that needs Kubernetes 1.34
 class _Sample:
     """A node's values and those of its pods at one time, in the columns of `Rates`.
 
-    The node's are shares. The pods from `present` onwards have left.
+    The node's are shares, and `newest` has its rates since the previous sample.
+    The pods from `present` onwards have left.
     """
 
     at: float
     node: Floats
+    newest: Floats
     page_cache: float
     pods: tuple[str, ...]
     values: Floats
@@ -58,7 +60,7 @@ class _Sample:
 
 
 class KubeletReader:
-    """A thread-safe `SignalReader` for the kubelets. Only `latest` and `history` poll them."""
+    """A thread-safe `SignalReader` for the kubelets. Only `latest`, `history` and `newest` poll them."""
 
     def __init__(self, policy: Policy, poller: KubeletPoller, inventory: InventoryProvider) -> None:
         self._signals = policy.signals
@@ -117,6 +119,24 @@ class KubeletReader:
         failures = self.failures()
         lost = "" if (cells[:, -1, -1] <= self._signals.stale_after).any() else failures.get(KUBELETS, "")
         return SignalHistory(times=times, step=self._signals.step, resources=resources, failures=failures, lost=lost)
+
+    def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
+        """Return some nodes' rates between successive summaries."""
+        with self._lock:
+            self._poll(at)
+            history = SignalHistory(times=self._times(at, span), step=self._signals.step)
+            if resource == MEMORY:
+                return history
+            names = tuple(name for name in nodes if name in self._logs)
+            cells = np.full((len(names), len(history.times), WORKING_SET + 1), np.nan)
+            for row, name in enumerate(names):
+                for column, moment in enumerate(history.times.tolist()):
+                    if (sample := self._logs[name].before(moment)) is not None:
+                        cells[row, column] = *sample.newest.tolist(), moment - sample.at
+        use, pressure = (self._grid(names, cells[..., [column, -1]]) for column in (_COLUMNS[resource], CPU_PRESSURE))
+        return replace(
+            history, resources={resource: ResourceReadings(node=use, pressure=pressure, by_use=self._by_use)}
+        )
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return live pods' usage of one resource, in cores, bytes or as a share of time."""
@@ -219,6 +239,7 @@ class KubeletReader:
         sample = _Sample(
             at=min(answer.at, now),  # a sample that was taken during the poll belongs to this evaluation
             node=_node_values(rates, answer, node),
+            newest=_machine_values(self._windows[node.name].newest(), answer, node),
             page_cache=answer.summary.page_cache,
             pods=previous.pods if previous is not None and previous.pods == pods else pods,
             values=rates.values[2:],
@@ -306,12 +327,19 @@ def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:
     A node is full when its pods use all that is allocatable, or when the machine has nothing left.
     """
     machine, pods = rates.values[:2]
-    values: Floats = machine.copy()
-    cores = answer.endpoint.cores or math.nan
-    values[CPU_USAGE] = np.fmax(pods[CPU_USAGE] / capacity(node.allocatable, CPU), machine[CPU_USAGE] / cores)
+    values = _machine_values(rates.values, answer, node)
     memory, left = capacity(node.allocatable, MEMORY), answer.summary.available_memory - _HARD_THRESHOLD
     values[WORKING_SET] = np.maximum(0.0, np.fmax(pods[WORKING_SET], memory - left)) / memory
     values[IO_PRESSURE] = _felt_io_pressure(machine[IO_PRESSURE], rates.values[2:, IO_PRESSURE])
+    return values
+
+
+def _machine_values(rows: Floats, answer: Answer, node: Node) -> Floats:
+    """Return the machine's row of rates, with its CPU usage as a share."""
+    machine, pods = rows[:2]
+    values: Floats = machine.copy()
+    cores = answer.endpoint.cores or math.nan
+    values[CPU_USAGE] = np.fmax(pods[CPU_USAGE] / capacity(node.allocatable, CPU), machine[CPU_USAGE] / cores)
     return values
 
 

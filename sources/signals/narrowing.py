@@ -198,6 +198,9 @@ class NarrowingReader(PrometheusReader):
             return ask
         return self._only(name, inventory.pods, ask)
 
+    def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:
+        return self._only("newest.node", nodes, ask)
+
     def _read_pods(self, texts: dict[str, str], at: float) -> QueryRound:
         pods, most = self._inventory().pods, _most_pods(self._inventory())
         if not (self._large and texts and isinstance(pods, Collection) and len(pods) <= most):

@@ -4,7 +4,7 @@ A failed query affects only its own signal and raises no exception.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, Protocol
 
@@ -103,6 +103,7 @@ class PrometheusReader:
         self._clock = clock or SystemClock()
         self._asker = asker or ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=self._clock)
         self._troubles = QueryErrorLog()
+        self._newest_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
         self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample)
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
@@ -138,6 +139,23 @@ class PrometheusReader:
         skew = clock_skew(self._source.dated, at=at, began=began)
         return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
 
+    def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
+        """Return some nodes' rates between successive samples."""
+        texts, times = queries.newest_queries(self._policy, resource), self._times(at, span)
+        history = SignalHistory(times=np.append(times[:-1], at), step=self._policy.signals.step)
+        if not texts:
+            return history
+        # A range ends on a multiple of the step, which may be a sample too early.
+        found = self._round(texts, history.times[-1:], self._for_nodes(nodes, self._at(at)))
+        past = self._round(
+            {name: texts[name] for name in found.tables}, times, self._for_nodes(nodes, self._over(times))
+        )
+        errors = (words for words in (past.errors | found.errors).values() if words != NO_SERIES)
+        self._newest_errors.tell(f"{resource}.newest", next(errors, None))
+        tables = {name: _ending_with(table, found.tables[name]) for name, table in past.tables.items()}
+        readings = self._readings(replace(past, tables=tables), resource, workloads=False)
+        return replace(history, resources={resource: readings})
+
     def pods(self, resource: str, at: float) -> Grid:
         """Return pods' usage of one resource."""
         self._adapt_windows(at)
@@ -156,6 +174,10 @@ class PrometheusReader:
 
     def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
         """Return a function that runs the named query for at least the inventory's pods."""
+        return ask
+
+    def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
+        """Return a function that runs a query for at least these nodes."""
         return ask
 
     def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
@@ -387,6 +409,13 @@ class NameResolvers:
         if field in {"workload", "history"}:
             return self._workloads
         return self._pods if field in {"pod", "pod_age"} else self._nodes
+
+
+def _ending_with(past: SampleTable, last: SampleTable) -> SampleTable:
+    """Return a table whose last column is that of another."""
+    newest, values = dict(zip(last.objects, last.values[:, -1].tolist(), strict=True)), past.values.copy()
+    values[:, -1] = [newest.get(name, np.nan) for name in past.objects]
+    return replace(past, values=values, present=np.isfinite(values))
 
 
 def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | None:

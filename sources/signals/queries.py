@@ -31,6 +31,9 @@ _TOKENS: Final = re.compile(
     """,
     re.VERBOSE | re.DOTALL | re.IGNORECASE,
 )
+_RATE: Final = re.compile(
+    rf"{STRING_LITERAL}|#[^\n]*|(?<![\w:])(?P<rate>rate(?=\s*\()|deriv(?=\s*\(\s*[\w:]+_total\b))"
+)
 # Operators, modifiers, numbers, and aggregations, which `by (…)` may separate from their parentheses.
 _PROMQL_KEYWORDS: Final = frozenset(
     {"and", "or", "unless", "atan2", "bool", "offset", "inf", "nan", "group_left", "group_right"}
@@ -65,6 +68,13 @@ def resource_queries(policy: Policy, fields: Iterable[str], *, resource: str | N
     names = policy.signals.resources if resource is None else (resource,)
     asked = {name: policy.signals.queries(name) for name in names}
     return {f"{name}.{field}": asked[name][field] for name in names for field in wanted if field in asked[name]}
+
+
+def newest_queries(policy: Policy, resource: str) -> dict[str, str]:
+    """Return a resource's queries for nodes with `irate` for each counter's rate; nothing if they have no such rate."""
+    given = resource_queries(policy, ("node", "available", "pressure"), resource=resource)
+    newest = {name: _RATE.sub(lambda one: "irate" if one["rate"] else one[0], text) for name, text in given.items()}
+    return {} if newest == given else newest
 
 
 def slo_queries(policy: Policy) -> dict[str, str]:

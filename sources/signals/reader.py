@@ -4,7 +4,7 @@ import logging
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Final, Protocol, TypeAlias
+from typing import Final, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 
@@ -57,6 +57,18 @@ class SignalReader(Protocol):
 
     def failures(self) -> Mapping[str, str]:
         """Return the last error of each query that gave nothing usable, by query name (`cpu.node`)."""
+        ...
+
+
+@runtime_checkable
+class NewestSampleReader(Protocol):
+    """A reader whose values are rates over a window, and which also has the samples behind them."""
+
+    def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
+        """Return one resource of some nodes as `history` does, but with each rate taken between its last two samples.
+
+        The newest column is at `at`. The resource is left out if it is no rate.
+        """
         ...
 
 

@@ -18,5 +18,5 @@ page-cache:  # 3,000 MiB that were read twice fill a node of 4 GiB
   kubelet: {memory.node: [0.95, 1], memory.cache: [3.1e+9, 3.2e+9]}
 
 throttled:  # a pod is held at its limit of 0.2 cores, beside a busy neighbour
-  queries: {cpu.node: [0.6, 0.9], cpu.pressure: [0.85, 1.05]}
+  queries: {cpu.node: [0.6, 0.9], cpu.pressure: [0.85, 1.05], newest cpu.node: [0.6, 0.9], newest cpu.pressure: [0.85, 1.05]}
   kubelet: {cpu.node: [0.6, 0.9], cpu.pressure: [0.85, 1.05]}

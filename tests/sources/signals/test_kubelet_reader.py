@@ -254,3 +254,22 @@ def test_replaced_node_inherits_nothing_from_its_namesake(site):
     cpu = site.reader.history(site.kubelets.now, span=45).resources["cpu"]
     assert np.isfinite(cpu.node.values[cpu.node.row["n1"]]).tolist() == [False, False, False, True]
     assert cpu.by_use == {"n1"}
+
+
+def test_newest_samples_show_at_once_that_load_has_ended(site):
+    site.after(90)
+    site.n1.pods[WEB].cores, site.n1.machine.waits = 1.0, 0.1
+    site.after(15)
+
+    cpu = site.reader.newest("cpu", site.kubelets.now, nodes=["n1", "unknown"], span=15).resources["cpu"]
+
+    assert cpu.node.objects == ("n1",)
+    assert [*cpu.node.values[0], *cpu.pressure.values[0]] == pytest.approx([0.5, 0.25, 0.3, 0.1])
+
+
+def test_counter_that_resets_does_not_look_like_load_that_has_ended(site):
+    site.after(90)
+    site.n1.machine.counted, site.n1.together.counted = Counter(cores=1.0), Counter(cores=1.0)
+    site.after(15)
+
+    assert site.reader.newest("cpu", site.kubelets.now, nodes=["n1"], span=0).resources["cpu"].node.newest("n1") is None

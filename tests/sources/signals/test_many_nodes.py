@@ -293,3 +293,13 @@ def test_the_history_of_all_nodes_is_read_only_if_two_reads_keep_disagreeing(val
         assert signals.history(NOW, span=180).resources["cpu"].node.objects == ("n7",)
 
     assert narrowed == [True] * 4 + [False] * whole
+
+
+def test_the_newest_samples_are_read_for_the_named_nodes_alone():
+    source = Source()
+
+    with reader(source) as signals:
+        signals.newest("cpu", NOW, nodes=["n7"], span=600)
+
+    assert len(source.asked) == 4
+    assert all("(n7)" in one for query in source.asked for one in selectors(query))

@@ -16,7 +16,7 @@ from sources.kubelet.client import Endpoint
 from sources.kubelet.polling import KubeletPoller
 from sources.kubelet.summary import decode_summary
 from sources.signals.kubelet_reader import KubeletReader
-from sources.signals.queries import all_queries
+from sources.signals.queries import all_queries, newest_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.eviction.rules.worlds import make_policy, rails, steady
@@ -44,6 +44,7 @@ def as_input(series, *, start):
 @pytest.mark.parametrize("story", EXPECTED)
 def test_queries_of_recommended(story, tmp_path):
     recorded, queries = read(story), all_queries(policy("recommended"))
+    queries |= {f"newest {name}": text for name, text in newest_queries(policy("recommended"), "cpu").items()}
     checks = [
         {
             "expr": f"count({low} <= max({queries[name]}) <= {high})",
