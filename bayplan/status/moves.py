@@ -80,4 +80,6 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
         return "moved", details or record.reason
     if not details and seen.benefit is not None:
         details = describe_benefit(seen.benefit) + ("" if seen.benefit.final else " so far")
+    elif not details and record.has_long_grace and seen.left_at is None:
+        details = f"judged once the old pod has gone; its grace period ends at {rfc3339(record.gone_by)}"
     return _OUTCOMES[verdict], details

@@ -2,6 +2,7 @@
 
 import pytest
 
+from bayplan.status.moves import describe_moves
 from descheduler.ledger import keeper
 from policies.eviction.benefit import verdict_of
 from simulator.kube.objects import kind_named
@@ -48,6 +49,7 @@ def test_slow_pods_do_not_follow_each_other_and_a_move_is_judged_once_its_pod_ha
     move_worker(shop, web_grace=HOURS)
     shop.wait(360)
     meanwhile = verdict_of(shop.records()[0])
+    assert "judged once the old pod has gone" in describe_moves(shop.records())["last"][0]["message"]
 
     end_worker(shop)
     shop.wait(120)
