@@ -11,7 +11,7 @@ from typing import Any, Final, TypeAlias
 
 from bayplan.options import DEFAULT_NAMESPACE
 from descheduler.reporting import reporter
-from policies._compat.reports import earlier_cause_kind
+from policies._compat.reports import earlier_cause_kind, repeats_trouble
 from policies.values.status import CauseKind
 from sources.kube import custom_resources, leases
 from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, Undecodable
@@ -205,9 +205,9 @@ def read_activity(api: KubeApi, namespace: str) -> Activity:
 
 def cause_kind(status: _Raw) -> CauseKind:
     """Return the kind of the cause in a report's status."""
-    if "causeKind" not in status:
-        return earlier_cause_kind(str(status.get("cause") or ""))
-    return next((kind for kind in CauseKind if kind == status["causeKind"]), CauseKind.OTHER)
+    stored = status.get("causeKind") or earlier_cause_kind(str(status.get("cause") or ""))
+    kind = next((one for one in CauseKind if one == stored), CauseKind.OTHER)
+    return CauseKind.RUN_ERROR if kind is CauseKind.OTHER and repeats_trouble(status) else kind
 
 
 def _live_holder(lease: _Raw, *, now: float) -> str:

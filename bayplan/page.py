@@ -17,9 +17,9 @@ from bayplan.options import kube_context, kubeconfig_option, namespace_option
 from bayplan.terminal import echo
 from extender.admin import AdminServer
 from extender.page.live import error_response, loopback_blueprint
-from sources.kube.api import ApiError, Unreachable
+from sources.kube.api import ApiError, Forbidden, Unreachable
 from sources.kube.client import KubeClient, connect
-from sources.kube.extender_proxy import AdminPage, ExtenderPod, find_replicas, get_page
+from sources.kube.extender_proxy import AdminPage, ExtenderPod, ForwardingForbidden, find_replicas, get_page
 
 _HOST: Final = "127.0.0.1"
 _TIMEOUT: Final = 10.0
@@ -44,7 +44,7 @@ class PageForwarder:
         Raises:
             ApiError: no replica serves the page; the message has the reason for each.
         """
-        errors: dict[str, str] = {}
+        errors: dict[str, str | ApiError] = {}
         for replica in self._candidates():
             if replica.name in errors:
                 continue
@@ -54,7 +54,7 @@ class PageForwarder:
                     self._client, replace(replica, loopback=True), f"/page/{path}", query=query, timeout=_TIMEOUT
                 )
             except ApiError as error:
-                errors[replica.name] = str(error)
+                errors[replica.name] = error
                 continue
             if answer.status != HTTPStatus.NOT_FOUND:
                 self.replica = replica
@@ -63,7 +63,8 @@ class PageForwarder:
         none = f"there is no extender pod in namespace {self._namespace}; set Bayplan's namespace with --namespace"
         if not errors and find_replicas(self._client, self._namespace, service="steering"):
             none = _NO_PAGE
-        raise Unreachable("\n".join(errors.values()) or none)
+        forbidden = any(isinstance(one, Forbidden | ForwardingForbidden) for one in errors.values())
+        raise (ForwardingForbidden if forbidden else Unreachable)("\n".join(map(str, errors.values())) or none)
 
     def _candidates(self) -> Iterator[ExtenderPod]:
         if self.replica is not None:
@@ -120,8 +121,10 @@ def _connect(kubeconfig: Path | None, namespace: str) -> PageForwarder:
     try:
         forwarder = PageForwarder(connect(kubeconfig, context=kube_context()), namespace)
         answer = forwarder.get("")
+    except (Forbidden, ForwardingForbidden) as error:
+        raise ClusterUnreachable(f"{error}\n{_RIGHTS}") from error
     except ApiError as error:
-        raise ClusterUnreachable(f"{error}\n{_RIGHTS}" if "403 Forbidden" in str(error) else str(error)) from error
+        raise ClusterUnreachable(str(error)) from error
     if answer.status != HTTPStatus.OK:
         raise ClusterUnreachable(f"{forwarder.replica} answered {answer.status}: {answer.text[:200]}")
     return forwarder

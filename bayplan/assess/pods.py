@@ -20,6 +20,9 @@ from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
+from policies.values.messages import (
+    naming,
+)
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
 
@@ -58,8 +61,8 @@ def find_misplaced(cluster: Cluster, *, has_all_pods: bool = True) -> Iterator[P
         for pod in [one for one in violation.pods if _is_scheduled(one, cluster)][: violation.moves]:
             if pod.uid not in seen:
                 seen.add(pod.uid)
-                reason = violation.reasons[pod.uid].removeprefix(f"{pod} ").replace(f" {pod} ", " the pod ")
-                yield PodTrouble(pod=str(pod), kind=violation.constraint, reason=reason)
+                reason = naming(pod).sub(lambda name: "the pod" if name.start() else "", violation.reasons[pod.uid])
+                yield PodTrouble(pod=str(pod), kind=violation.constraint, reason=reason.lstrip())
 
 
 def _is_scheduled(pod: Pod, cluster: Cluster) -> bool:

@@ -8,13 +8,18 @@ from bayplan.doctor.drains import CONFIGURATION_PATH, INSTALL
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import REAPPLY, InstallationReader, Raw
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
-from policies.values.drains import PROBE_ANSWER, PROBE_POD
+from policies._compat import messages as earlier
+from policies.values.drains import PROBE_POD
+from policies.values.messages import (
+    IdleCause,
+    cause_of,
+    decode_message,
+)
 from sources.kube.api import NotFound, StatusError, may_evict
 from sources.kube.decode_fields import label_selector
 from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"
-_HOLDS: Final = "evictions are held"
 _NAMESPACES_TRIED: Final = 20  # arbitrary; each costs a request
 _SELECT: Final = "change the policy through Helm, or patch the webhook's namespaceSelector with Kustomize"
 
@@ -68,9 +73,9 @@ def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[
         late = monotonic() - started >= entry["timeoutSeconds"]
         cause, fix = infer_cause(installation, installation.webhooks[0], entry, values="drains", timed_out=late)
         yield error(f"a dry run in {namespace} did not reach the webhook, so no eviction is held: {cause}", fix)
-    elif "could not be read" in state:
+    elif cause_of(state) is IdleCause.BLIND:
         yield error(f"the webhook answers, but lets every eviction pass: {state}", _logs(installation))
-    elif state != _HOLDS:
+    elif cause_of(state) is not IdleCause.NOT_IDLE:
         yield note(
             f"the webhook answers, but lets every eviction pass: {state}",
             "no action needed, if that is what you want; a policy change can take two minutes to reach the pods",
@@ -86,9 +91,11 @@ def _send_probe(installation: InstallationReader, namespace: str) -> str | None:
     except NotFound:
         return None
     except StatusError as refusal:
-        _, answered, state = refusal.message.partition(f"{PROBE_ANSWER}: ")
+        if ours := next((one for one in refusal.causes if one.reason in {*IdleCause}), None):
+            return decode_message(ours.message, ours.reason, IdleCause)
+        _, answered, state = refusal.message.partition(earlier.PROBE_ANSWER)
         if answered:
-            return state
+            return decode_message(state, None, IdleCause)
         raise CannotCheckError(
             f"something else refused the dry run of an eviction in {namespace}: {refusal}",
             f"try again; if another admission rule is named, exempt the pod name {PROBE_POD} from it",

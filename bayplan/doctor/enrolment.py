@@ -8,7 +8,11 @@ from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
 from policies.scope import excluded_namespaces, labelled_namespaces, opts_out
-from policies.values.enrolment import ENROLL, ENROLLED_KINDS, NOT_LABELLED, SECOND_SCHEDULER, Enrolment
+from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
+from policies.values.messages import (
+    EnrolmentCause,
+    cause_of,
+)
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live
 from sources.signals.reader import first_and_count
@@ -68,6 +72,7 @@ def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Iterator[Finding]:
+    untried = not enrolment.message or cause_of(enrolment.message) is EnrolmentCause.NOT_LABELLED
     if enrolment.stopped:
         yield error("enrolment was stopped manually", f"bayplan enrolment start --namespace {installation.namespace}")
     elif not scheduler_is_live(installation.api, installation.namespace, now=installation.clock.now()):
@@ -75,7 +80,7 @@ def _switched_off(installation: InstallationReader, enrolment: Enrolment) -> Ite
             f"{SECOND_SCHEDULER} does not renew its Lease, so the descheduler turns enrolment off",
             f"{installation.kubectl} describe deployment/{SECOND_SCHEDULER}",
         )
-    elif not enrolment.admits or (not enrolment.working and enrolment.message in {"", NOT_LABELLED}):
+    elif not enrolment.admits or (not enrolment.working and untried):
         # Other checks report a descheduler that does not run, or may not write.
         yield note("the descheduler has not enrolled it yet", "wait for its next run")
     elif not enrolment.working:

@@ -10,8 +10,11 @@ from typing import Any, Final, TypeAlias
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
 
-from policies._compat.reports import earlier_remark_cause
-from policies.values.messages import RemarkCause, cause_of, with_cause
+from policies.values.messages import (
+    RemarkCause,
+    cause_of,
+    decode_message,
+)
 from sources.kube.api import ApiError
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
 from sources.signals.prober import NOT_YET
@@ -50,11 +53,7 @@ class ReplicaStatus:
 
 def _decode_remarks(readyz: Mapping[str, Any]) -> list[str]:
     causes = chain(readyz.get("remarkCauses", ()), repeat(None))
-    return [*map(_decode_remark, readyz.get("remarks", ()), causes)]
-
-
-def _decode_remark(text: str, cause: str | None) -> str:
-    return with_cause(text, next((one for one in RemarkCause if one == cause), None) or earlier_remark_cause(text))
+    return [*map(decode_message, readyz.get("remarks", ()), causes, repeat(RemarkCause))]
 
 
 def read_replicas(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[ReplicaStatus]:
@@ -111,7 +110,9 @@ def _read_descheduler(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     if "remarks" not in said:
         return ReplicaStatus(name=pod.name, failure="/readyz has no details")
     by_query = said.get("signalCauses", {})
-    failures = [_decode_remark(f"{query}: {why}", by_query.get(query)) for query, why in said["signals"].items()]
+    failures = [
+        decode_message(f"{query}: {why}", by_query.get(query), RemarkCause) for query, why in said["signals"].items()
+    ]
     remarks = [*failures, *_decode_remarks(said)] if said["leading"] else [NOT_YET]
     causes = [*map(cause_of, remarks)]
     samples = [

@@ -36,10 +36,9 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
     status = (reader.find(reports_path(reader.namespace, reporter.NAME)) or {}).get("status", {})
     state, cause, kind = status.get("state", ""), status.get("cause", ""), cause_kind(status)
     loops = (one for one in reader.containers if one.service == DESCHEDULER and "--once" not in one.words)
-    reported = any(text in cause for text in status.get("lastRun", {}).get("troubles", {}).values())
     if state == State.BLIND and kind is CauseKind.NO_HISTORY and any(loops):  # a single run never builds one up
         yield note(f"the descheduler is still collecting samples: {cause}", _WAIT)
     elif state == State.BLIND and kind is CauseKind.LISTING:
         yield note("the descheduler has just started and is still listing the cluster", "no action needed")
-    elif state in _FIXES and not reported:  # the check of the last run prints its troubles
+    elif state in _FIXES and kind is not CauseKind.RUN_ERROR:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])

@@ -6,8 +6,13 @@ from typing import Final
 from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
-from descheduler.moves.obstacles import PATCH_FAILED
 from descheduler.reporting import reporter
+from policies._compat import messages as earlier
+from policies.values.messages import (
+    PatchCause,
+    cause_of,
+    decode_message,
+)
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
 from sources.kube.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, is_extended
@@ -17,6 +22,7 @@ _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _FENCED_ACCOUNT: Final = "bayplan-descheduler"
 _INSTALL: Final = "set `surge.enabled=true` with Helm, or add deploy/components/surge with Kustomize"
 _EXTEND: Final = "set `surge.fence=extended` with Helm, or add deploy/components/surge-extended with Kustomize"
+_EXEMPT: Final = "exempt the descheduler from the admission rule that is named"
 _LISTED: Final = ("services", "resourcequotas", "networkpolicies.networking.k8s.io")
 _GRACE_SECONDS: Final = 150.0  # for the next run of the CronJob
 
@@ -91,11 +97,13 @@ def check_admission(installation: InstallationReader) -> Iterator[Finding]:
     """Report that admission refused to detach a pod in the descheduler's last run."""
     report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
     for decision in report.get("status", {}).get("lastRun", {}).get("decisions", ()):
-        for text in (decision.get("message", ""), decision.get("reason", "")):
-            if why := text.partition(PATCH_FAILED)[2]:
-                fix = _EXTEND if "ownerRef" in why else "exempt the descheduler from the admission rule that is named"
-                yield warning(f"{decision.get('pod')} cannot surge: {PATCH_FAILED}{why}", fix)
-                return
+        texts = decision.get("message", ""), decision.get("reason", "")
+        why = (texts[0] or texts[1]) if "patchCause" in decision else earlier.patch_failure_in(texts)
+        if why:
+            cause = cause_of(decode_message(why, decision.get("patchCause"), PatchCause))
+            fix = _EXTEND if cause is PatchCause.OWNERS_REFUSED else _EXEMPT
+            yield warning(f"{decision.get('pod')} cannot surge: {why}", fix)
+            return
 
 
 def why_unfenced(

@@ -9,6 +9,9 @@ from bayplan.explain.printing import columns
 from bayplan.holds import HELD_EVICTIONS
 from bayplan.powers import describe_powers
 from policies.values.formatting import format_count, format_duration, format_share
+from policies.values.messages import (
+    naming,
+)
 from policies.values.status import STALE, State
 from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
 
@@ -79,11 +82,12 @@ def _head(status: _Json, now: float) -> Iterator[str]:
         yield f"Runs as: {'; '.join(map(_service, status['services'])) or nothing}"
     if run:
         # The example of a refusal has a section of its own.
-        summary = (
-            (run["summary"] or "no summary")
-            .partition("; mainly")[0]
-            .replace("0 of 0 evictable", "no rule proposed a pod")
+        counts = (
+            f"{run['evictable']} of {run['candidates']} evictable"
+            if run.get("candidates")
+            else "no rule proposed a pod"
         )
+        summary = (run["summary"] or "no summary") if run.get("candidates") is None else counts
         failed = [*(run["troubles"] or {}).items()]
         errors = f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}" if failed else ""
         when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
@@ -235,4 +239,4 @@ def _example(decision: _Json | None) -> str:
         return ""
     subject = decision.get("pod") or decision.get("workload") or decision.get("node")
     message = decision.get("message", "")
-    return message if not subject or subject in message else f"{subject}: {message}"
+    return message if not subject or naming(subject).search(message) else f"{subject}: {message}"

@@ -24,6 +24,7 @@ from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
 from extender.page.timeline import describe_budgets, describe_rule_budgets
+from policies._compat import messages as earlier
 from policies.drains.eligibility import find_drain_halt
 from policies.eviction.rails.limits import urgent_part
 from policies.model.policy import Policy
@@ -168,7 +169,7 @@ class StatusReader:
             "state": state,
             "cause": cause,
             "pause": pause and str(pause),
-            "lastRun": run and {key: run.get(key) for key in ("at", "mode", "policyHash", "summary", "troubles")},
+            "lastRun": run and _last_run(run),
         }
 
     def _load(self, policy: Policy, report: Json) -> Json:
@@ -238,6 +239,12 @@ class StatusReader:
         if needed in cluster.unreadable:
             raise LoadUnreadableError(cluster.unreadable[needed])
         return cluster
+
+
+def _last_run(run: Json) -> Json:
+    known = run if "candidates" in run else {**run, **earlier.counts_in(str(run.get("summary")))}
+    keys = ("at", "mode", "policyHash", "summary", "candidates", "evictable", "troubles")
+    return {key: known.get(key) for key in keys}
 
 
 def _brief(cause: str) -> str:

@@ -24,6 +24,10 @@ from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
+from policies.values.messages import (
+    cause_of,
+    with_cause,
+)
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict
@@ -60,11 +64,16 @@ def status_of(
         causes[State.OBSERVING] = f"eviction.mode is observe{remark}"
     elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)
-    kinds = {key: _KINDS[one.rail] for key, one in causes.items() if isinstance(one, Refusal) and one.rail in _KINDS}
+    kinds = {key: kind for key, one in causes.items() if (kind := _kind_of(one))}
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
     texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: f"eviction.mode is enforce{pace}"}
     return Status(texts, kinds, pause.checksum if pause else "")
+
+
+def _kind_of(cause: str | Refusal) -> CauseKind | None:
+    kind = _KINDS.get(cause.rail) if isinstance(cause, Refusal) else cause_of(cause)
+    return kind if isinstance(kind, CauseKind) else None
 
 
 def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
@@ -85,13 +94,13 @@ def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
     """Yield a message for each input that the cycle lacked, most serious first."""
     policy, analysis = state.policy, state.analysis
     if (policy.signals.resources or policy.slos) and "signals" in state.troubles:
-        yield state.troubles["signals"]
+        yield with_cause(state.troubles["signals"], CauseKind.RUN_ERROR)
     yield from (f"{kind} could not be read: {cause}" for kind, cause in state.cluster.unreadable.items())
     if state.mixed is not None:
         yield state.mixed
     # Requests substitute for missing workload usage; every other query is required.
     failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
-    yield from (f"{step}: {state.troubles[step]}" for step in failed)
+    yield from (with_cause(f"{step}: {state.troubles[step]}", CauseKind.RUN_ERROR) for step in failed)
     if analysis is not None:
         yield from filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis)))
         yield from _history_gaps(analysis)

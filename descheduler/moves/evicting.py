@@ -347,7 +347,7 @@ def draft_record(victim: Victim, *, policy_hash: str) -> EvictionRecord:
         destination=victim.destination,
         alternatives=victim.alternatives,
         policy_hash=policy_hash,
-        evidence={**candidate.evidence, **facts},
+        evidence={**candidate.evidence, **facts, **as_evidence(is_hypothetical=candidate.hypothetical)},
         verification=Verification(
             landing=Landing.SCALED_DOWN if pod.ended else Landing.PENDING,  # nothing replaces a pod that has ended
             before=as_evidence(headroom=candidate.headroom, slack=candidate.slack),

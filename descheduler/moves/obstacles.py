@@ -9,6 +9,10 @@ from typing import Final
 from descheduler.moves import detaching
 from policies.eviction.rails.surge import why_adopted, why_selection_changes
 from policies.values.cluster import WorkloadRef
+from policies.values.messages import (
+    PatchCause,
+    with_cause,
+)
 from policies.values.pods import Owner, Pod
 from policies.values.surges import Autoscaler
 from policies.values.workload_kinds import kind_by_hash
@@ -104,5 +108,7 @@ class ObstacleFinder:
         try:
             detaching.detach(self._api, raw, move=move, deadline=self._clock.now(), stand_in=stand_in, dry_run=True)
         except ApiError as error:
-            return f"{PATCH_FAILED}: {error}"
+            # Only the API server's words tell which of its admission plugins refused.
+            cause = PatchCause.OWNERS_REFUSED if "ownerRef" in str(error) else PatchCause.PATCH_FAILED
+            return with_cause(f"{PATCH_FAILED}: {error}", cause)
         return None

@@ -19,6 +19,10 @@ from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionD
 from policies.model.policy import Policy
 from policies.scoring.resource_scores import Saturation, above, amount
 from policies.values.handover import ClosedNode, ConsolidationReport
+from policies.values.messages import (
+    PatchCause,
+    cause_of,
+)
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -243,6 +247,8 @@ def last_run(result: CycleResult) -> dict[str, Any]:
         "mode": result.mode,
         "policyHash": result.policy_hash,
         "summary": result.summary()[:_LONGEST_TEXT],
+        "candidates": result.candidates,
+        "evictable": result.evictable,
         "decisions": [_line(line) for line in lines[:MOST_DECISIONS]],
         "omitted": max(0, len(lines) - MOST_DECISIONS),
         "refusals": dict(result.refusals()),
@@ -252,7 +258,9 @@ def last_run(result: CycleResult) -> dict[str, Any]:
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:
-    return {key: text[:_LONGEST_TEXT] for key, text in line.texts().items() if text}
+    causes = (one.value for one in map(cause_of, (line.message, line.reason)) if isinstance(one, PatchCause))
+    texts = line.texts() | {"patchCause": next(causes, None)}
+    return {key: text[:_LONGEST_TEXT] for key, text in texts.items() if text}
 
 
 def updated_totals(totals: Mapping[str, Any], result: CycleResult) -> dict[str, int]:

@@ -1,24 +1,12 @@
 """Reads the reports of earlier releases, which gave a cause only in these words."""
 
-import re
-from typing import Final
+from collections.abc import Mapping
+from typing import Any, Final
 
 from policies.model.policy import Policy
-from policies.values.messages import RemarkCause
 from policies.values.status import CauseKind
 
 _CUT_OFF_AT: Final = 512
-_REMARKS: Final = {
-    "are served only on loopback": RemarkCause.WITHHELD,
-    "have not been checked yet": RemarkCause.UNCHECKED,
-    "the clock of Prometheus": RemarkCause.CLOCK_SKEW,
-    "gave (0|no) series": RemarkCause.NO_SERIES,
-    "of this cluster": RemarkCause.FOREIGN_SERIES,
-    "no fresh sample": RemarkCause.STALE,
-    "kubelets cannot be read": RemarkCause.KUBELETS_UNREADABLE,
-    "no pressure is reported": RemarkCause.NO_PRESSURE,
-    "no series for": RemarkCause.GAPS,
-}
 
 
 def earlier_cause_kind(cause: str) -> CauseKind:
@@ -31,9 +19,10 @@ def earlier_cause_kind(cause: str) -> CauseKind:
     return CauseKind.NO_HISTORY if "not enough history" in cause else CauseKind.OTHER
 
 
-def earlier_remark_cause(remark: str) -> RemarkCause | None:
-    """Return what `/readyz` would have in `remarkCauses` today, or None if only the policy can tell."""
-    return next((cause for words, cause in _REMARKS.items() if re.search(words, remark)), None)
+def repeats_trouble(status: Mapping[str, Any]) -> bool:
+    """Return whether a report's cause of the kind `other` would be a `run-error` today."""
+    troubles = (status.get("lastRun") or {}).get("troubles") or {}
+    return any(text in (status.get("cause") or "") for text in troubles.values())
 
 
 def was_about_signals(remark: str, policy: Policy) -> bool:

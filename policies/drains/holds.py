@@ -19,6 +19,11 @@ from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord, Verification
 from policies.values.formatting import format_duration
+from policies.values.messages import (
+    WaitCause,
+    prefixed,
+    with_cause,
+)
 from policies.values.pods import Pod
 from policies.values.surges import Cause, Surge, SurgePhase
 
@@ -112,9 +117,10 @@ def why_waiting(hold: EvictionHold, pod: Pod, context: EvictionContext) -> str |
     if sum(map(is_steady, attached)) >= (workload.wanted or 0):
         return None
     if new is None or new.terminating:
-        return "its replacement is not Ready"
+        return with_cause("its replacement is not Ready", WaitCause.NOT_READY)
     if not new.ready:
-        return f"its replacement {new.name} {NOT_READY if new.node else NOT_SCHEDULED}"
+        words, cause = (NOT_READY, WaitCause.NOT_READY) if new.node else (NOT_SCHEDULED, WaitCause.NOT_SCHEDULED)
+        return with_cause(f"its replacement {new.name} {words}", cause)
     return f"its replacement {new.name} has been Ready for less than {format_duration(ready_for)}"
 
 
@@ -164,7 +170,7 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
     if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
         yield PassCause.HALTED, halt.message
     if context.now >= deadline_of(hold, context.policy.drains):
-        yield PassCause.DEADLINE, f"timed out: {hold.message or 'no leader started a replacement'}"
+        yield PassCause.DEADLINE, prefixed("timed out", hold.message or "no leader started a replacement")
     if pod.detached is not None:
         yield from ((PassCause.FAILED, why) for why in _failures(hold, pod, state))
     elif hold.phase is not HoldPhase.SURGING:

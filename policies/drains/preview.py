@@ -102,8 +102,10 @@ class DrainPreviewer:
             return found
         if unknown := self._find_unreadable(*self._kinds_for_surge(pod)):
             return replace(found, held=unknown)
+        if plain.outcome is Outcome.HANGS and eligibility.why_never_evicted(pod, self._context):
+            return found  # no surge helps, and `plain` says why
         if why := eligibility.why_not_held(pod, self._context):
-            return found if why == plain.message else found.without_surge(f"no surge: {why}")
+            return found.without_surge(f"no surge: {why}")
         shared = None if pod.uid in self._siblings_unknown else eligibility.why_budget_is_shared(pod, self._context)
         if why := shared or eligibility.why_host_path_is_shared(pod, self._context, closed=True):
             return found.without_surge(f"no surge: {why}")

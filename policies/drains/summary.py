@@ -6,11 +6,14 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from policies.drains.deadlines import deadline_of
-from policies.drains.holds import NOT_READY, NOT_SCHEDULED
 from policies.model.drains import Drains
 from policies.values.drains import EvictionHold, HoldPhase, PassCause
 from policies.values.formatting import format_count, format_duration
 from policies.values.handover import format_time
+from policies.values.messages import (
+    WaitCause,
+    cause_of,
+)
 
 _MOST_ENDED: Final = 20
 _OUTCOMES: Final[Mapping[str, str]] = {
@@ -40,8 +43,8 @@ def describe_holds(
 
 
 def _worst_first(hold: EvictionHold) -> tuple[str, bool, bool, float, str]:
-    message = hold.message
-    return hold.node, not message.endswith(NOT_SCHEDULED), not message.endswith(NOT_READY), hold.requested_at, str(hold)
+    why = cause_of(hold.message)
+    return hold.node, why is not WaitCause.NOT_SCHEDULED, why is not WaitCause.NOT_READY, hold.requested_at, str(hold)
 
 
 def _describe(hold: EvictionHold) -> dict[str, Any]:

@@ -78,7 +78,8 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
 
 def in_phase(record: EvictionRecord, phase: SurgePhase, **changes: Any) -> EvictionRecord:  # noqa: ANN401  # of Surge
     """Return a copy of a record with its surge set to the given phase."""
-    return replace(record, surge=replace(surge_of(record), phase=phase, **changes))
+    surge = replace(surge_of(record), phase=phase, **changes)
+    return replace(record, surge=surge if surge.message.endswith(surge.postscript) else replace(surge, postscript=""))
 
 
 def giving_back(record: EvictionRecord, cause: Cause, message: str) -> EvictionRecord:
@@ -88,10 +89,12 @@ def giving_back(record: EvictionRecord, cause: Cause, message: str) -> EvictionR
 
 def after_undoing(record: EvictionRecord, *, obstacle: str, evicted: str) -> EvictionRecord:
     """Return a copy of a record that says why its pod is still detached, or which replacement was evicted for it."""
-    message = surge_of(record).message.partition(_STILL_DETACHED)[0]
+    message = surge_of(record).message.removesuffix(surge_of(record).postscript)
     message += f"; the replacement {evicted} was evicted" if evicted else ""
-    message += _STILL_DETACHED + obstacle if obstacle else ""
-    return in_phase(record, SurgePhase.GIVING_BACK, message=message, stalled=bool(obstacle))
+    postscript = _STILL_DETACHED + obstacle if obstacle else ""
+    return in_phase(
+        record, SurgePhase.GIVING_BACK, message=message + postscript, stalled=bool(obstacle), postscript=postscript
+    )
 
 
 def ended(record: EvictionRecord, phase: SurgePhase, *, now: float) -> EvictionRecord:

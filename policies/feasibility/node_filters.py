@@ -3,6 +3,7 @@
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from enum import Enum, auto
 from functools import partial
 from typing import Final
 
@@ -22,12 +23,28 @@ _INT64: Final = range(-(2**63), 2**63)
 ALL_ADDRESSES: Final = frozenset({"", "0.0.0.0", "::"})  # noqa: S104
 
 
+class FilterCause(Enum):
+    """Tells apart those rejections of one filter that kube-scheduler treats or reports differently."""
+
+    OTHER = auto()
+    NO_TOPOLOGY_LABEL = auto()
+    OWN_ANTI_AFFINITY = auto()
+    VOLUME_AFFINITY = auto()
+    CLAIM_UNBOUND = auto()
+    NO_CLAIM = auto()
+    NO_VOLUME = auto()
+    USED_BY_POD = auto()
+    USED_ON_NODE = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class RejectedNodes:
     """The nodes that a filter rejects, and a short reason. Rejections are counted by reason."""
 
     reason: str
     rows: Mask
+    cause: FilterCause = FilterCause.OTHER
+    lacks: str = ""  # a resource
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,7 +158,7 @@ def filter_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     planned = np.logical_or.reduce(list(lacking.values())) & ~np.logical_or.reduce(without)
     yield RejectedNodes("capacity used by planned moves", planned)
     for name, rows in lacking.items():
-        yield RejectedNodes("no free pod slot" if name == PODS else f"not enough {name}", rows)
+        yield RejectedNodes("no free pod slot" if name == PODS else f"not enough {name}", rows, lacks=name)
 
 
 RESOURCES = Predicate("resources", filter_resources)

@@ -15,6 +15,7 @@ from policies.feasibility.node_filters import (
     RESOURCES,
     TAINTS,
     USABLE,
+    FilterCause,
     Predicate,
     RejectedNodes,
     node_affinity_mask,
@@ -44,13 +45,13 @@ def _of_claim(pod: Pod, name: str, occupancy: Occupancy) -> Iterator[RejectedNod
     claim = occupancy.cluster.claims.get(f"{pod.namespace}/{name}")
     everywhere = occupancy.rows.where(lambda _node: True)
     if claim is None:
-        yield RejectedNodes("claim not found", everywhere)
+        yield RejectedNodes("claim not found", everywhere, FilterCause.NO_CLAIM)
     elif claim.terminating:
         yield RejectedNodes("claim being deleted", everywhere)
     elif claim.volume is None:
         yield from _unbound(claim, occupancy, everywhere)
     elif claim.volume not in occupancy.cluster.volumes:
-        yield RejectedNodes("volume not found", everywhere)
+        yield RejectedNodes("volume not found", everywhere, FilterCause.NO_VOLUME)
     else:
         yield from _outside_volume_topology(occupancy.cluster.volumes[claim.volume].node_terms, occupancy)
         yield from _in_use(pod, claim, occupancy, everywhere)
@@ -59,7 +60,7 @@ def _of_claim(pod: Pod, name: str, occupancy: Occupancy) -> Iterator[RejectedNod
 def _unbound(claim: Claim, occupancy: Occupancy, everywhere: Mask) -> Iterator[RejectedNodes]:
     storage = occupancy.cluster.storage_classes.get(claim.storage_class or "")
     if storage is None or not storage.waits_for_first_consumer:
-        yield RejectedNodes("claim unbound", everywhere)
+        yield RejectedNodes("claim unbound", everywhere, FilterCause.CLAIM_UNBOUND)
     elif storage.static:
         yield RejectedNodes("claim waits for a statically provisioned volume", everywhere)
     elif _is_finite(storage, occupancy.cluster):
@@ -86,7 +87,7 @@ def _outside_volume_topology(
         ("reach", terms),
         lambda: occupancy.rows.where(lambda node: not any(each.matches(node.labels, node.name) for each in terms)),
     )
-    yield RejectedNodes("volume zone" if zonal else "volume node affinity", rows)
+    yield RejectedNodes("volume zone" if zonal else "volume node affinity", rows, FilterCause.VOLUME_AFFINITY)
 
 
 def _in_use(pod: Pod, claim: Claim, occupancy: Occupancy, everywhere: Mask) -> Iterator[RejectedNodes]:
@@ -100,9 +101,13 @@ def _in_use(pod: Pod, claim: Claim, occupancy: Occupancy, everywhere: Mask) -> I
         if user.uid == pod.uid or user.node is None:
             continue
         if claim.exclusive:
-            yield RejectedNodes("volume in use by another pod", everywhere)
+            yield RejectedNodes("volume in use by another pod", everywhere, FilterCause.USED_BY_POD)
         else:
-            yield RejectedNodes("volume in use on another node", everywhere & ~occupancy.rows.named([user.node]))
+            yield RejectedNodes(
+                "volume in use on another node",
+                everywhere & ~occupancy.rows.named([user.node]),
+                FilterCause.USED_ON_NODE,
+            )
 
 
 VOLUMES = Predicate("volumes", filter_volumes)
@@ -163,7 +168,9 @@ def filter_anti_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNod
     """
     for term in pod.constraints.anti_affinity:
         others = occupancy.crowd.matching(term, assume_unknown=True)
-        yield RejectedNodes("anti-affinity", _domains(pod, others, term.topology_key, occupancy))
+        yield RejectedNodes(
+            "anti-affinity", _domains(pod, others, term.topology_key, occupancy), FilterCause.OWN_ANTI_AFFINITY
+        )
     for opposition in occupancy.crowd.opposing(pod):
         rows = _domains(pod, opposition.pods, opposition.term.topology_key, occupancy)
         yield RejectedNodes("anti-affinity of a pod there", rows)
@@ -234,7 +241,9 @@ def filter_spread(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """
     for constraint in pod.constraints.spread:
         codes = occupancy.rows.codes(constraint.topology_key)
-        yield RejectedNodes(f"no label {constraint.topology_key} for topology spread", codes < 0)
+        yield RejectedNodes(
+            f"no label {constraint.topology_key} for topology spread", codes < 0, FilterCause.NO_TOPOLOGY_LABEL
+        )
         eligible = eligible_nodes(pod, constraint, occupancy)
         domains = np.unique(codes[eligible])
         if not domains.size:

@@ -8,7 +8,13 @@ ROLES: Final = frozenset({"control-plane", "master", "controlplane", "etcd", "ar
 # The keys of labels or taints, with any value.
 ROLE_MARKS: Final = frozenset(
     {
-        *(f"node-role.kubernetes.io/{role}" for role in ROLES),
+        "node-role.kubernetes.io/control-plane",
+        "node-role.kubernetes.io/master",
+        "node-role.kubernetes.io/controlplane",
+        "node-role.kubernetes.io/etcd",
+        "node-role.kubernetes.io/arbiter",
+        "node-role.kubernetes.io/api-server",
+        "node-role.kubernetes.io/controller",
         # A kubelet may not give itself a label under `node-role`.
         *(f"node.kubernetes.io/{role}" for role in (*ROLES, "microk8s-controlplane")),
     }

@@ -3,6 +3,10 @@
 from dataclasses import dataclass
 from typing import Final
 
+from policies.values.messages import (
+    EnrolmentCause,
+    with_cause,
+)
 from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
 
 SECOND_SCHEDULER: Final = "bayplan-scheduler"
@@ -10,7 +14,9 @@ ENROLL: Final = "bayplan.dev/enroll"  # "true" on a namespace enrols it, "false"
 ENROLLED: Final = "bayplan.dev/enrolled"  # set by admission on the pods that it gives to the second scheduler
 ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as in the admission policy
 
-NOT_LABELLED: Final = f"no namespace eligible for enrolment has the label {ENROLL}=true"
+NOT_LABELLED: Final = with_cause(
+    f"no namespace eligible for enrolment has the label {ENROLL}=true", EnrolmentCause.NOT_LABELLED
+)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

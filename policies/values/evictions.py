@@ -5,6 +5,7 @@ from dataclasses import dataclass, field, replace
 from enum import IntEnum, StrEnum
 from typing import Final, Protocol, Self
 
+from policies._compat import messages as earlier
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.pods import Pod
 from policies.values.surges import FINAL_PHASES, Cause, Surge
@@ -134,6 +135,7 @@ class _Facts:
     is_clean_up = _Flag("action.cleanUp")
     is_optional = _Flag("optional")  # the move evens out requests, or meets a soft constraint better
     is_swap = _Flag("swap")  # the pod trades places with another
+    is_hypothetical = _Flag("hypothetical")
     was_unready = _Flag("unready")
     for_rules = _Figures("forRule.")  # the rule that asked for a relief plan
     attempt = _Figure("restart.attempt")  # 1, plus the number of restarts in a row before that did not help
@@ -455,4 +457,6 @@ class EvictionRecord(_Facts):
     @property
     def hypothetical(self) -> bool:
         """Whether this is an observed eviction of another scheduler's pod, which enforce mode would not evict."""
-        return self.state is RecordState.OBSERVED and self.reason.startswith(ONLY_IF)
+        return self.state is RecordState.OBSERVED and (
+            self.is_hypothetical or self.reason.startswith(earlier.HYPOTHETICAL)
+        )

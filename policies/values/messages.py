@@ -4,7 +4,10 @@ They are strings, because released interfaces pass them as such. Formatting one 
 `prefixed`, and store the cause in a field of its own.
 """
 
+import re
 from enum import StrEnum
+
+from policies._compat import messages as earlier
 
 
 class RemarkCause(StrEnum):
@@ -21,6 +24,34 @@ class RemarkCause(StrEnum):
     SIGNALS = "signals"  # any other trouble with a query or its source
     WITHHELD = "withheld"
     OTHER = "other"
+
+
+class WaitCause(StrEnum):
+    """What is wrong with the replacement that a held eviction waits for."""
+
+    NOT_SCHEDULED = "not-scheduled"
+    NOT_READY = "not-ready"
+
+
+class PatchCause(StrEnum):
+    """Why a dry run of detaching a pod failed."""
+
+    OWNERS_REFUSED = "owners-refused"
+    PATCH_FAILED = "patch-failed"
+
+
+class IdleCause(StrEnum):
+    """Whether the webhook for drains lets every eviction pass, and why."""
+
+    NOT_IDLE = "not-idle"
+    BLIND = "blind"
+    HALTED = "halted"
+
+
+class EnrolmentCause(StrEnum):
+    """Why enrolment is not known to work, if that is no fault."""
+
+    NOT_LABELLED = "not-labelled"
 
 
 class _Message(str):  # noqa: SLOT000  # a string's subclass can have no slots
@@ -42,3 +73,14 @@ def cause_of(text: str | None) -> StrEnum | None:
 def prefixed(subject: str, text: str) -> str:
     """Return `subject: text`, with the text's cause."""
     return with_cause(f"{subject}: {text}", cause_of(text))
+
+
+def decode_message(text: str, stored: object, kind: type[StrEnum]) -> str:
+    """Return a text with its `stored` cause. An earlier release stored none, and its CRDs drop it."""
+    name = stored or earlier.cause_in(text, among=[*kind])
+    return next((with_cause(text, cause) for cause in kind if cause == name), text)
+
+
+def naming(name: object) -> re.Pattern[str]:
+    """Return the pattern of an object's whole name, wherever a message has it."""
+    return re.compile(rf"(?<![-\w./]){re.escape(str(name))}(?![-\w/]|\.\w)")

@@ -77,7 +77,7 @@ class Surge:
     `replicas` is the workload's size when the surge began, or 0 if that is unknown. `added` counts the replicas that it
     gained, one at a time, while both pods ran. `standby` means that a single replica's replacement runs without a fault
     but has never been Ready. `called_at` is the time of a call to evict the old pod that has no answer, or 0. `stalled`
-    means that the pod could not be given back safely.
+    means that the pod could not be given back safely, and `postscript` is the end of `message` that says why.
     """
 
     phase: SurgePhase
@@ -93,6 +93,7 @@ class Surge:
     standby: bool = False
     called_at: float = 0.0
     stalled: bool = False
+    postscript: str = ""
 
     @property
     def stood_by(self) -> bool:

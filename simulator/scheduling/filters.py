@@ -17,6 +17,7 @@ from policies.feasibility.node_filters import (
     NODE_FEATURES,
     RESOURCES,
     TAINTS,
+    FilterCause,
     Predicate,
     RejectedNodes,
     tolerated,
@@ -63,25 +64,25 @@ def _pod_affinity(pod: Pod, occupancy: Occupancy) -> Iterable[RejectedNodes]:
 class Plugin:
     """A kube-scheduler filter plugin.
 
-    `says` and `lasting` both take the reason for which `predicate` rejected a node. `says` returns kube-scheduler's
+    `says` and `lasting` both take the nodes that `predicate` rejected. `says` returns kube-scheduler's
     message, and `lasting` returns True if preemption cannot help.
     """
 
     name: str
     predicate: Predicate
-    says: Callable[[str], str]
-    lasting: Callable[[str], bool]
+    says: Callable[[RejectedNodes], str]
+    lasting: Callable[[RejectedNodes], bool]
 
 
-def _always(text: str) -> Callable[[str], str]:
-    return lambda _reason: text
+def _always(text: str) -> Callable[[RejectedNodes], str]:
+    return lambda _rejected: text
 
 
-def _never(_reason: str) -> bool:
+def _never(_rejected: RejectedNodes) -> bool:
     return False
 
 
-def _ever(_reason: str) -> bool:
+def _ever(_rejected: RejectedNodes) -> bool:
     return True
 
 
@@ -90,32 +91,36 @@ def insufficient_message(resource: str) -> str:
     return "Too many pods" if resource == PODS else f"Insufficient {resource}"
 
 
-def _lacks(reason: str) -> str:
-    return insufficient_message(PODS if reason == "no free pod slot" else reason.removeprefix("not enough "))
+def _lacks(rejected: RejectedNodes) -> str:
+    return insufficient_message(rejected.lacks or rejected.reason)
 
 
-def _mismatch(reason: str) -> str:
-    return f"{_MISMATCH} (missing required label)" if reason.startswith("no label") else _MISMATCH
+def _lacks_label(rejected: RejectedNodes) -> bool:
+    return rejected.cause is FilterCause.NO_TOPOLOGY_LABEL
 
 
-def _anti_affinity_message(reason: str) -> str:
-    own = reason == "anti-affinity"
+def _mismatch(rejected: RejectedNodes) -> str:
+    return f"{_MISMATCH} (missing required label)" if _lacks_label(rejected) else _MISMATCH
+
+
+def _anti_affinity_message(rejected: RejectedNodes) -> str:
+    own = rejected.cause is FilterCause.OWN_ANTI_AFFINITY
     return f"node(s) didn't {'match pod' if own else 'satisfy existing pods'} anti-affinity rules"
 
 
+_IN_USE: Final = frozenset({FilterCause.USED_BY_POD, FilterCause.USED_ON_NODE})
 _VOLUME_TEXTS: Final = {
-    "volume node affinity": "node(s) didn't match PersistentVolume's node affinity",
-    "volume zone": "node(s) didn't match PersistentVolume's node affinity",
-    "claim unbound": "pod has unbound immediate PersistentVolumeClaims",
-    "claim not found": "persistentvolumeclaim not found",
-    "volume not found": "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
-    "volume in use by another pod": "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode"
+    FilterCause.VOLUME_AFFINITY: "node(s) didn't match PersistentVolume's node affinity",
+    FilterCause.CLAIM_UNBOUND: "pod has unbound immediate PersistentVolumeClaims",
+    FilterCause.NO_CLAIM: "persistentvolumeclaim not found",
+    FilterCause.NO_VOLUME: "node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)",
+    FilterCause.USED_BY_POD: "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode"
     " already in-use by another pod",
 }
 
 
-def _volume(reason: str) -> str:
-    return _VOLUME_TEXTS.get(reason, "node(s) didn't find available persistent volumes to bind")
+def _volume(rejected: RejectedNodes) -> str:
+    return _VOLUME_TEXTS.get(rejected.cause, "node(s) didn't find available persistent volumes to bind")
 
 
 # In the order of getDefaultPlugins; only the first plugin that rejects a node is reported.
@@ -127,8 +132,8 @@ PLUGINS: Final = (
     Plugin(FIT, RESOURCES, _lacks, _never),
     Plugin("NodeVolumeLimits", CSI_DRIVERS, _always("node(s) did not have the CSI driver of a volume"), _ever),
     Plugin("NodeVolumeLimits", ATTACH_LIMITS, _always("node(s) exceed max volume count"), _never),
-    Plugin("VolumeBinding", VOLUMES, _volume, lambda reason: not reason.startswith("volume in use")),
-    Plugin("PodTopologySpread", SPREAD, _mismatch, lambda reason: reason.startswith("no label")),
+    Plugin("VolumeBinding", VOLUMES, _volume, lambda rejected: rejected.cause not in _IN_USE),
+    Plugin("PodTopologySpread", SPREAD, _mismatch, _lacks_label),
     Plugin(
         "InterPodAffinity",
         Predicate("affinity", _pod_affinity),
@@ -176,8 +181,8 @@ def diagnose(pod: Pod, standing: SchedulerOccupancy, *, among: Mask) -> Diagnosi
         for closure in plugin.predicate.closures(pod, standing):
             closed = found.open & closure.rows
             if closed.any():
-                found.reasons[plugin.says(closure.reason)] += int(np.count_nonzero(closed))
-                found.close(closed, plugin.name, lasting=plugin.lasting(closure.reason))
+                found.reasons[plugin.says(closure)] += int(np.count_nonzero(closed))
+                found.close(closed, plugin.name, lasting=plugin.lasting(closure))
     return found
 
 
@@ -187,7 +192,7 @@ def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
     for closure in RESOURCES.closures(pod, standing):
         closed = left & closure.rows
         if closed.any():
-            found.reasons[_lacks(closure.reason)] += int(np.count_nonzero(closed))
+            found.reasons[_lacks(closure)] += int(np.count_nonzero(closed))
             found.close(closed, FIT, lasting=False)
     for name, amount in pod.requests.amounts.items():
         if name != PODS and not found.open.all():

@@ -10,6 +10,7 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any, Final, TypeVar
 
+from policies._compat import messages as earlier
 from policies.model.plan import MOST_ENTRIES
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification
@@ -168,7 +169,7 @@ def _encode_surge(surge: Surge) -> dict[str, Any]:
         "standby": surge.standby,
         "calledAt": surge.called_at,
         "stalled": surge.stalled,
-    }
+    } | ({"postscript": surge.postscript} if surge.postscript else {})
 
 
 def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
@@ -190,6 +191,7 @@ def _decode_surge(raw: Mapping[str, Any], *, started_at: float) -> Surge:
         standby=bool(raw.get("standby")),
         called_at=float(raw.get("calledAt") or 0),
         stalled=bool(raw.get("stalled")),
+        postscript=raw.get("postscript") or earlier.postscript_in(raw.get("message") or ""),
     )
 
 

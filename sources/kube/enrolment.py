@@ -16,6 +16,11 @@ from policies.model.policy import Policy
 from policies.scope import is_stranded, with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLLED, SECOND_SCHEDULER, Enrolment
+from policies.values.messages import (
+    EnrolmentCause,
+    cause_of,
+    decode_message,
+)
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, NotFound, Undecodable
@@ -45,7 +50,7 @@ def decode_enrolment(raw: Mapping[str, Any]) -> Enrolment:
         include=tuple(spec.get("include") or ()),
         exclude=tuple(spec.get("exclude") or ()),
         working=status.get("working") is True,
-        message=status.get("message") or "",
+        message=decode_message(status.get("message") or "", status.get("cause"), EnrolmentCause),
     )
 
 
@@ -79,12 +84,13 @@ def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value
     if stored.metadata and stored.value == value:
         return stored
     lists = {"include": list(value.include), "exclude": list(value.exclude)}
+    cause = {"cause": one.value} if (one := cause_of(value.message)) else {}
     body = {
         "apiVersion": API_VERSION,
         "kind": "Enrolment",
         "metadata": {"namespace": namespace, "name": NAME, **stored.metadata},
         "spec": {"enabled": value.enabled, "stopped": value.stopped, **lists},
-        "status": {"working": value.working, "message": value.message},
+        "status": {"working": value.working, "message": str(value.message), **cause},
     }
     method, name = ("PUT", NAME) if stored.metadata else ("POST", None)
     raw = api.request(method, enrolments_path(namespace, name), body=body, timeout=_CALL_SECONDS).body

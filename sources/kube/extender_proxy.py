@@ -103,6 +103,10 @@ def _on_loopback(arguments: Sequence[str]) -> bool:
     return any(flag == "--admin-host" and host in _LOOPBACK for flag, host in pairwise(words))
 
 
+class ForwardingForbidden(Unreachable):
+    """A pod cannot be reached, because the user may not forward its port."""
+
+
 def get_page(
     client: KubeClient, replica: ExtenderPod, path: str, *, query: Mapping[str, str] | None = None, timeout: float = 5.0
 ) -> AdminPage:
@@ -115,15 +119,16 @@ def get_page(
     """
     target = path + (f"?{urlencode(query)}" if query else "")
     routes = ({} if replica.loopback else {"pods/proxy": _proxied}) | {"pods/portforward": _forwarded}
-    errors = []
+    errors, kind = [], Unreachable
     for name, route in routes.items():
         try:
             return route(client, replica, target, timeout)
         except ApiError as error:
             errors.append(f"{name}: {error}")
             if route is _forwarded and isinstance(error, Forbidden):
+                kind = ForwardingForbidden
                 errors.append(f"you need `get` and `create` on pods/portforward in namespace {replica.namespace}")
-    raise Unreachable(f"{replica.service} {replica} cannot be reached through the API server: {'; '.join(errors)}")
+    raise kind(f"{replica.service} {replica} cannot be reached through the API server: {'; '.join(errors)}")
 
 
 def _pod_path(replica: ExtenderPod) -> str:

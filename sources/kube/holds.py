@@ -4,6 +4,11 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from policies.values.drains import HOLDS, Drainer, EvictionHold, HoldPhase, PassCause
+from policies.values.messages import (
+    WaitCause,
+    cause_of,
+    decode_message,
+)
 from sources.kube.api import KubeApi, NotFound
 from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
 from sources.kube.decode_fields import decode_checked
@@ -55,13 +60,13 @@ def _encode_status(hold: EvictionHold) -> dict[str, Any]:
         "deadline": hold.deadline,
         "slowdown": hold.slowdown,
         "cause": None if hold.cause is None else hold.cause.value,
-        "message": hold.message,
+        "message": str(hold.message),
         "startedAt": hold.started_at,
         "vetoUntil": hold.veto_until,
         "replicas": hold.replicas,
         "replacement": None if hold.replacement is None else {"name": hold.replacement, "uid": hold.replacement_uid},
         "gapSeconds": hold.gap,
-    }
+    } | ({"waitCause": cause.value} if isinstance(cause := cause_of(hold.message), WaitCause) else {})
 
 
 def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
@@ -89,7 +94,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         deadline=float(status.get("deadline") or 0),
         slowdown=int(status.get("slowdown") or 1),
         cause=decode_enum(PassCause, status["cause"], PassCause.FAILED) if status.get("cause") else None,
-        message=status.get("message") or "",
+        message=decode_message(status.get("message") or "", status.get("waitCause"), WaitCause),
         started_at=float(status.get("startedAt") or 0),
         veto_until=float(status.get("vetoUntil") or 0),
         replicas=int(status.get("replicas") or 0),

@@ -56,7 +56,7 @@ _VERBATIM: Final = frozenset(
 )
 _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_RULE: Final = "forRule."
-_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message"})
+_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message", "postscript"})
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})

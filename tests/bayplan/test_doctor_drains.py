@@ -8,7 +8,7 @@ from bayplan.doctor import drain_probe
 from policies.values.drains import EvictionHold, HoldPhase
 from simulator.cluster import deployment
 from simulator.kube.objects import merged
-from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, TooManyRequests
+from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, StatusCause, TooManyRequests
 from sources.kube.holds import encode_hold
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.builders import NOW
@@ -174,3 +174,10 @@ def test_undo_that_does_not_end_is_reported():
     installation.objects.append(encode_hold(hold, NAMESPACE))
 
     assert "to return to their ReplicaSet: shop/web" in installation.report("drains")
+
+
+@pytest.mark.parametrize(("cause", "severities"), [("not-idle", []), ("blind", ["error"]), ("halted", ["note"])])
+def test_the_probe_is_judged_by_its_cause_whatever_its_words(cause, severities):
+    fake = Draining(reply=TooManyRequests(429, message="reworded", causes=(StatusCause(cause, "reworded"),)))
+
+    assert [line.split()[1] for line in fake.report("drains").splitlines() if "reworded" in line] == severities

@@ -9,7 +9,7 @@ from click.testing import CliRunner
 from bayplan import page
 from bayplan.exits import Exit
 from sources.kube.api import Forbidden, Unreachable
-from sources.kube.extender_proxy import AdminPage, ExtenderPod
+from sources.kube.extender_proxy import AdminPage, ExtenderPod, ForwardingForbidden
 
 
 @pytest.fixture
@@ -54,6 +54,7 @@ def test_only_the_page_is_forwarded_and_a_failed_replica_is_replaced(replicas):
         ({"steering": 200}, "page-deployment"),
         ({"a": 404}, "page.enabled=true"),
         ({"a": Forbidden(403, reason="Forbidden")}, "Role bayplan-page"),
+        ({"a": ForwardingForbidden("reworded")}, "Role bayplan-page"),
     ],
 )
 def test_a_failure_says_what_to_do(replicas, found, hint):

@@ -74,8 +74,8 @@
 
 - item: policy > plan.consolidation > default
   old: '...w'': ''1h'', ''prices'': {}, ''quietFor'': ''10m'', ''maxNodes'': 2, ''limits'': [{''max'': 3, ''scope'': ''workloa...'
-  new: '...w'': ''1h'', ''prices'': {}, ''keepZones'': True, ''lastPods'': ''pin'', ''pack'': False, ''quietFor'': ''10m'', ''...'
-  why: The section has three more fields, whose defaults let no further pod move.
+  new: '...w'': ''1h'', ''prices'': {}, ''keepZones'': True, ''lastPods'': ''pin'', ''maxDaemonShare'': None, ''pack'': Fal...'
+  why: The section has four more fields, whose defaults let no further pod move.
 
 - item: stored > rewritten > EvictionRecord observed-uid-api-0 > status > landing
   old: 'null'

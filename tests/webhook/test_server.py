@@ -161,7 +161,8 @@ def test_slow_clients_hold_up_nobody_and_time_out(served):
         halting.request("POST", "/evictions", "{", JSON | {"Content-Length": "2"})
 
         with served.connect() as connection:
-            assert ask(connection, review())["status"]["message"].startswith("probe answered")
+            status = ask(connection, review())["status"]
+            assert status["message"] == f"probe answered: {status['details']['causes'][0]['message']}"
 
         assert stack.enter_context(halting.getresponse()).status == 408
         assert {one.recv(1) for one in silent} == {b""}

@@ -11,6 +11,10 @@ from policies.eviction.context import EvictionContext
 from policies.values.cluster import LEASES, PODS
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
+from policies.values.messages import (
+    IdleCause,
+    with_cause,
+)
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of
@@ -68,8 +72,9 @@ class Caches:
     def why_idle(self) -> str | None:
         """Return why this replica lets every eviction pass, or None."""
         halt = find_drain_halt(self.policy.current.policy, self._controls())
-        troubles = (f"{kind} could not be read: {why}" for kind, why in self.watch.troubles().items())
-        return next(troubles, None if halt is None else halt.message)
+        if trouble := next((f"{kind} could not be read: {why}" for kind, why in self.watch.troubles().items()), None):
+            return with_cause(trouble, IdleCause.BLIND)
+        return None if halt is None else with_cause(halt.message, IdleCause.HALTED)
 
     def _controls(self) -> Controls:
         return Controls(pause=self.watch.get(LEASES, PAUSE), rejection=self.policy.trouble)

@@ -10,6 +10,11 @@ from prometheus_client import Counter
 
 from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
+from policies.values.messages import (
+    IdleCause,
+    cause_of,
+    with_cause,
+)
 from sources.kube.holds import HoldStore
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches
@@ -55,7 +60,14 @@ class EvictionReviewer:
         if not answer.held:
             return {"allowed": True}
         # Without Retry-After, on which client-go would retry by itself and hide the message.
-        status = {"code": HTTPStatus.TOO_MANY_REQUESTS.value, "reason": "TooManyRequests", "message": answer.message}
+        status: dict[str, Any] = {
+            "code": HTTPStatus.TOO_MANY_REQUESTS.value,
+            "reason": "TooManyRequests",
+            "message": answer.message,
+        }
+        if isinstance(cause := cause_of(answer.message), IdleCause):
+            details = {"causes": [{"reason": cause.value, "message": str(answer.message)}]}
+            status |= {"message": f"{PROBE_ANSWER}: {answer.message}", "details": details}
         return {"allowed": False, "status": status}
 
     def tasks(self) -> Mapping[str, Task]:
@@ -78,7 +90,8 @@ class EvictionReviewer:
 
     def _answer(self, request: EvictionRequest) -> Answer:
         if request.dry_run and request.pod == PROBE_POD:
-            return Answer("probe", f"{PROBE_ANSWER}: {self.caches.why_idle() or 'evictions are held'}", held=True)
+            state = self.caches.why_idle() or with_cause("evictions are held", IdleCause.NOT_IDLE)
+            return Answer("probe", state, held=True)
         pod = self.caches.index.find_pod(request.namespace, request.pod)
         if pod is None or request.uid not in {"", pod.uid}:
             return Answer("not-held", "the pod is not known")

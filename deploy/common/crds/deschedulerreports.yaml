@@ -43,7 +43,7 @@ spec:
                 type: string
                 description: acting, observing, paused, policy-rejected, no-right-to-evict, blind, stopped or resting.
               cause: {type: string, description: Why the descheduler is in that state.}
-              causeKind: {type: string, description: "pause-command, listing, no-history, no-extender or other."}
+              causeKind: {type: string, description: "pause-command, listing, no-history, no-extender, run-error or other."}
               pauseChecksum: {type: string, description: Identifies the pause that the descheduler has seen.}
               updatedAt: {type: string, format: date-time, description: When the state was last written.}
               staleAt: {type: string, format: date-time, description: "After this time, the state is outdated."}
@@ -70,6 +70,8 @@ spec:
                   mode: {type: string, description: observe or enforce.}
                   policyHash: {type: string, description: Hash of the policy that was used.}
                   summary: {type: string, description: Summary of the run.}
+                  candidates: {type: integer, description: The pods that rules proposed.}
+                  evictable: {type: integer, description: Those of them that passed every rail.}
                   omitted: {type: integer, description: Decisions left out of the list below.}
                   decisions:
                     type: array
@@ -87,6 +89,7 @@ spec:
                         reason: {type: string, description: The measurements behind the decision.}
                         rail: {type: string, description: The rail that refused.}
                         message: {type: string, description: Why the rail refused.}
+                        patchCause: {type: string, description: "owners-refused or patch-failed, if a dry run of detaching the pod failed."}
                         answer: {type: string, description: The Eviction API's response.}
                   refusals: &counts
                     type: object

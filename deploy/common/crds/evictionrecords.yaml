@@ -147,3 +147,4 @@ spec:
                   standby: {type: boolean, description: Whether a single replica's replacement runs but has never been Ready.}
                   calledAt: {type: number, description: "When an eviction without an answer was requested, in Unix seconds, or 0."}
                   stalled: {type: boolean, description: Whether the pod stays detached because giving it back could delete another pod.}
+                  postscript: {type: string, description: The end of the message that says why the pod stays detached.}

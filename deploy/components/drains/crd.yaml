@@ -77,6 +77,7 @@ spec:
               deadline: {type: number, description: "When the eviction passes at the latest. If 0, after drains.deadline."}
               cause: {type: string, description: "Why the eviction passes without a Ready replacement, in one word."}
               message: {type: string, description: "What it waits for, or why it ended."}
+              waitCause: {type: string, description: "not-scheduled or not-ready, if the replacement is that."}
               startedAt: {type: number, description: When the surge began.}
               slowdown: {type: integer, minimum: 1, description: How many times longer than usual a caller with many pods may take to retry.}
               vetoUntil: {type: number, description: Until when Karpenter is kept from buying room for the pod.}

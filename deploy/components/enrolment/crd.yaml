@@ -43,3 +43,4 @@ spec:
             properties:
               working: {type: boolean, description: Its probe passed through admission.}
               message: {type: string, description: Why not.}
+              cause: {type: string, description: "not-labelled, if there is no namespace to probe."}

@@ -11,6 +11,9 @@ from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_e
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE, UNSAFE_LANDING
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
 from policies.values.formatting import format_duration
+from policies.values.messages import (
+    prefixed,
+)
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""
@@ -81,13 +84,14 @@ def _too_slow(candidate: Candidate, context: EvictionContext) -> SurgeObstacle |
 def _without_surge(plain: Victim | Refusal, obstacle: SurgeObstacle) -> Victim | Refusal:
     if isinstance(plain, Refusal):
         return replace(explain_no_surge(plain, obstacle.message), no_surge=obstacle) if plain.rail in _LIFTED else plain
-    reason = f"{plain.candidate.reason}; no surge: {obstacle.message}"
+    reason = prefixed(f"{plain.candidate.reason}; no surge", obstacle.message)
     return replace(plain, candidate=replace(plain.candidate, reason=reason))
 
 
 def explain_no_surge(refusal: Refusal, why: str) -> Refusal:
     """If a surge would have avoided a refusal, append the reason why the pod cannot surge."""
-    return replace(refusal, message=f"{refusal.message}; no surge: {why}") if refusal.rail in _LIFTED else refusal
+    message = prefixed(f"{refusal.message}; no surge", why)
+    return replace(refusal, message=message) if refusal.rail in _LIFTED else refusal
 
 
 def release_for_plan(

@@ -5,6 +5,7 @@ import math
 import pytest
 
 from descheduler.reporting.decisions import DecisionKind
+from descheduler.reporting.reporter import last_run
 from policies.values.surges import DETACHED, SURGE
 from policies.values.workload_kinds import DEPLOYMENT
 from simulator.controllers.standard import Kubelets, standard_controllers
@@ -199,6 +200,7 @@ def test_observing_announces_no_surge_that_admission_would_refuse():
     site = single(mode="observe")
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no")), method="PATCH", path=POD, times=math.inf)
 
-    (decision,) = site.process().run().decisions
+    (decision,) = (result := site.process().run()).decisions
 
+    assert last_run(result)["decisions"][0]["patchCause"] == "patch-failed"
     assert ("a dry run of the patch failed: 403" in decision.message, site.records()) == (True, {})
