@@ -6,11 +6,12 @@ Every SLO query returns per-pod latency.
 """
 
 import re
+from bisect import bisect_right, insort
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, lru_cache
 from itertools import groupby
-from operator import itemgetter
+from operator import attrgetter, itemgetter
 from typing import Any, Final, Protocol
 
 import numpy as np
@@ -63,6 +64,7 @@ LATENCY: Final = "latency"
 _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
 Row = Mapping[str, float]
+_TAKEN_AT: Final = attrgetter("at")
 _BAD_REQUEST: Final = 400
 _MOST_SERIES: Final = 50_000  # most series whose labels are cached
 _LOOKBACK_DELTA: Final = 300.0  # Prometheus' default lookback delta
@@ -134,12 +136,12 @@ class Scraper:
     def seen(self) -> list[SimulatedScrape]:
         """Return the scrapes that queries can already see, oldest first."""
         now = self.server.clock.now() - self.lag
-        return [scrape for scrape in self.scrapes if scrape.at <= now]
+        return self.scrapes[: bisect_right(self.scrapes, now, key=_TAKEN_AT)]
 
     def table(self, metric: str, *, after: float) -> tuple[Floats, list[str], Floats]:
         """Return the scrape times, the measured objects, and one row of samples per scrape (NaN where missing)."""
         kept = [*self.archive, *self.seen()] if is_history(metric) else self.seen()
-        scrapes = [one for one in kept if one.at > after]
+        scrapes = kept[bisect_right(kept, after, key=_TAKEN_AT) :]
         columns: dict[str, int] = {}
         blocks = []
         # Consecutive scrapes mostly have the same objects, whose columns are then looked up once.
@@ -162,7 +164,7 @@ class Scraper:
         now = self.server.clock.now()
         while self.scrapes and self.scrapes[0].at < now - _RETENTION:
             self._archive(self.scrapes.pop(0))
-        self.scrapes.append(self.measure(now))
+        insort(self.scrapes, self.measure(now), key=_TAKEN_AT)  # the clock may have been set back
         self.server.clock.call_after(self.interval, self._scrape)
 
     def _archive(self, scrape: SimulatedScrape) -> None:
@@ -336,14 +338,17 @@ def _labelled(*labels: str) -> Callable[[str], dict[str, str]]:
 
 def _means(moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
     """Simulate a rate: return the mean of the samples in each window, or NaN if there are none."""
-    sums, counts = np.zeros((2, len(times), values.shape[1]))
+    totals = np.zeros((len(times), 2, values.shape[1]))
     first, last = np.searchsorted(moments, times - window, side="right"), np.searchsorted(moments, times, side="right")
+    known = np.isfinite(values)
+    # A last row of zeros stands for the scrapes beyond a window's end.
+    terms = np.zeros((len(values) + 1, 2, values.shape[1]))
+    terms[:-1, 0], terms[:-1, 1] = np.where(known, values, 0.0), known
+    rows = first + np.arange((last - first).max(initial=0))[:, None]
     # One addition per scrape of a window, because matrix products round differently across machines.
-    for offset in range((last - first).max(initial=0)):
-        samples = values[np.minimum(first + offset, len(values) - 1)]
-        known = np.isfinite(samples) & (first + offset < last)[:, None]
-        sums += np.where(known, samples, 0.0)
-        counts += known
+    for scrapes in np.where(rows < last, rows, -1):
+        totals += terms[scrapes]
+    sums, counts = totals[:, 0], totals[:, 1]
     found: Floats = np.divide(sums, counts, out=np.full(sums.shape, np.nan), where=counts > 0)
     return found
 
@@ -364,7 +369,7 @@ def series_of(labels: Iterable[Mapping[str, str]], times: Floats, found: Floats)
     """Return one series for each column of `found`, omitting missing samples."""
     rows = np.ascontiguousarray(found.T)
     known = np.isfinite(rows)
-    moments = np.broadcast_to(times, rows.shape)[known]
+    moments = times[known.nonzero()[1]]
     return ColumnarSeries.of(Columns([*labels], known.sum(axis=1), moments, rows[known]))
 
 

@@ -223,8 +223,8 @@ class Faults:
         method = "WATCH" if call.verb == "watch" else call.method
         with self._lock:
             for rule in self._rules:
-                named = fnmatchcase(method, rule.method) and fnmatchcase(call.path, rule.path)
-                if rule.left > 0 and named and fnmatchcase(call.user, rule.user):
+                applies = rule.left > 0 and fnmatchcase(call.user, rule.user)
+                if applies and fnmatchcase(method, rule.method) and fnmatchcase(call.path, rule.path):
                     rule.left -= 1
                     return rule.fault
         return None

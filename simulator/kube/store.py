@@ -6,6 +6,7 @@ import uuid
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
+from functools import lru_cache
 from operator import itemgetter
 from typing import Any, Final, Protocol, TypeVar, cast
 
@@ -267,8 +268,12 @@ def parse_fields(text: str, kind: ServedKind) -> ObjectPredicate:
 
 def request_predicate(query: dict[str, str], kind: ServedKind, namespace: str | None) -> ObjectPredicate:
     """Return a predicate for the namespace and selectors of a list or watch request."""
-    labels = parse_labels(query.get("labelSelector", ""))
-    fields = parse_fields(query.get("fieldSelector", ""), kind)
+    return _predicate(query.get("labelSelector", ""), query.get("fieldSelector", ""), kind, namespace)
+
+
+@lru_cache(maxsize=1024)
+def _predicate(by_labels: str, by_fields: str, kind: ServedKind, namespace: str | None) -> ObjectPredicate:
+    labels, fields = parse_labels(by_labels), parse_fields(by_fields, kind)
     if namespace is None and not labels.requirements:
         return fields
 
