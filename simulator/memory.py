@@ -62,7 +62,7 @@ class MemoryModel:
     """
 
     profiles: Mapping[str, MemoryProfile] = field(default_factory=dict)
-    growth: Mapping[str, Sequence[MemoryGrowth]] = field(default_factory=dict)
+    growth: dict[str, Sequence[MemoryGrowth]] = field(default_factory=dict)
     system: float = 0.0
     started: dict[str, float] = field(default_factory=dict)
 

@@ -21,7 +21,6 @@ from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
-from simulator.kube.store import controller_of
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
 from simulator.preset_changes import describe_changes
@@ -30,6 +29,7 @@ from simulator.scenarios.drains import ScenarioDrains
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.scenarios.nodes import NodeChanges, describe_change
+from simulator.shards import Shard, Shards
 from simulator.trials.outcome import selection_warnings
 from sources.recordings.format import with_queries
 
@@ -49,8 +49,7 @@ class _ActiveSurge:
     action: SurgeAction
     until: float
     growth: MemoryGrowth
-    pods: list[str] = field(default_factory=list)
-    spared: set[str] = field(default_factory=set)
+    shards: list[Shard] = field(default_factory=list)
 
 
 class _NumberingReplicaSets(ReplicaSets):
@@ -114,6 +113,7 @@ class ScenarioTrial:
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
         self._gaps.take_downtime()
+        self._shards = Shards(self.cluster)
         self._drains = ScenarioDrains(self.cluster.server)
         if downtime or scenario.has_drains:
             self.measures["noReadyPodWorkloadSeconds"] = 0.0
@@ -209,23 +209,16 @@ class ScenarioTrial:
             self.cluster.restart_extender()
 
     def _assign_surges(self) -> None:
-        """Choose the pods that get the extra demand of each `SurgeAction`.
-
-        A replacement inherits the extra demand, because evicting a busy pod does not make its work go away.
-        """
+        """Choose the replicas that get the extra demand of each `SurgeAction`, and end those whose time is up."""
         self._surges = [one for one in self._surges if one.until > self.cluster.clock.monotonic()]
-        alive = active(self.cluster.server.peek("pods")) if self._surges else []
-        pods = running(alive)
-        detached = {raw["metadata"]["name"] for raw in alive if controller_of(raw) is None}
         extra: dict[str, list[_ActiveSurge]] = {}
         for surge in self._surges:
-            names = [pod.name for pod in pods if pod.app == surge.action.workload and pod.name not in surge.spared]
-            names.sort(key=lambda name: name not in surge.pods)  # used at once
-            surge.pods = names[: surge.action.pods]
-            if detached.isdisjoint(surge.pods):  # otherwise a new pod is the replacement, which inherits it later
-                surge.spared.update(names[surge.action.pods :])
-            for name in surge.pods:
-                extra.setdefault(name, []).append(surge)
+            if len(surge.shards) < surge.action.pods:
+                pods = running(active(self.cluster.server.peek("pods")))
+                shards = (self._shards.of(pod.name) for pod in pods if pod.app == surge.action.workload)
+                surge.shards = [*dict.fromkeys((*surge.shards, *shards))][: surge.action.pods]
+            for shard in surge.shards:
+                extra.setdefault(shard.pod, []).append(surge)
         self.cluster.loads.surges = {name: _total([one.action for one in surges]) for name, surges in extra.items()}
         self.cluster.memory.growth = {name: [one.growth for one in surges] for name, surges in extra.items()}
 

@@ -68,7 +68,7 @@ class Stage:
     def __init__(self, seed: int) -> None:
         self._use: dict[str, Profile] = {}
         self._sizes: dict[str, MemoryProfile] = {}
-        self._growth: dict[str, list[MemoryGrowth]] = {}
+        self._growth: dict[str, Sequence[MemoryGrowth]] = {}
         self.cluster = SimulatedCluster(
             seed=seed,
             machine=Machine(cores=CORES),

@@ -115,6 +115,7 @@ def test_a_single_replica_surges(file, masked):
 
     (move,) = found.outcome.evictions
     assert (move.surge.phase, move.verification.replacement) == ("Done", f"{move.pod}-r1")
+    assert found.signal("cpu.pod")[move.verification.replacement] == 2.0
 
 
 @pytest.mark.slow

@@ -7,11 +7,13 @@ import pytest
 
 from bayplan.policy import load_preset
 from bayplan.trials.commands import _default_policy, _enforcing
+from evaluation.stage import recommended
 from policies.model.document import PolicyErrors
-from simulator.prometheus import SimulatedPrometheus
+from simulator.prometheus import SimulatedPrometheus, running
 from simulator.replay.trial import ReplayTrial
 from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
 from simulator.scenarios.trial import ScenarioTrial
+from simulator.services import policy_file
 from simulator.trials.outcome import OutcomeCollector
 from sources.kube.listing import list_cluster
 from sources.recordings.recorder import PrometheusSampler
@@ -115,6 +117,22 @@ def test_a_surge_passes_to_the_replacement_of_its_pod():
             trial.cluster.server.remove("pods", busy.partition("/")[2])
 
     assert [*trial.cluster.loads.surges] == [busy.removesuffix("1") + "2"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("cause", [{"changeNode": {"node": "node-1", "taint": "old"}}, {"drain": {"node": "node-1"}}])
+def test_an_events_load_outlasts_the_surge_of_its_pod(cause):
+    events = [{"at": "0s", "surge": {"workload": "web", "pods": 2, "cpu": 3, "memory": "1Gi"}}, {"at": "0s"} | cause]
+    workloads = [{"name": "web", "replicas": 2, "readiness": {"after": "20s"}}]
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "5m", "nodes": {"count": 2}}
+    policy = policy_file(recommended({"drains": {"enabled": "drain" in cause}})).current.policy
+    trial = ScenarioTrial(ScenarioSpec.model_validate(head | {"workloads": workloads, "events": events}), policy)
+
+    outcome = run(trial)
+
+    pods = {pod.name: pod.node for pod in running(trial.cluster.server.peek("pods")) if pod.app}
+    assert ([*pods.values()], outcome.measures["belowWantedWorkloadSeconds"]) == (["node-2"] * 2, 0)
+    assert trial.cluster.loads.surges.keys() == trial.cluster.memory.growth.keys() == pods.keys()
 
 
 def test_an_event_is_reported_in_the_step_that_begins_with_it():

@@ -19,6 +19,7 @@ from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.writes import PODS
 from simulator.loads import CPU, DemandModel, Machine, Profile
+from simulator.shards import Shards
 from simulator.story.scenario import FRONTEND, PRESET
 from simulator.story.scenario import policy as story_policy
 from simulator.traces.generator import NODE, SEEDS, FleetWorkload, Shape, trace
@@ -65,6 +66,7 @@ def steady(nodes: int) -> SimulatedCluster:
     residents = {node: pod for pod, node in cluster.scraper.scrapes[-1].places.items()}
     for pod in [*residents.values()][::_HOT_EVERY]:
         cluster.loads.surges[pod] = Profile(cores=8.0)
+    Shards(cluster)
     cluster.install(story_policy(preset_text(PRESET)))
     return cluster
 

@@ -12,6 +12,7 @@ from simulator.autoscaling.nodes import NodeGroup
 from simulator.cluster import budget
 from simulator.kube.objects import Raw, merged
 from simulator.memory import MemoryEnforcer
+from simulator.shards import Shards
 
 Scene = Callable[[Stage, random.Random], None]
 
@@ -193,6 +194,7 @@ def memory(stage: Stage, dice: random.Random) -> None:
     stage.deploy("api", nodes[: dice.choice((1, 3))], cores=1, gib=6, starts_in=dice.choice((5, 40)))
     stage.deploy("web", nodes[:2], cores=1, gib=3)
     MemoryEnforcer(stage.server, stage.cluster.memory)
+    Shards(stage.cluster)
     grower, over = stage.pods(dice.choice(("cache", "cache", "web")))[0], dice.choice((120, 300))
     stage.clock.call_after(_AGE - 60, lambda: stage.grow(grower, gib=3, over=over))
     _play(stage, dice, 180)
