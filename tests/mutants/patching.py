@@ -37,7 +37,9 @@ class LoadedFunctions:
 
     def mutate(self, mutant: Mutant) -> None:
         """Put a mutant in its function's place."""
-        (code,) = _named_code(compile(mutant.source, mutant.path, "exec"))
+        tree = ast.parse("class _: ...")  # `super()` needs a class around it
+        tree.body[0].body = ast.parse(mutant.source).body
+        (code,) = _named_code(compile(tree, mutant.path, "exec"))
         self._functions[mutant.path, mutant.function].__code__ = code
 
     def trace(self, reached: set[str]) -> None:

@@ -10,8 +10,10 @@ import pytest
 
 FILES = {
     "rail.py": """
-def allows(ready):
-    return ready > 1
+class Floor:
+    def allows(self, ready):
+        return ready > 1 and bool(super())
+allows = Floor().allows
 """,
     "test_rail.py": """
 import os
@@ -33,7 +35,7 @@ from tests.mutants.trials import Trials
 def pytest_runtestloop(session):
     trials, found = Trials(LoadedFunctions([Path("rail.py")]), limit=1), {}
     for body in ("return ready >= 2", "return ready >= 1", "while True: pass"):
-        mutant = Mutant("rail.py", 3, "allows", "", f"def allows(ready):\\n {body}")
+        mutant = Mutant("rail.py", 4, "Floor.allows", "", f"def allows(self, ready):\\n super()\\n {body}")
         try:
             found[body] = trials.find_killer(mutant, session.items)
         except TimeoutError:
@@ -55,5 +57,5 @@ def test_broken_flaky_and_endless_tests_kill_nothing(tmp_path):
 
     assert json.loads((tmp_path / "found.json").read_text()) == [
         {"return ready >= 2": None, "return ready >= 1": "test_rail.py::test_floor", "while True: pass": "timed out"},
-        {"test_rail.py::test_flaky": [], "test_rail.py::test_floor": ["rail.py:3"]},
+        {"test_rail.py::test_flaky": [], "test_rail.py::test_floor": ["rail.py:4"]},
     ]
