@@ -27,11 +27,13 @@ tests:
   - tests/descheduler/plans/problems/test_problem.py
   - tests/descheduler/plans/test_guard.py
   - tests/descheduler/plans/test_guard_of_surges.py
+  - tests/descheduler/plans/test_guard_steps.py
   - tests/descheduler/plans/test_planner.py
   - tests/descheduler/plans/test_repair.py
   - tests/descheduler/plans/test_surges.py
   - tests/descheduler/test_evictor.py
   - tests/descheduler/test_evictor_detached.py
+  - tests/descheduler/test_evictor_edges.py
   - tests/descheduler/test_one_verdict.py
   - tests/policies/drains
   - tests/policies/eviction

@@ -1,0 +1,144 @@
+"""What the patches of a surge change on a pod, and what they leave alone."""
+
+import pytest
+
+from descheduler.drains.starting import SharedReads, SurgeStarter
+from descheduler.moves import detaching
+from policies.values.drains import DAEMON_POD, UNCOUNTED, Drainer
+from policies.values.pods import DO_NOT_DISRUPT
+from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, MOVE, MOVE_DEADLINE, TEMPLATE_HASH
+from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT
+from sources.kube.api import ACCESS_PATH, Conflict
+from tests.builders import NOW, make_pod
+from tests.policies.drains.cases import POD, make_hold
+from tests.raw import owner_reference, raw_deployment, raw_object, raw_pod, raw_replica_set
+
+STAND_IN = owner_reference(raw_deployment())
+FENCE = raw_object(
+    "admissionregistration.k8s.io/v1",
+    "ValidatingAdmissionPolicy",
+    "bayplan-surge",
+    namespace=None,
+    annotations={"bayplan.dev/fence": "extended"},
+)
+UNCOUNTING = {DAEMON_POD: "true", UNCOUNTED: "true"}
+
+
+def put(server, **metadata):
+    server.put(raw_pod(labels=POD.labels, patch={"metadata": metadata}))
+    return stored(server)
+
+
+def stored(server):
+    return server.find("pods", POD.name)
+
+
+def annotations(server):
+    return stored(server)["metadata"].get("annotations") or {}
+
+
+@pytest.mark.parametrize(
+    ("kind", "stand_in", "mark"),
+    [(DEPLOYMENT, None, DETACHED), (DEPLOYMENT, STAND_IN, DEPLOYMENT.mark), (ROLLOUT, None, ROLLOUT.mark)],
+)
+def test_hash_and_controller_are_swapped_and_swapped_back(server, kind, stand_in, mark):
+    own, other = owner_reference(raw_replica_set()), {"apiVersion": "v1", "kind": "Secret", "name": "a", "uid": "a"}
+    raw = put(server, labels={TEMPLATE_HASH: None} | {kind.hash_label: "abc"}, ownerReferences=[own, other])
+    owners = [own | {"controller": False}, other]
+
+    detaching.detach(server, raw, move="own/a", deadline=NOW, stand_in=stand_in)
+    during = stored(server)["metadata"]
+    detaching.attach(server, stored(server))
+    after = stored(server)["metadata"]
+
+    assert during["labels"] == {"app": "web", mark: "abc"}
+    assert during["ownerReferences"] == owners + [stand_in] * bool(stand_in)
+    assert (after["labels"], after["ownerReferences"]) == (raw["metadata"]["labels"], owners)
+
+
+@pytest.mark.parametrize(
+    ("own", "uncounting", "added"),
+    [
+        ({}, UNCOUNTING, True),
+        ({"team": "a"}, {DO_NOT_DISRUPT: "60s0ns"}, True),
+        ({DAEMON_POD: "false"}, UNCOUNTING, False),
+        ({DO_NOT_DISRUPT: "4h"}, {DO_NOT_DISRUPT: "60s0ns"}, False),
+    ],
+)
+def test_owners_annotations_outlast_a_surge(server, own, uncounting, added):
+    detaching.detach(server, put(server, annotations=own or None), move="own/a", deadline=NOW, uncounting=uncounting)
+    during = annotations(server)
+    detaching.attach(server, stored(server))
+
+    assert during == own | {MOVE: "own/a", MOVE_DEADLINE: "2027-01-15T08:00:00.000000Z"} | (uncounting if added else {})
+    assert annotations(server) == own
+
+
+def test_pod_that_has_lost_all_but_its_mark_is_given_back(server):
+    put(server, labels={TEMPLATE_HASH: None, DEPLOYMENT.mark: "abc"}, annotations=None, ownerReferences=None)
+
+    detaching.attach(server, detaching.read_detached(server, POD, move="own/a"))
+
+    assert stored(server)["metadata"]["labels"] == POD.labels
+
+
+@pytest.mark.parametrize(
+    ("fields", "listed", "read"),
+    [({}, 1, True), ({"annotations": {MOVE: "own/b"}}, 1, False), ({"terminating": True}, 0, False)],
+)
+def test_only_live_pods_of_a_move_count_as_detached_by_it(server, fields, listed, read):
+    server.put(raw_pod(labels={DETACHED: "abc"}, **fields))
+
+    assert len(detaching.list_detached(server)) == listed
+    assert bool(detaching.read_detached(server, POD, move="own/a")) is read
+
+
+def test_only_a_dry_run_accepts_a_pod_that_has_changed(server):
+    outdated = put(server)
+    detaching.cheapen(server, POD)
+
+    detaching.detach(server, outdated, move="own/a", deadline=NOW, dry_run=True)
+    with pytest.raises(Conflict):
+        detaching.detach(server, outdated, move="own/a", deadline=NOW)
+
+    assert annotations(server) == {DELETION_COST: str(LOWEST_COST)}
+
+
+@pytest.mark.parametrize("missing", [None, "fence", "workload", "owner"])
+def test_workload_stands_in_only_under_the_extended_fence(server, missing):
+    server.put(raw_replica_set(replicas=0, owner=None if missing == "workload" else raw_deployment()))
+    server.put(*[FENCE] * (missing != "fence"))
+
+    found = detaching.read_stand_in(server, make_pod(owner=None) if missing == "owner" else POD)
+
+    assert (found and found["uid"]) == (None if missing else "uid-web")
+
+
+@pytest.mark.parametrize("extended", [False, True])
+def test_drain_hides_a_pod_from_the_autoscaler_only_under_the_extended_fence(server, clock, extended):
+    server.put(raw_replica_set(replicas=0, app="other", owner=raw_deployment()), *[FENCE] * extended)
+    put(server, annotations=None)
+    starter = SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True)
+
+    starter.detach(make_hold(drainer=Drainer.CLUSTER_AUTOSCALER), POD, has_pdb=False)
+
+    assert (MOVE in annotations(server), UNCOUNTED in annotations(server)) == (True, extended)
+
+
+def test_drain_leaves_a_terminating_pod_attached(server, clock):
+    server.put(raw_pod(labels=POD.labels, terminating=True))
+
+    SurgeStarter(server, clock=clock, namespace="own", leads=lambda: True).detach(make_hold(), POD, has_pdb=False)
+
+    assert MOVE not in annotations(server)
+
+
+def test_drain_shares_questions_about_rights_but_no_writes(server, clock):
+    api, lease = SharedReads(server, clock), "/apis/coordination.k8s.io/v1/namespaces/default/leases"
+    body = raw_object("coordination.k8s.io/v1", "Lease", "a")
+    review = {"kind": "SelfSubjectAccessReview", "spec": {"resourceAttributes": {"verb": "patch", "resource": "pods"}}}
+    api.request("POST", lease, body=body)
+
+    assert api.request("POST", ACCESS_PATH, body=review) is api.request("POST", ACCESS_PATH, body=review)
+    with pytest.raises(Conflict):
+        api.request("POST", lease, body=body)

@@ -1,0 +1,184 @@
+"""Where the verdict sends a pod, and what it checks again before the move."""
+
+import numpy as np
+import pytest
+
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.intents import ForecastGain
+from policies.eviction.verdict.judging import judge, recheck
+from policies.scope import ENROLL
+from policies.values.cluster import Taint
+from policies.values.controls import Controls
+from policies.values.evictions import (
+    PlacementGain,
+    Refusal,
+    Victim,
+    as_evidence,
+)
+from tests.policies.eviction.scenes import (
+    CLEAN_UP,
+    OPTIONAL,
+    REPAIR,
+    RESTART,
+    SURGES,
+    WEBHOOK,
+    assert_says,
+    cases,
+    scene,
+    victim,
+)
+from tests.policies.eviction.test_placeholders import SPARE
+from tests.policies.situations import make_standings
+
+NO = Refusal("own", "no")
+TAINTED = {"taints": (Taint("a", "", "NoSchedule"),)}
+AVOIDED = {"taints": (Taint("a", "", "PreferNoSchedule"),)}
+NOWHERE = {"nodes": {"n2": TAINTED, "n3": TAINTED}}
+ANYWHERE = {"eviction": {"destination": "off"}}
+NEW_NODE = {"policy": {"rules": {"nodeTaints": {"withoutDestination": True}}}}
+SERVED = {"context": {"controls": Controls(schedulers=frozenset({"bayplan-scheduler"}))}}
+RESERVED = SERVED | {"policy": {"steering": {"reserveDestination": True}}}
+STEERED = WEBHOOK | SERVED | {"cluster": {"namespace_labels": {"default": {ENROLL: "true"}}}}
+# kube-scheduler prefers n3 to n2, whatever the webhook adds.
+OVERRULED = STEERED | {"nodes": {"n1": TAINTED, "n2": AVOIDED}}
+N3_FULL = {"demand": {"n3": 3.9}}
+
+
+def repair(**gain):
+    return REPAIR | {"gain": ForecastGain(**gain), "needs_extender": False}
+
+
+def gaining(n2, n3):
+    return repair(by_node=lambda *_: np.array([0, n2, n3]))
+
+
+def measured(given):
+    """Add the standings to a scene. Of their four cores, n1 needs 4.6, n2 one and n3 two, but for `demand`."""
+    given = given | {"eviction": {"minReadyReplicas": 0} | given.get("eviction", {})}
+    demand = {"n1": 4.6, "n2": 1, "n3": 2} | given.pop("demand", {})
+    return *scene(given), make_standings(**{node: cores for node, cores in demand.items() if cores is not None})
+
+
+def verdict(given):
+    candidate, context, standings = measured(given)
+    answer = judge(candidate, forecast_cluster(context, standings, ()))
+    if isinstance(answer, Refusal):
+        return f"{answer}."
+    notes = [name for name in ("surge", "unsteered", "takes_kept_room") if getattr(answer.candidate, name)]
+    return ", ".join([f"goes to {answer.destination}", *notes]) + "."
+
+
+@cases(
+    {
+        "most headroom": ({}, "goes to n2."),
+        "surge first": (SURGES, "goes to n2, surge."),
+        "most gain": (gaining(1, 2), "goes to n3."),
+        "no gain": (gaining(0, 0), "2 no better."),
+        "gain by a test": (repair() | {"gain": PlacementGain("", lambda _, node: node.name == "n3")}, "goes to n3."),
+        "advice": (repair(advise=lambda *_: "add a node") | NOWHERE, "where it is; add a node."),
+        "bad timing": (repair(check_timing=lambda *_: NO), "own: no."),
+        "bad landing": (repair(check_landing=lambda *_: NO), "own: no."),
+        "plan is in the way": ({"context": {"beside_plan": lambda *_: NO}}, "own: no."),
+        "none is needed": (NOWHERE | ANYWHERE, "goes to None."),
+        "waits for a new node": (repair() | NOWHERE | NEW_NODE, "goes to None."),
+        "but not as a surge": (repair() | NOWHERE | NEW_NODE | SURGES, "goes to None."),
+        "nor if a node fits": (gaining(0, 0) | NEW_NODE, "no-useful-move"),
+        "restart": (repair() | RESTART, "goes to None."),
+        "restart by a surge": (repair() | RESTART | SURGES, "goes to n2, surge."),
+        "restart on a closed node": (repair() | RESTART | {"nodes": {"n1": TAINTED}}, "goes to n2."),
+    }
+)
+def test_destination(given, expected):
+    assert_says(verdict(given), expected)
+
+
+@cases(
+    {
+        "optional move before a relief": (repair() | OPTIONAL, "about to be relieved"),
+        "optional move": (repair() | OPTIONAL | {"demand": {"n1": 3}}, "goes to n2."),
+        "unmeasured source": (repair() | OPTIONAL | {"demand": {"n1": None}}, "goes to n2."),
+        "repair congests": (repair() | {"demand": {"n1": 1, "n2": 3, "n3": 3.1}}, "goes to n2."),
+        "repair overloads": (repair() | {"demand": {"n1": 1, "n2": 3.4, "n3": 3.5}}, "headroom left"),
+        "but less than its source": (repair() | {"demand": {"n2": 3.4, "n3": 3.5}}, "goes to n2."),
+        "for load, by its gain": (REPAIR | {"demand": {"n1": 1}}, "no net gain"),
+        "not for load, by its gain": (repair() | {"rule": "buoyancy", "demand": {"n1": 1}}, "goes to n2."),
+        "pod uses some": ({"evidence": as_evidence(pod_scores={"cpu": 0.2})}, "goes to n2."),
+        "second victim": (
+            {"victims": [victim(cpu=0.01)], "eviction": {"victimsPerNode": 2, "limits": []}},
+            "goes to n2.",
+        ),
+    }
+)
+def test_load_of_both_nodes(given, expected):
+    assert_says(verdict(given), expected)
+
+
+@cases(
+    {
+        "reserved": (RESERVED, "goes to n3."),
+        "not reserved": ({}, "goes to n2."),
+        "optional": (RESERVED | repair() | OPTIONAL, "goes to n2."),
+        "restart": (RESERVED | repair() | RESTART, "goes to n2."),
+    }
+)
+def test_only_a_reservation_weighs_the_pods_preferences(given, expected):
+    assert_says(verdict({"nodes": {"n1": TAINTED, "n2": AVOIDED}, "demand": {"n1": 3.9}} | given), expected)
+
+
+@cases(
+    {
+        "followed": (STEERED | repair() | N3_FULL, "goes to n2."),
+        "overruled": (OVERRULED | N3_FULL, "unsafe-landing: the pod's soft constraints"),
+        "extender is not": (OVERRULED | N3_FULL | RESERVED, "goes to n2."),
+        "harmless for a repair": (OVERRULED | gaining(1, 0), "goes to n2, unsteered."),
+        "harmful for a repair": (OVERRULED | repair() | N3_FULL, "could overload n3: the pod's soft constraints"),
+        "not enrolled": (OVERRULED | repair() | N3_FULL | {"cluster": {}}, "goes to n2."),
+    }
+)
+def test_webhook(given, expected):
+    assert_says(verdict(given), expected)
+
+
+@pytest.mark.parametrize(
+    ("given", "destination", "expected"),
+    [
+        ({}, "n2", None),
+        (N3_FULL, "n3", "no-useful-move"),
+        (CLEAN_UP, None, None),
+        (repair(is_needed=lambda *_: False), "n2", "resolved"),
+        (repair(check_landing=lambda *_: NO), "n2", NO),
+        (ANYWHERE, "n9", None),
+        ({"eviction": ANYWHERE["eviction"] | SURGES["eviction"], "surge": True}, "n9", "n9 is gone"),
+        (repair(), None, "is gone"),
+        (repair() | NEW_NODE, None, None),
+        (repair() | NEW_NODE, "n9", "n9 is gone"),
+        (repair() | RESTART, None, None),
+        (repair() | RESTART, "n9", "n9 is gone"),
+        (repair() | RESTART | {"nodes": {"n1": TAINTED}}, None, "its own node cannot take"),
+        ({"victims": [victim(hypothetical=True)]}, "n2", None),
+        ({"victims": [victim(hypothetical=True)], "hypothetical": True}, "n2", "victims-per-node"),
+        (OVERRULED | repair() | N3_FULL | {"evidence": as_evidence(unsteered=True)}, "n2", "chosen without steering"),
+    ],
+)
+def test_second_check(given, destination, expected):
+    candidate, context, standings = measured(given)
+
+    assert_says(recheck(Victim(candidate=candidate, destination=destination), context, standings, ()), expected)
+
+
+@cases(
+    {
+        "no other room": ({}, True),
+        "room elsewhere": ({"nodes": {}}, False),
+        "never preempts": ({"pod": {"preempts": False}}, False),
+        "no destination is needed": ({"eviction": {"placeholderRoom": True, "destination": "off"}}, False),
+    }
+)
+def test_placeholder_is_preempted_only_as_a_last_resort(given, expected):
+    candidate, context, standings = measured(
+        {"others": [SPARE], "nodes": {"n3": TAINTED}, "eviction": {"placeholderRoom": True}} | given
+    )
+
+    answer = judge(candidate, forecast_cluster(context, standings, ()))
+
+    assert ("will preempt a placeholder" in str(answer)) is expected
