@@ -181,3 +181,11 @@ def test_rest_after_a_failed_surge(given, expected):
 )
 def test_plain_evictions_wait_for_a_new_steady_pod(given, expected):
     assert_says(failed_starts.check_failed_replacement(*scene(given)), expected)
+
+
+@pytest.mark.parametrize(("ready_for", "failed"), [(500, False), (None, True)])
+def test_lost_replacement_is_a_failure_only_beside_an_unsteady_new_pod(ready_for, failed):
+    records = make_record(ago=600, **LANDED), make_record("other", ago=600, replacement="next")
+    _, context = scene({"records": records, "others": [new("next", age=600, ready_for=ready_for)]})
+
+    assert failed_starts.has_failed(records[0], context.view, TIMES) is failed
