@@ -18,8 +18,10 @@ from descheduler.plans.guard import (
 from descheduler.plans.installation import install
 from descheduler.plans.outcome import StopReason
 from descheduler.plans.surges import PlanSurges
+from policies.model.eviction import Steering
 from policies.plans.purposes.base import PlacePendingPods
 from policies.plans.purposes.registry import purpose_of
+from policies.scope import ENROLL
 from policies.values.controls import Pause
 from policies.values.evictions import RecordState, Refusal
 from policies.values.surges import Surge, SurgePhase
@@ -33,6 +35,7 @@ from tests.descheduler.plans.test_surges import one_move
 from tests.descheduler.plans.under_way import abort
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.situations import make_candidate, make_record
+from tests.raw import raw_namespace
 
 __all__ = ["guard", "site"]  # fixtures
 
@@ -142,8 +145,10 @@ def test_retry_reports_its_own_refusal(site, guard):
     assert word(evictions.evict(guard.plan.disruptions[0], VICTIM)) == "overtaken"
 
 
-def test_guard_is_asked_before_a_pod_is_detached():
+def begin_surge(by):
+    """Return a site, a plan's evictions, and the plan's only step with its pod."""
     site = one_move()
+    site.server.put(raw_namespace("default", {ENROLL: "true"}))
     deps = site.process().deps
     cluster = deps.reader.consistent()
     (pod,) = (one for one in cluster.pods.values() if one.labels.get("app") == "web")
@@ -151,12 +156,26 @@ def test_guard_is_asked_before_a_pod_is_detached():
     step = replace(plan.entries[0], surge=True)
     guard = PlanGuard(deps, deps.store.create(replace(plan, entries=(step,))), site.policy_hash)
     assert install(guard) is None
-    evictions = PlanEvictions(deps, guard.plan, site.loaded, guard=guard)
+    # Only now, because the site's extender would not acknowledge a plan under the webhook.
+    site.policy = site.policy.model_copy(update={"steering": Steering(by=by, reserve_destination=True)})
+    return site, PlanEvictions(deps, guard.plan, site.loaded, guard=guard), step, pod
+
+
+def test_guard_is_asked_before_a_pod_is_detached():
+    site, evictions, step, pod = begin_surge("extender")
     abort(site)
     site.server.faults.add(Unconnected(), path="*/planslots/*", user="a")
 
     assert [word(evictions.evict(step, pod)) for _ in range(2)] == ["unreadable for now", "abort-requested"]
     assert site.detached() == 0
+
+
+def test_step_that_the_webhook_steers_reserves_its_target(monkeypatch):
+    monkeypatch.setattr("descheduler.moves.rereading.why_unreached", lambda *_: None)
+    _, evictions, step, pod = begin_surge("webhook")
+
+    assert evictions.evict(step, pod) is None
+    assert evictions.detached[pod.uid].reserved_for == 60
 
 
 class Followed:

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction import moves
+from policies.eviction import surge_steps
 from policies.values.cluster import NodeCondition
 from policies.values.controls import Controls
 from policies.values.evictions import (
@@ -26,7 +26,7 @@ from tests.policies.eviction.scenes import (
     cases,
     scene,
 )
-from tests.policies.eviction.test_moves import BEGAN, record, unready_with
+from tests.policies.eviction.test_surge_steps import BEGAN, record, unready_with
 from tests.policies.situations import make_record
 
 STEADY, STARTING = replacement(30), replacement()
@@ -46,7 +46,7 @@ def step(given):
     before = record(pod_uid=POD.uid, **given.pop("record", {}))
     before = replace(before, surge=replace(before.surge, generation=0, **given.pop("surge", {})))
     state = given.pop("state", {})
-    return moves.next_step(before, moves.MoveState(context=scene(given)[1], **state))
+    return surge_steps.next_step(before, surge_steps.MoveState(context=scene(given)[1], **state))
 
 
 def outcome(given):
@@ -141,7 +141,7 @@ def test_resumed_surge_is_no_longer_stalled():
     }
 )
 def test_record_names_the_replacement_unless_none_is_needed(given, expected):
-    seen = moves.ended(step(given), SurgePhase.DONE, now=NOW).verification
+    seen = surge_steps.ended(step(given), SurgePhase.DONE, now=NOW).verification
 
     assert (seen.replacement, seen.ready_at, seen.landing) == expected
 
@@ -166,14 +166,16 @@ def test_standby_was_never_ready(given, expected):
     }
 )
 def test_surge_begins_with_what_is_known_of_its_workload(given, expected):
-    surge = moves.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
+    surge = surge_steps.begin(*scene(given | {"eviction": {"readyFor": "0s"}}))
 
     assert (surge.phase, surge.generation, surge.replicas, surge.deadline) == (*expected, NOW + 600)
 
 
 def test_undo_replaces_its_last_obstacle():
-    first = moves.after_undoing(moves.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted="")
-    second = moves.after_undoing(first, obstacle="", evicted="new")
+    first = surge_steps.after_undoing(
+        surge_steps.giving_back(record(), Cause.HALTED, "paused"), obstacle="a PDB", evicted=""
+    )
+    second = surge_steps.after_undoing(first, obstacle="", evicted="new")
 
     assert first.surge.message == "paused; the pod stays detached: a PDB"
     assert second.surge.message == "paused; the replacement new was evicted"
@@ -186,11 +188,11 @@ def test_undo_replaces_its_last_obstacle():
     }
 )
 def test_last_check(given, expected):
-    assert_says(moves.last_refusal(*scene(given)), expected)
+    assert_says(surge_steps.last_refusal(*scene(given)), expected)
 
 
 @pytest.mark.parametrize("uid", [POD.uid, "gone"])
 def test_drain_ends_the_wait_for_a_pod_that_is_not_detached(uid):
-    state = moves.MoveState(context=scene(CORDONED)[1])
+    state = surge_steps.MoveState(context=scene(CORDONED)[1])
 
-    assert moves.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
+    assert surge_steps.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
