@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import DrainPreviewer, Effect, Outcome
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.pods import live_pods
@@ -41,7 +41,7 @@ def preview_drains(
     cluster: Cluster, policy: Policy, *, namespace: str, has_nodes: bool, has_all_pods: bool = True
 ) -> DrainOutlook:
     """Preview the drain of every node. A replacement is taken to fit unless the input shows otherwise."""
-    context = EvictionContext(cluster=cluster, policy=policy, observing=True, own_namespace=namespace)
+    context = preview_context(cluster, policy, observing=True, own_namespace=namespace)
     unseen = () if has_all_pods else _with_unseen_siblings(context)
     trusting = DrainPreviewer(context, siblings_unknown=unseen)
     checking = DrainPreviewer(context, occupancy=context.new_occupancy(), siblings_unknown=unseen)

@@ -8,7 +8,7 @@ from typing import Final
 
 from bayplan.assess.releases import Release, find_releases
 from bayplan.options import DEFAULT_NAMESPACE
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.order import RAIL_NAMED, Trait, rails_with
 from policies.eviction.rails.pod import SCOPE
@@ -67,9 +67,7 @@ class PodVerdicts:
     def __init__(
         self, cluster: Cluster, policy: Policy, *, namespace: str, enrolled: bool, served: Container[str] | None
     ) -> None:
-        self.context = EvictionContext(
-            cluster=cluster, policy=policy, observing=True, hypothetical=enrolled, own_namespace=namespace
-        )
+        self.context = preview_context(cluster, policy, observing=True, hypothetical=enrolled, own_namespace=namespace)
         self._served = served
 
     def refusals(self, pod: Pod, context: EvictionContext | None = None) -> Iterator[Refusal]:

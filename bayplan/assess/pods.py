@@ -7,7 +7,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.stuck import why_stuck
 from policies.feasibility.occupancy import Occupancy
@@ -74,7 +74,7 @@ def _is_scheduled(pod: Pod, cluster: Cluster) -> bool:
 def find_stuck(cluster: Cluster) -> list[PodTrouble]:
     """Return the pods that keep crashing, cannot start or have failed."""
     policy = load(_STUCK_RULES, file="stuck pods").policy
-    context = EvictionContext(cluster=cluster, policy=policy, observing=True)
+    context = preview_context(cluster, policy, observing=True)
     given = RuleInput(cluster, policy, None, context)
     candidates = (one for rule in rules_for(policy) for each in rule.proposals(given) for one in each.candidates)
     return [*{one.pod.uid: _stuck(one, context) for one in candidates}.values()]

@@ -8,7 +8,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, Severity, error, note, unchecked, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scope_fixes import can_be_in_scope, extended_schedulers, scheduler_steps, scope_steps
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import order
 from policies.eviction.rails.cluster import READABLE
@@ -129,7 +129,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     if policy.drains.enabled and not policy.needs_steering and not policy.unsteered_rules:
         return  # only others evict
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
-    context = EvictionContext(cluster=cluster, policy=policy, observing=False, own_namespace=installation.namespace)
+    context = preview_context(cluster, policy, observing=False, own_namespace=installation.namespace)
     pods = [pod for pod in _live(installation) if pod.node is not None]
     # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""

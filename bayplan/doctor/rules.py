@@ -5,7 +5,7 @@ from collections.abc import Iterator
 
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import InstallationReader
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import preview_context
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import PodScope
 from policies.values.cluster import NODES, PODS
@@ -15,7 +15,7 @@ from policies.values.formatting import format_count
 def check_rule_scopes(installation: InstallationReader) -> Iterator[Finding]:
     """Report a rule whose own scope excludes every pod that the policy's scope includes."""
     policy, cluster = installation.policy, installation.cluster(NODES, PODS)
-    view = EvictionContext(cluster=cluster, policy=policy, observing=False).view
+    view = preview_context(cluster, policy, observing=False).view
     scope = PodScope.of(policy.scope, installation.namespace)
     pods = [pod for pod in cluster.pods.values() if pod.node and scope.exemption(pod, any_scheduler=True) is None]
     for name, settings in policy.rules.items():

@@ -9,7 +9,8 @@ from typing import Final
 from descheduler.drains.starting import SharedReads
 from descheduler.moves.obstacles import ObstacleFinder
 from policies.drains.preview import DrainPreviewer, Outcome, PodPreview
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.obstacles import EvictionCase
 from policies.feasibility.occupancy import Occupancy
 from policies.values.cluster import NODES, PODS
@@ -62,8 +63,8 @@ class LiveDrainPreviewer:
         if why := cluster.unreadable.get(NODES) or cluster.unreadable.get(PODS):
             self.missing[ROOM] = why
             return None
-        return EvictionContext(
-            cluster=cluster, policy=context.policy, observing=False, measured=cluster.nodes
+        return preview_context(
+            cluster, context.policy, observing=False, load=KnownLoad(measured=cluster.nodes)
         ).new_occupancy()
 
     def _find_obstacles(self, pods: Mapping[Owner | None, Pod]) -> dict[Owner | None, str | None]:

@@ -21,7 +21,8 @@ from descheduler.reporting import reporter
 from descheduler.reporting.events import COMPONENT
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.preview import PodPreview
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rails.failed_starts import may_stop_cluster
 from policies.eviction.rules import violations
@@ -64,8 +65,13 @@ def eviction_context(
 ) -> EvictionContext:
     """Return the context in which the descheduler would judge this cluster."""
     observing = policy.eviction.mode == "observe"
-    return EvictionContext(
-        cluster=cluster, policy=policy, observing=observing, records=records, own_namespace=namespace, measured=measured
+    return preview_context(
+        cluster,
+        policy,
+        observing=observing,
+        records=records,
+        own_namespace=namespace,
+        load=KnownLoad(measured=measured),
     )
 
 

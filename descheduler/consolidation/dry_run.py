@@ -7,7 +7,8 @@ from descheduler.consolidation.finding import ConsolidationInput, find_consolida
 from descheduler.consolidation.gains import find_gains
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.solver.solution import Stop
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import preview_context
+from policies.eviction.known_load import KnownLoad
 from policies.model.policy import Policy
 from policies.placement.saved_ranking import saved_replica_use
 from policies.scope import PodScope
@@ -38,14 +39,14 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
     """
     cluster = snapshot.cluster
     assumed = not enrolled and _is_before_enrolment(cluster, policy, own_namespace)
-    context = EvictionContext(
-        cluster=cluster,
-        policy=policy,
+    context = preview_context(
+        cluster,
+        policy,
         observing=enrolled or assumed,
         hypothetical=enrolled or assumed,
         records=tuple(record for record in snapshot.records if record.state is not RecordState.OBSERVED),
         own_namespace=own_namespace,
-        measured=snapshot.standings,
+        load=KnownLoad(measured=snapshot.standings),
     )
     replicas = saved_replica_use(cluster.pods, use=snapshot.use, deviations=snapshot.deviations)
     question = ConsolidationInput(

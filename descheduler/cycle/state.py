@@ -13,9 +13,9 @@ import numpy as np
 
 from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger
-from descheduler.moves.rereading import KnownLoad
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
@@ -99,11 +99,17 @@ class CycleState:
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the rails check candidates against."""
-        context = self.load.context(
-            self.cluster, self.ledger, self.policy, own_namespace=own_namespace, observing=self.observing
+        """Return the context that the rails check candidates against. No surge passes until `Mover.inform` is called."""
+        return live_context(
+            self.cluster,
+            self.policy,
+            own_namespace=own_namespace,
+            observing=self.observing,
+            controls=self.controls,
+            records=self.ledger.records,
+            load=self.load,
+            lookups=None,
         )
-        return replace(context, controls=self.controls)
 
     @property
     def leavers(self) -> Inventory:

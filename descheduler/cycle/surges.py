@@ -9,10 +9,10 @@ from typing import Final
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
 from descheduler.moves import detaching
-from descheduler.moves.rereading import KnownLoad
 from descheduler.moves.surging import LastCheck, Mover
 from policies.eviction import surge_steps
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import live_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.needless_surges import may_become_needless, needless_surges
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rules.registry import rules_for
@@ -88,7 +88,16 @@ class CycleMoves:
         if not self._may_be_needless():
             return
         policy, namespace = self._deps.policy().policy, self._deps.own_namespace
-        context = self.load.context(cluster, ledger, policy, own_namespace=namespace, observing=False)
+        context = live_context(
+            cluster,
+            policy,
+            own_namespace=namespace,
+            observing=False,
+            controls=None,
+            records=ledger.records,
+            load=self.load,
+            lookups=None,
+        )
         for record in needless_surges(context):
             if record.name in self._open and record.node not in self.load.troubled:
                 why = f"{record.rule} no longer applies, and the replacement is not Ready yet"
@@ -155,7 +164,16 @@ class CycleMoves:
         policy = self._deps.policy().policy
         observing, controls = policy.eviction.mode == "observe", self._deps.controls.read(policy)
         return surge_steps.is_halted(
-            EvictionContext(cluster=Cluster(now=0.0), policy=policy, observing=observing, controls=controls)
+            live_context(
+                Cluster(now=0.0),
+                policy,
+                observing=observing,
+                controls=controls,
+                own_namespace=self._deps.own_namespace,
+                records=None,
+                load=KnownLoad(),
+                lookups=None,
+            )
         )
 
     def _is_followed(self, uid: str) -> bool:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from descheduler.drains.starting import SurgeStarter
+from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.moves.rereading import ControlsReader
@@ -17,11 +18,14 @@ from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
 from policies.drains.autoscalers import shorter_veto
 from policies.drains.holds import HoldState
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import live_context
+from policies.eviction.known_load import KnownLoad
+from policies.eviction.rails.state import is_single
 from policies.model.policy import Policy
-from policies.values.cluster import PODS, REPLICA_SETS, WorkloadRef
+from policies.values.cluster import PODS, REPLICA_SETS, Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold, HoldPhase, PassCause, mark_of
+from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from sources.kube import listing
@@ -37,6 +41,7 @@ from sources.runtime import Clock
 _LOG: Final = logging.getLogger("descheduler.drains")
 _LOOK_EVERY: Final = 1.0
 _TIDY_EVERY: Final = 30.0
+_LEDGER_GOOD_FOR: Final = 30.0
 _DELETE_AT_ONCE: Final = 100
 # Seconds between the phase GivingBack and the patch, in which the webhook learns to refuse and its last yes is used.
 _UNDO_AFTER: Final = 2.0
@@ -68,9 +73,11 @@ class HoldKeeper:
         self._store = HoldStore(api, namespace)
         self._obstacles = ObstacleFinder(api, clock=clock, namespace=namespace)
         self._rollouts = RolloutReader(api, clock)
+        self._ledger = LedgerKeeper(api, namespace=namespace, writer="", clock=clock)
+        self._records: tuple[EvictionRecord, ...] | None = None
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
-        self._looks_at = self._tidies_at = 0.0
+        self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
         self._undoes_at: dict[WorkloadRef | None, float] = {}
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
 
@@ -193,17 +200,31 @@ class HoldKeeper:
         cluster = self._index.cut(hold.namespace, hold.workload.name if hold.workload else "", pod)
         if policy.eviction.surge.argo_rollouts:
             cluster = self._rollouts.add_to(cluster, policy, only=None, fresh=not hold.deadline)
-        context = EvictionContext(
-            cluster=cluster,
-            policy=policy,
+        context = live_context(
+            cluster,
+            policy,
             observing=policy.eviction.mode == "observe",
             own_namespace=self._namespace,
             controls=controls,
-            measured=cluster.nodes,
-            autoscaler_of=self._obstacles.find_autoscaler,
+            load=KnownLoad(measured=cluster.nodes),
+            records=self._read_records(hold, cluster),
+            lookups=self._obstacles,
         )
         replica_set = watch.get(REPLICA_SETS, f"{pod.namespace}/{pod.owner.name}") if pod and pod.owner else None
         return HoldState(context=context, failure=None if replica_set is None else replica_set.failure)
+
+    def _read_records(self, hold: EvictionHold, cluster: Cluster) -> tuple[EvictionRecord, ...] | None:
+        """Return the ledger if a single replica is yet to surge: it may be known to be Ready only as the leader."""
+        workload = cluster.workloads.get(hold.workload) if hold.workload else None
+        if workload is None or not is_single(workload) or hold.started_at:
+            return None
+        if (at := self._deps.clock.monotonic()) >= self._reads_ledger_at:
+            self._reads_ledger_at = at + _LEDGER_GOOD_FOR
+            try:
+                self._records = self._ledger.read().records
+            except LedgerUnreadable as error:  # a surge in vain costs only time, which waiting for the ledger would too
+                _LOG.warning("%s; drains go by what was last read", error)
+        return self._records
 
     def _step(self, hold: EvictionHold, state: HoldState, starter: SurgeStarter) -> None:
         """Store a hold's next phase, and only then act on it."""

@@ -49,8 +49,6 @@ LEDGER: Final = "ledger"
 STOPPING: Final = "stopping"
 STALE: Final = "stale-decision"
 POLICY: Final = "policy-changed"
-# The values that a move should improve; verification measures them again afterwards.
-
 PLAN_ACTIVE: Final = surge_steps.PLAN_ACTIVE
 _SHUTTING_DOWN: Final = Refusal(STOPPING, "the process is shutting down", Scope.CLUSTER)
 

@@ -7,7 +7,8 @@ from collections.abc import Mapping
 from typing import Final
 
 from descheduler.moves import detaching
-from policies.eviction.rails.surge import why_adopted, why_selection_changes
+from policies.eviction.rails.surge import why_adopted
+from policies.eviction.verdict.copies import why_selection_changes
 from policies.values.cluster import WorkloadRef
 from policies.values.messages import (
     PatchCause,
@@ -56,6 +57,10 @@ class ObstacleFinder:
                 found[key] = now, f"the objects needed to check the surge could not be read: {error}"
         self._found = found
         return found[key][1]
+
+    def obstacle(self, pod: Pod) -> str | None:
+        """Return why this process cannot surge a pod, or None if it can."""
+        return self.find(pod, patching=True)
 
     def look(self, pod: Pod, *, patching: bool) -> str | None:
         """Return why a pod cannot surge, or None if it can, bypassing the cache.

@@ -3,24 +3,23 @@
 That is the cluster, from a watch or from lists, and the controls: state outside the policy that can halt evictions.
 """
 
-from collections.abc import Callable, Container, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 from typing import Any, Final, Protocol
 
 from descheduler.ledger.keeper import Ledger, on_one_clock
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import NO_EXTENDER, READABLE
 from policies.eviction.rails.order import first_halt
 from policies.eviction.rails.pod import SCOPE
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces, labelled_namespaces, relies_on_enrolment
-from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import PODS, Cluster
 from policies.values.controls import Controls
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.pods import Pod
-from policies.values.signals import NodeStanding
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.catching_up import catch_up
@@ -100,7 +99,16 @@ class ControlsReader:
         pod, steered = candidate.pod, not policy.serves_every_scheduler(candidate.rule)
         enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
         cluster = Cluster(now=0.0, enrolled=enrolled)
-        context = EvictionContext(cluster=cluster, policy=policy, observing=False, controls=self.read(policy))
+        context = live_context(
+            cluster,
+            policy,
+            observing=False,
+            controls=self.read(policy),
+            own_namespace=self.namespace,
+            records=(),  # the ledger has just been checked, and only the controls are asked here
+            load=KnownLoad(),
+            lookups=None,
+        )
         if (halt := first_halt(candidate, context)) is not None:
             return halt
         if policy.steers_by_webhook and candidate.needs_extender and policy.steering.require_extender:
@@ -216,38 +224,6 @@ class ListedClusters:
         return replace(others, listed={**others.listed, PODS: self._pods}).cluster()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class KnownLoad:
-    """What the latest cycle has learned from the signals. Checks between cycles reuse it.
-
-    `troubled` holds the nodes with a sustained overload. `EvictionContext` describes the other fields.
-    """
-
-    measured: Container[str] = ()
-    standings: Mapping[str, NodeStanding] = field(default_factory=dict)
-    troubled: Container[str] = ()
-    heating: frozenset[str] = frozenset()
-    idle: frozenset[str] = frozenset()
-    expected: ExpectedUse = field(default_factory=ExpectedUse)
-
-    def context(
-        self, cluster: Cluster, ledger: Ledger, policy: Policy, *, own_namespace: str, observing: bool
-    ) -> EvictionContext:
-        """Return the context of a cluster under this load, as yet without controls."""
-        return EvictionContext(
-            cluster=cluster,
-            policy=policy,
-            observing=observing,
-            records=ledger.records,
-            own_namespace=own_namespace,
-            measured=self.measured,
-            standings=self.standings,
-            heating=self.heating,
-            idle=self.idle,
-            expected=self.expected,
-        )
-
-
 @dataclass(frozen=True, slots=True)
 class ContextReader:
     """Rereads the cluster and the controls for the last check of a pod, whether a rule or a plan moves it.
@@ -272,7 +248,14 @@ class ContextReader:
             cluster = self.scales.add_to(cluster, policy, only=controller_refs(victim.candidate.pod), fresh=True)
         if policy.enrols:
             cluster = EnrolmentReader(controls.api, controls.namespace, controls.clock).add_to(cluster, policy)
-        context = load.context(
-            *on_one_clock(cluster, ledger), policy, own_namespace=controls.namespace, observing=observing
+        cluster, ledger = on_one_clock(cluster, ledger)
+        return live_context(
+            cluster,
+            policy,
+            own_namespace=controls.namespace,
+            observing=observing,
+            controls=controls.read(policy),
+            records=ledger.records,
+            load=load,
+            lookups=None,  # `Mover.prepare` asks anew before a surge starts
         )
-        return replace(context, controls=controls.read(policy))

@@ -16,15 +16,17 @@ from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.drains.deadlines import deadline_of
 from policies.eviction import surge_steps
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.surge_steps import EVICTION_API, MoveState, surge_of
 from policies.model.loading import LoadedPolicy
+from policies.values.cluster import WorkloadRef
 from policies.values.drains import mark_of
 from policies.values.evictions import Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
-from policies.values.surges import Cause, SurgePhase
+from policies.values.surges import Autoscaler, Cause, SurgePhase
 from sources.kube.api import ApiError, Conflict, KubeApi, StatusError
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.holds import HoldStore
@@ -73,9 +75,13 @@ class Mover(Undoer):
         """
         return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
 
+    def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
+        """Return a workload's autoscaler, or None if it has none or that cannot be read."""
+        return self._obstacles.find_autoscaler(ref)
+
     def inform(self, context: EvictionContext) -> EvictionContext:
         """Return a context that can ask the API for what a snapshot does not show about a surge."""
-        return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self._obstacles.find_autoscaler)
+        return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self.find_autoscaler)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
         """Return the eviction record for a new surge, or a refusal if the surge must not start."""
@@ -228,13 +234,14 @@ class Mover(Undoer):
     ) -> MoveState:
         policy = self._policy().policy
         cluster, failure = self._reader.read(record)
-        context = EvictionContext(
-            cluster=cluster,
-            policy=policy,
+        context = live_context(
+            cluster,
+            policy,
             observing=policy.eviction.mode == "observe",
             records=records,
             own_namespace=self._controls.namespace,
             controls=self._controls.read(policy),
-            measured=cluster.nodes,
+            load=KnownLoad(measured=cluster.nodes),
+            lookups=self,
         )
         return MoveState(context=context, failure=failure, troubled=troubled)

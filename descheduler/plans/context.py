@@ -11,13 +11,14 @@ from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
 from descheduler.ledger.keeper import Ledger, LedgerKeeper
 from descheduler.moves.evicting import EvictionGate
-from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, KnownLoad, StopTracker
+from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.moves.surging import Mover
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
 from policies.eviction.context import EvictionContext
+from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster

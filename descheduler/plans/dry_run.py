@@ -9,8 +9,9 @@ from descheduler.plans.posing import ComputedPlan, SolveInput
 from descheduler.plans.solving import PendingExplanation, PlanSolver
 from descheduler.plans.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import preview_context
 from policies.eviction.kept_room import KeptRoom, kept_room
+from policies.eviction.known_load import KnownLoad
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
 from policies.plans.purposes.registry import KEPT_ROOM
@@ -92,14 +93,13 @@ class DryRunner:
         )
 
     def _question(self, policy: Policy) -> SolveInput:
-        context = EvictionContext(
-            cluster=self.snapshot.cluster,
-            policy=policy,
+        context = preview_context(
+            self.snapshot.cluster,
+            policy,
             observing=False,  # observed evictions must not count against limits
             records=self.snapshot.records,
             own_namespace=self.own_namespace,
-            measured=self.snapshot.standings,
-            standings=self.snapshot.standings,
+            load=KnownLoad(measured=self.snapshot.standings, standings=self.snapshot.standings),
         )
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)

@@ -6,7 +6,9 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.surge_history import why_grown, why_leader_only
 from policies.eviction.verdict.method import release_for_plan
+from policies.values.cluster import Workload
 from policies.values.evictions import (
     DEFAULT_GRACE,
     REQUEST_PREFIX,
@@ -16,6 +18,7 @@ from policies.values.evictions import (
     Refusal,
     as_evidence,
 )
+from policies.values.index import ClusterIndex
 from policies.values.resources import Resources
 
 # Both follow from the policy's `plan.blockFor` now.
@@ -73,3 +76,8 @@ def check_surge_instead(
     """Return why a pod that is protected from plain eviction cannot surge either; None if it can surge."""
     answer = release_for_plan(candidate, context, resting=resting)
     return answer if isinstance(answer, Refusal) else None
+
+
+def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return why another surge of a workload would fail or do harm, or None."""
+    return why_leader_only(workload, view) or why_grown(workload, view)

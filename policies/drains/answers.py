@@ -7,6 +7,7 @@ from policies.drains import eligibility
 from policies.drains.deadlines import deadline_of
 from policies.drains.holds import why_waiting
 from policies.eviction.context import EvictionContext
+from policies.eviction.verdict.copies import why_never_evicted
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, EvictionRequest, HoldPhase, PassCause
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
@@ -39,7 +40,7 @@ def _answer(request: EvictionRequest, pod: Pod, hold: EvictionHold | None, conte
     if context.cluster.unreadable:
         kind, why = next(iter(context.cluster.unreadable.items()))
         return Answer("blind", f"{kind} could not be read: {why}")
-    if pod.detached and pod.ready and (veto := eligibility.why_never_evicted(pod, context)):
+    if pod.detached and pod.ready and (veto := why_never_evicted(pod, context)):
         return Answer("veto", veto, held=True)  # the PDB counts the replacement, and would let the pod go
     halt = eligibility.find_drain_halt(context.policy, context.controls)
     if halt is not None and halt.state is not State.OBSERVING:

@@ -11,7 +11,9 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
 from policies.eviction.rails import surge
 from policies.eviction.rails.pod import check_protected
-from policies.eviction.rails.state import find_second_writer, is_single, opts_in
+from policies.eviction.rails.state import is_single, opts_in
+from policies.eviction.verdict.copies import check_copies, detached_labels, why_budget_is_short
+from policies.eviction.verdict.intents import DRAIN
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.controls import Controls
@@ -19,7 +21,6 @@ from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 from policies.values.status import State
 from policies.values.surges import SURGE
-from policies.values.workload_kinds import ROLLOUT, kind_by_hash, traits_of
 
 _HOSTNAME: Final = "kubernetes.io/hostname"
 _CORDONED: Final = "node.kubernetes.io/unschedulable"
@@ -52,46 +53,9 @@ def why_not_serving(pod: Pod, context: EvictionContext) -> str | None:
 
 
 def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
-    """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot shows, or None.
-
-    A Rollout that has not been read gets the benefit of the doubt. The leader reads it before it acts.
-    """
-    candidate = _candidate(pod)
-    ref, workload = context.ref(candidate), context.workload(candidate)
-    if not traits_of(ref).surges:
-        return f"{ref or pod} is not a Deployment"
-    if traits_of(ref) is ROLLOUT and not context.policy.eviction.surge.argo_rollouts:
-        return f"{ref} is not a Deployment, and eviction.surge.argoRollouts is false"
-    if workload is None or kind_by_hash(pod.labels) is not traits_of(ref):
-        return f"{ref} was not read"
-    if workload.wanted == 0:
-        return f"{ref} is scaled to zero"
-    # The ReplicaSets of a paused workload still replace its pods.
-    settings = (
-        surge.strategy_objections(workload, replace(workload.strategy, paused=False)) if workload.strategy else ()
-    )
-    writer = find_second_writer(pod, workload, context.cluster)
-    return (
-        surge.why_opted_out(pod, workload)
-        or next(iter(settings), None)
-        or next(surge.pod_objections(pod, context), None)
-        or (writer.message if writer else None)
-        or why_never_evicted(pod, context)
-        or surge.why_budgets_change(pod, context.view)
-    )
-
-
-def why_never_evicted(pod: Pod, context: EvictionContext) -> str | None:
-    """Name the PDBs under which a pod must stay, however many copies of it run."""
-    pdbs = context.view.pdbs_of(pod)
-    if len(pdbs) > 1:
-        return f"several PDBs select the pod: {', '.join(sorted(map(str, pdbs)))}"
-    return next((f"PDB {pdb} never allows an eviction" for pdb in pdbs if pdb.never_allows), None)
-
-
-def why_budget_is_short(pod: Pod, context: EvictionContext) -> str | None:
-    """Name a PDB that would refuse the eviction even with the replacement, until other pods recover."""
-    return next(filter(None, map(surge.why_unhealthy, context.view.pdbs_of(pod))), None)
+    """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot and the ledger show."""
+    obstacle = check_copies(_candidate(pod), context, waived=DRAIN.waives)
+    return None if obstacle is None else obstacle.message
 
 
 def why_budget_is_shared(pod: Pod, context: EvictionContext) -> str | None:
@@ -161,12 +125,12 @@ def needs_own_node(pod: Pod) -> bool:
 
 
 def _exclusive_topologies(pod: Pod) -> list[str]:
-    labels, terms = surge.detached_labels(pod), pod.constraints.anti_affinity
+    labels, terms = detached_labels(pod), pod.constraints.anti_affinity
     return [term.topology_key for term in terms if term.selector is not None and term.selector.matches(labels)]
 
 
 def _skews(pod: Pod) -> Iterator[str]:
-    labels = surge.detached_labels(pod)
+    labels = detached_labels(pod)
     for spread in pod.constraints.spread:
         if spread.counting is not None and spread.counting.matches(labels):
             yield f"a replacement that is placed beside the pod might break its spread over {spread.topology_key}"

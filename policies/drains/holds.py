@@ -15,6 +15,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
 from policies.eviction.undoing import choose_replacement
+from policies.eviction.verdict.copies import why_budget_is_short
 from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord, Verification
@@ -200,7 +201,8 @@ def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
     context = state.context
     new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
     if new is None:
-        if state.failure and eligibility.is_evictable(pod, context):  # otherwise its next try is the only way out
+        # If a PDB refuses the eviction anyway, keep waiting: the ReplicaSet may yet create the pod.
+        if state.failure and eligibility.is_evictable(pod, context):
             yield f"the ReplicaSet cannot create a pod: {state.failure}"
         return
     if why := why_broken(new, context.now):
@@ -249,7 +251,7 @@ def _reasons_not_to_start(pod: Pod, workload: Workload | None, state: HoldState)
     yield from (f"{kind} could not be read" for kind in context.cluster.unreadable)
     if workload is None or workload.strategy is None:
         yield "its workload could not be read"
-    yield from filter(None, (eligibility.why_not_serving(pod, context), eligibility.why_budget_is_short(pod, context)))
+    yield from filter(None, (eligibility.why_not_serving(pod, context), why_budget_is_short(pod, context)))
     if state.surges >= (most := context.policy.drains.max_surges):
         yield f"it waits for its turn, as drains.maxSurges is {most}"
 

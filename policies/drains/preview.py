@@ -13,6 +13,7 @@ from policies.drains import eligibility
 from policies.drains.deadlines import longest_hold
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
+from policies.eviction.verdict.copies import why_never_evicted
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.replacement import beside_original
@@ -129,7 +130,7 @@ class DrainPreviewer:
         candidate = Candidate(pod=pod, node=pod.node or "", rule="", reason="")
         if (refusal := check_pdb(candidate, context)) is not None:
             why = refusal.message + ("" if pdb_never_allows(candidate, context) else " for now")
-            return Effect(Outcome.HANGS, eligibility.why_never_evicted(pod, context) or why)
+            return Effect(Outcome.HANGS, why_never_evicted(pod, context) or why)
         if self._leaves_in_turns(pod) and not self._fits_elsewhere(pod, surging=False):
             return Effect(Outcome.HANGS, f"PDB {pdbs[0]} would wait for a replacement that stays Pending")
         return None

@@ -1,11 +1,13 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
 from collections import Counter
-from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
 from itertools import filterfalse
+from typing import Any, Protocol
 
+from policies.eviction.known_load import KnownLoad, Samples
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.replacement import Replacements
@@ -51,13 +53,14 @@ class VictimIndex:
         return victim.candidate.workload or self.cluster.workload_of.get(victim.candidate.pod.uid)
 
 
+_USUAL_NAMESPACE = "bayplan-system"
 _EMPTY_INDEX = ClusterIndex(Cluster(now=0.0), ())
 _NO_VICTIMS = VictimIndex((), _EMPTY_INDEX.cluster)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionContext:
-    """The state against which a candidate is checked.
+    """The state against which a candidate is checked. Build it with `live_context` or `preview_context`.
 
     `records` is the whole ledger, including refused and observed evictions. `victims` are the pods already chosen in
     this cycle, which count as if they had a record. `proposed` holds the UIDs of all candidates in the cycle.
@@ -84,7 +87,7 @@ class EvictionContext:
     records: tuple[EvictionRecord, ...] = ()
     victims: tuple[Victim, ...] = ()
     proposed: frozenset[str] = frozenset()
-    own_namespace: str = "bayplan-system"
+    own_namespace: str = _USUAL_NAMESPACE
     section: str = "eviction"
     per_workload: float = 1
     purpose: str = ""
@@ -103,6 +106,9 @@ class EvictionContext:
     beside_plan: Callable[[Candidate, Sequence[str]], Sequence[str] | Refusal] | None = field(
         default=None, repr=False, compare=False
     )
+    troubled: Collection[str] = ()  # nodes with a sustained overload
+    samples: Samples = field(default_factory=Samples, repr=False, compare=False)
+    has_ledger: bool = True
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
     chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)
 
@@ -122,6 +128,10 @@ class EvictionContext:
     def plus(self, victim: Victim) -> "EvictionContext":
         """Return the context with one more victim."""
         return replace(self, victims=(*self.victims, victim))
+
+    def with_load(self, load: KnownLoad) -> "EvictionContext":
+        """Return the context under newer measurements."""
+        return replace(self, **_fields_of(load))
 
     def new_occupancy(self) -> Occupancy:
         """Return a working copy of what occupies each node, without the resources that kube-scheduler ignores."""
@@ -216,3 +226,67 @@ class EvictionContext:
         """Return whether a victim already has a record that counts against the limits."""
         records = self.view.pod_records(victim.candidate.pod.uid)
         return any(self.counts(record) or self.counts_as_clean_up(record) for record in records)
+
+
+class SurgeLookups(Protocol):
+    """Asks the API server for what a snapshot does not show about a surge."""
+
+    def obstacle(self, pod: Pod) -> str | None:
+        """Return why a pod cannot surge, or None if it can."""
+        ...
+
+    def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
+        """Return a workload's autoscaler, if it has one."""
+        ...
+
+
+def live_context(  # noqa: PLR0913  # none has a default, so that none can be forgotten
+    cluster: Cluster,
+    policy: Policy,
+    *,
+    own_namespace: str,
+    observing: bool,
+    controls: Controls | None,
+    records: tuple[EvictionRecord, ...] | None,
+    load: KnownLoad,
+    lookups: SurgeLookups | None,
+) -> EvictionContext:
+    """Return the context of a service that may act. An input of None was not read, and whatever needs it refuses."""
+    return EvictionContext(
+        cluster=cluster,
+        policy=policy,
+        own_namespace=own_namespace,
+        observing=observing,
+        controls=controls or Controls(unreadable="they were not asked for"),
+        records=records or (),
+        has_ledger=records is not None,
+        surge_obstacle=lookups.obstacle if lookups else lambda _: "the objects around the pod were not read",
+        autoscaler_of=lookups.find_autoscaler if lookups else lambda _: None,
+        **_fields_of(load),
+    )
+
+
+def preview_context(  # noqa: PLR0913  # all but two by keyword
+    cluster: Cluster,
+    policy: Policy,
+    *,
+    observing: bool,
+    own_namespace: str = _USUAL_NAMESPACE,
+    records: tuple[EvictionRecord, ...] = (),
+    load: KnownLoad | None = None,
+    hypothetical: bool = False,
+) -> EvictionContext:
+    """Return the context of a question on which nothing acts. Whatever is not given is taken to allow a move."""
+    return EvictionContext(
+        cluster=cluster,
+        policy=policy,
+        own_namespace=own_namespace,
+        observing=observing,
+        records=records,
+        hypothetical=hypothetical,
+        **_fields_of(load or KnownLoad()),
+    )
+
+
+def _fields_of(load: KnownLoad) -> dict[str, Any]:
+    return {one.name: getattr(load, one.name) for one in fields(load)}

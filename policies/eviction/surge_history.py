@@ -16,8 +16,8 @@ _INTERRUPTIONS: Final = frozenset({Cause.WORKLOAD_CHANGED, Cause.REFUSED})
 _MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
 
 
-def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
-    """Return why another surge of a workload would fail or do harm, or None."""
+def why_leader_only(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return a message if a second copy of a single replica is not expected to become Ready."""
     if standbys := _standbys(workload, view):
         left = standbys[0].at + _STANDBY_WAITS[len(standbys) - 1] - view.cluster.now
         if left > 0:
@@ -25,6 +25,11 @@ def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
                 f"{workload.ref} seems to be Ready only as the leader: a second copy ran but never became Ready; "
                 f"the next attempt is in {format_duration(left)}"
             )
+    return None
+
+
+def why_grown(workload: Workload, view: ClusterIndex) -> str | None:
+    """Return a message if a workload's last surge has left it with more replicas."""
     record = _last_growth(workload, view)
     if record is None or record.surge is None or workload.annotations.get(SURGE) == "true":
         return None
@@ -50,7 +55,7 @@ def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
-    """Yield the records that `why_not_again` reads, which must outlast the ledger's usual retention."""
+    """Yield the records that `why_leader_only` and `why_grown` read, which must outlast the ledger's usual retention."""
     standbys = _standbys(workload, view)
     if standbys and view.cluster.now < standbys[0].at + 2 * _STANDBY_WAITS[-1]:
         yield from standbys

@@ -15,8 +15,8 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
-from policies.eviction.rails.surge import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.eviction.undoing import choose_replacement
+from policies.eviction.verdict.copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy

@@ -7,7 +7,8 @@ from typing import Final
 
 from policies.drains.eligibility import find_drain_halt
 from policies.drains.holds import steady_after, why_waiting
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.known_load import KnownLoad
 from policies.values.cluster import LEASES, PODS
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
@@ -60,13 +61,15 @@ class Caches:
         """Return a context whose cluster has a pod, its workload and the siblings of these UIDs (None: all)."""
         policy = self.policy.current.policy
         cluster = self.index.cut_pod(pod, siblings)
-        return EvictionContext(
-            cluster=replace(cluster, unreadable={**cluster.unreadable, **self.watch.troubles()}),
-            policy=policy,
+        return live_context(
+            replace(cluster, unreadable={**cluster.unreadable, **self.watch.troubles()}),
+            policy,
             observing=policy.eviction.mode == "observe",
             own_namespace=self.namespace,
             controls=self._controls(),
-            measured=cluster.nodes,
+            load=KnownLoad(measured=cluster.nodes),
+            records=None,
+            lookups=None,
         )
 
     def why_idle(self) -> str | None:

@@ -66,6 +66,8 @@ def check_readable(candidate: Candidate, context: EvictionContext) -> Refusal | 
     if context.controls.unreadable is not None and not context.observing:
         message = f"leases could not be read, so evictions count as paused: {context.controls.unreadable}"
         return Refusal(READABLE, message, Scope.CLUSTER)
+    if not context.has_ledger:
+        return Refusal(READABLE, "the eviction records were not read", Scope.CLUSTER)
     if not context.cluster.unreadable:
         return None
     for kind, scope in _needed(candidate, context):

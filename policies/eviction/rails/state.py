@@ -31,6 +31,17 @@ def check_data_store(candidate: Candidate, context: EvictionContext) -> Refusal 
     return Refusal(DATA_STORE, message)
 
 
+def why_store_runs_alone(pod: Pod, workload: Workload) -> str | None:
+    """Return a message if a surge would split the clients of a data store's only replica between two copies."""
+    if (
+        not pod.data_store
+        or not is_single(workload)
+        or any(opts_in(one, pod, workload) for one in (SURGE, MOVE_FOR_LOAD))
+    ):
+        return None
+    return f'the only replica of {workload.ref} runs {pod.data_store}, and is not annotated {SURGE}: "true"'
+
+
 def find_second_writer(pod: Pod, workload: Workload, cluster: Cluster) -> SurgeObstacle | None:
     """Return an obstacle if a surge would give a second writer to a volume of a workload that runs only one."""
     if not is_single(workload) or opts_in(SURGE, pod, workload):

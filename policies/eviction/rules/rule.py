@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rails.history import next_attempt
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.eviction.rules.analysis import SignalAnalysis
@@ -40,7 +40,7 @@ class RuleInput:
     @property
     def context(self) -> EvictionContext:
         """The cluster and the ledger with their indexes (`context.view`). Without `shared`, the ledger is empty."""
-        context = self.shared or EvictionContext(cluster=self.cluster, policy=self.policy, observing=True)
+        context = self.shared or preview_context(self.cluster, self.policy, observing=True)
         object.__setattr__(self, "shared", context)
         return context
 

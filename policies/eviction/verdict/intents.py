@@ -9,6 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain, best_first
 from policies.eviction.steering import node_at_risk, why_move_would_miss
+from policies.eviction.verdict.copies import Copies
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
 from policies.model.policy import Policy
@@ -61,6 +62,8 @@ class Intent:
     yields_to_relief: bool = False
     # Whether `steering.reserveDestination` applies.
     reserves: bool = True
+    # The reasons against a second copy of the pod that do not count.
+    waives: Copies = Copies.NONE
 
 
 # Single moves. Repairs and optional moves have a stricter test of their own than CAUSING_REPAIRS.
@@ -86,6 +89,21 @@ MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=Nodes.KEPT
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM)
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY)  # its problem sets kept room aside
 SWAP: Final = Intent(ignores=_PLANNED | SWAP_PARTNER.ignores | Nodes.KEPT_ROOM)
+
+# The pod leaves either way, and kube-scheduler alone chooses the node.
+DRAIN: Final = Intent(
+    ignores=~Nodes.NONE,
+    reserves=False,
+    waives=(
+        Copies.UNREAD  # the webhook watches no Rollouts; the leader reads them before it acts
+        | Copies.PAUSED  # its ReplicaSets still replace pods
+        | Copies.NO_TEMPLATE
+        | Copies.NO_PROBE  # a started replacement is better than none
+        | Copies.BUDGET_SHORT  # a hold waits for that to pass
+        | Copies.GROWN  # a replica too many is better than a gap
+        | Copies.BUSY  # a drain takes several pods of a workload at once
+    ),
+)
 
 
 def intent_for(rule: str, action: Action, policy: Policy) -> Intent:

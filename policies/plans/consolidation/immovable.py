@@ -3,7 +3,7 @@
 from dataclasses import replace
 from typing import Final
 
-from policies.eviction.context import EvictionContext
+from policies.eviction.context import preview_context
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.order import PLAN_RAILS, Reads
 from policies.model.policy import Policy
@@ -30,9 +30,7 @@ class ImmovablePods:
     """
 
     def __init__(self, policy: Policy, own_namespace: str) -> None:
-        self._context = EvictionContext(
-            cluster=Cluster(now=_FAR_FUTURE), policy=policy, observing=False, own_namespace=own_namespace
-        )
+        self._context = preview_context(Cluster(now=_FAR_FUTURE), policy, observing=False, own_namespace=own_namespace)
         self._ignored = IGNORED_BY_DRAINS if policy.plan.consolidation.last_pods == "leave" else frozenset()
         self._checks = [one.check for one in PLAN_RAILS if one.reads is Reads.POD and one.name not in self._ignored]
         self._scope = PodScope.of(policy.scope, own_namespace)

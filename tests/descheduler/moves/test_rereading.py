@@ -8,8 +8,9 @@ import pytest
 
 from descheduler.cycle.live_snapshot import take_live_snapshot
 from descheduler.ledger.keeper import Ledger
-from descheduler.moves.rereading import ContextReader, ControlsReader, KnownLoad, ListedClusters
+from descheduler.moves.rereading import ContextReader, ControlsReader, ListedClusters
 from policies.eviction.context import EvictionContext
+from policies.eviction.known_load import KnownLoad
 from policies.values import cluster
 from policies.values.evictions import Candidate, Victim
 from simulator.kube.faults import Fail

@@ -1,0 +1,54 @@
+"""What the verdict knows of the signals. Cycles measure it, and the checks between cycles reuse it."""
+
+import math
+from collections.abc import Collection, Container, Mapping
+from dataclasses import dataclass, field
+
+from policies.scoring.assumed_load import SampleWindow, newest_samples, unseen_share
+from policies.scoring.expected_use import ExpectedUse
+from policies.scoring.resource_scores import Saturation
+from policies.values.pods import Pod
+from policies.values.resources import MEMORY
+from policies.values.signals import NodeStanding
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Samples:
+    """What the nodes' scores rest on, and what the pods use that were measured by name.
+
+    The scores include every pod that was bound before `since` (Unix seconds), and those in `assumed` (UIDs). `use` is
+    in cores or base units, by resource and UID. `failure` is why it could not be read.
+    """
+
+    saturation: Saturation | None = None
+    rate_windows: Mapping[str, float] = field(default_factory=dict)
+    since: float = math.inf
+    assumed: Container[str] = ()
+    use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
+    failure: str | None = None
+
+    def include(self, pod: Pod) -> bool:
+        """Return whether a bound pod's load is part of its node's scores."""
+        return (pod.bound_at or 0.0) <= self.since or pod.uid in self.assumed
+
+    def still_shown(self, node: str, resource: str, *, left_at: float) -> float:
+        """Return the share of a departed pod's load that is still in its node's score."""
+        saturation = self.saturation
+        if saturation is None or node not in saturation.row:
+            return 1.0
+        newest = newest_samples(saturation, saturation.resources.index(resource)).item(saturation.row[node])
+        window = 0.0 if resource == MEMORY else self.rate_windows[resource]  # a gauge falls at once
+        return unseen_share(left_at, SampleWindow(newest=newest, rate_window=window))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class KnownLoad:
+    """The load of a cluster. `EvictionContext` describes the fields."""
+
+    measured: Container[str] = ()
+    standings: Mapping[str, NodeStanding] = field(default_factory=dict)
+    troubled: Collection[str] = ()
+    heating: frozenset[str] = frozenset()
+    idle: frozenset[str] = frozenset()
+    expected: ExpectedUse = field(default_factory=ExpectedUse)
+    samples: Samples = field(default_factory=Samples)
