@@ -6,7 +6,7 @@ without locking.
 
 import math
 import threading
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import starmap
@@ -17,12 +17,12 @@ import numpy as np
 from extender.codec import Victims, score_line
 from extender.packed_names import NodeTable
 from extender.state import CompiledPolicyCache, PodAndNodeCache
+from policies.eviction.verdict.headroom import lacks_headroom, load_moved_to
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.signals import Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scope import left_out_nodes, nodes_with_series, sick_nodes, workload_of
 from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, estimate_use
-from policies.scoring.moves import headroom_with
 from policies.scoring.node_scores import (
     NO_SLACKS,
     NodeSlacks,
@@ -33,7 +33,8 @@ from policies.scoring.node_scores import (
     with_last_known,
 )
 from policies.scoring.ranking import Ratings, RiskRanking, rate_all, rate_node
-from policies.scoring.resource_scores import Measured, below, compute_saturation
+from policies.scoring.resource_scores import Measured, compute_saturation
+from policies.values.evictions import EvictionRecord, Landing
 from policies.values.pods import Pod
 from policies.values.signals import Grid, NodeStanding, SignalHistory
 
@@ -155,16 +156,20 @@ class NodeScoreCache:
         # Do not overwrite: a pod event may have stored a newer value meanwhile.
         return computed.by_name.setdefault(node, computed.standings[node])
 
-    def congests(self, pod: Pod, node: str) -> bool:
-        """Return whether a pod's expected load would take a measured node below `buoyancy.filterBelow`."""
+    def congests(self, pod: Pod, node: str, *, records: Iterable[EvictionRecord] = ()) -> bool:
+        """Return whether a pod's load would leave a measured node without its headroom.
+
+        That is its expected load, or that of a predecessor among its workload's `records` if this was busier.
+        """
         computed, standing = self._computed, self.standing(node)
         if computed is None or standing is None or not standing.refusable:
             return False
-        added = computed.expected.shares(pod, workload_of(pod), node)
-        scores = {name: np.array([score]) for name, score in standing.scores.items()}
-        return bool(
-            below(headroom_with(scores, added), self._compiled_policies.current.policy.buoyancy.filter_below).any()
-        )
+        added, nodes = computed.expected.shares(pod, workload_of(pod), node), computed.expected.nodes
+        for record in records:
+            if record.counts and record.verification.landing is Landing.PENDING and node in nodes:
+                had = load_moved_to(nodes[node], record, nodes)
+                added = {name: max(share, had.get(name, 0.0)) for name, share in added.items()}
+        return bool(lacks_headroom(standing.scores, added, self._compiled_policies.current.policy))
 
     def least_buoyant(self, most: int) -> list[NodeStanding]:
         """Return the scores of up to `most` nodes with the lowest known buoyancy."""

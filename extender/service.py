@@ -28,6 +28,7 @@ from extender.waking import OwnPod, Waker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.verdicts import describe_nodes
+from policies.scope import owners
 from policies.values.messages import RemarkCause, cause_of, prefixed, with_cause
 from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
@@ -347,7 +348,7 @@ class ExtenderService:
             HandlerState(
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.board,
-                congests=memory.board.congests,
+                congests=lambda pod, node: memory.board.congests(pod, node, records=memory.ledger.of(owners(pod))),
                 ledger=memory.ledger,
                 holding=memory.holding,
                 plans=memory.plans,

@@ -10,6 +10,7 @@ import numpy as np
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.rules.stuck import why_stuck
+from policies.eviction.verdict.nodes import nodes_of_other_platforms
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.feasibility.violations.anti_affinity import AntiAffinityCheck
@@ -93,6 +94,8 @@ def admitting_nodes(pod: Pod, occupancy: Occupancy, nodes: list[str]) -> Flags:
     at = occupancy.view.memo((admitting_nodes, *nodes), lambda: np.array([rows.row[name] for name in nodes], np.intp))
     among = np.zeros(len(rows.nodes), np.bool_)
     among[at] = True
+    for other in nodes_of_other_platforms(pod, occupancy):
+        among &= ~other.rows
     admits: Flags = run_predicates(replace(pod, requests=NOTHING), occupancy, among=among).open
     return admits[at]
 

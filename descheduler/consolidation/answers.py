@@ -176,7 +176,8 @@ def _state_of(question: SolveInput) -> str:
         young=newly_ready(cluster, context.policy.plan.eviction.min_pod_age),
         fixed=[f"{one.name} {sorted(one.annotations)}" for one in _annotated(question)],
     )
-    return state_hash(cluster, conditions)
+    named = frozenset(uid for use in question.measured.use.values() for uid in use)
+    return f"{state_hash(cluster, conditions)} {hash(named)}"
 
 
 def _has_headroom(standing: NodeStanding, policy: Policy) -> bool:

@@ -13,6 +13,7 @@ from typing import Final
 from descheduler.consolidation.answers import Answers, CancelledError, summarize, to_report
 from descheduler.consolidation.handover import HandoverKeeper
 from descheduler.consolidation.recheck import check_moves
+from descheduler.plans.own_use import with_siblings
 from descheduler.plans.planner import PlanRun
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
@@ -25,8 +26,10 @@ from policies.plans.consolidation.pacing import group_by_node, next_moves, outst
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import unquiet_nodes
 from policies.plans.purposes.consolidation import EmptyNodes
+from policies.plans.targets import UNKNOWN_LOAD
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Consolidation, Move
+from policies.values.evictions import Refusal
 from policies.values.formatting import format_count, format_duration
 from policies.values.handover import closed_until, rests_until
 from policies.values.plans import PlanPhase
@@ -41,6 +44,7 @@ NO_RIGHT: Final = "the descheduler may not taint nodes: install the component co
 _CHECK_EVERY: Final = 60.0  # seconds, while the same rails hold the moves back, or none is left
 _RETRY_FORBIDDEN: Final = 300.0
 _MOST_TRIED: Final = 10  # nodes of an answer; each costs a check of the whole cluster
+_MOST_NAMED: Final = 200  # pods; few enough to be queried by name
 _MOST_FAILURES: Final = 3  # plans in a row
 _DEPEND_ON_LOAD: Final = frozenset({NO_DESTINATION, UNMEASURED})
 _EMPTYING_SHARE: Final = 0.5  # of `removeWithin`; the rest is the autoscaler's
@@ -51,7 +55,7 @@ class Consolidator:
     """Takes consolidation's steps. It is called only from the planner's thread.
 
     `_moves` has the moves for each closed node. They are lost with the process, whose successor opens the nodes
-    or finds new moves.
+    or finds new moves. `_named` has the UIDs of the pods that searches must measure by name.
     """
 
     keeper: HandoverKeeper
@@ -63,6 +67,7 @@ class Consolidator:
     _failures: int = 0
     _checked_at: float = -math.inf
     _forbidden_until: float = -math.inf
+    _named: list[str] = field(default_factory=list, init=False)
 
     def serve(self, inquiry: RequestSolver) -> PlanningResult:
         """Take the next step, which is a plan only while a closed node has pods that may move."""
@@ -85,7 +90,7 @@ class Consolidator:
         names = (name for name in (*self._moves, *sorted(held)) if name in held)  # in the order of their closing
         self._moves = {name: outstanding(self._moves.get(name, ()), question.context) for name in names}
         try:
-            decided = self._decide(inquiry, question)
+            decided = self._decide(inquiry, self._with_named_pods(inquiry, question))
         except CancelledError:
             return PlanningResult(outcome=CANCELLED)
         self.keeper.last_pods = frozenset(one.uid for moves in self._moves.values() for one in moves if one.by_drain)
@@ -127,8 +132,8 @@ class Consolidator:
         waited_for, decided = self._waits_for, self._next_plan(context)
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
-            if self._is_outdated(question, self._moves):
-                repaired = self._repair(inquiry, question)
+            if self._check(inquiry, question, self._moves) is not None:
+                repaired = self._repair(inquiry, self._with_named_pods(inquiry, question))
                 return self._next_plan(context) if repaired else _waiting("no safe moves were found for a closed node")
             self._doubted_at.clear()
         return decided
@@ -158,13 +163,30 @@ class Consolidator:
                 waiting = waiting or _waiting(f"{name} is not empty yet: {found.refusal}")
         return waiting
 
-    def _is_outdated(self, question: SolveInput, moves: dict[str, tuple[Move, ...]]) -> bool:
-        """Return whether these moves no longer empty their nodes safely."""
-        every = [move for each in moves.values() for move in each]
-        refusal = check_moves(question.context, every, moves.keys(), measured=question.measured)
+    def _check(
+        self, inquiry: RequestSolver, question: SolveInput, moves: dict[str, tuple[Move, ...]]
+    ) -> Refusal | None:
+        """Return why these moves no longer empty their nodes safely, by their pods' own use, or None."""
+        context, every = question.context, [move for each in moves.values() for move in each]
+        pods = [context.cluster.pods[move.uid] for move in every if move.uid in context.cluster.pods]
+        samples = inquiry.deps.measure(pods).samples
+        if samples.failure is not None:
+            return Refusal(UNKNOWN_LOAD, f"the use of its pods could not be read: {samples.failure}")
+        refusal = check_moves(context, every, moves.keys(), measured=question.measured.with_use(samples.use))
         if refusal is not None:
             _LOG.debug("the moves that empty %s are outdated: %s", ", ".join(moves), refusal)
-        return refusal is not None
+            named = (pod.uid for pod in with_siblings(pods, context))
+            self._named = [*dict.fromkeys((*named, *self._named))][:_MOST_NAMED]
+        return refusal
+
+    def _with_named_pods(self, inquiry: RequestSolver, question: SolveInput) -> SolveInput:
+        """Add the own use of the pods whose moves were refused, or a search would propose them again."""
+        pods = question.context.cluster.pods
+        self._named = [uid for uid in self._named if uid in pods]
+        if not self._named:
+            return question
+        use = inquiry.deps.measure([pods[uid] for uid in self._named]).samples.use
+        return replace(question, measured=question.measured.with_use(use))
 
     def _repair(self, inquiry: RequestSolver, question: SolveInput) -> bool:
         """Find new moves for the closed nodes. Return False if one of them cannot be emptied.
@@ -242,8 +264,10 @@ class Consolidator:
             moves = outstanding(grouped[name], context)
             if (why := _why_too_slow(name, own_moves(moves), context)) is not None:
                 reasons.append(f"{name} stays open: {why}")
-            elif not self._is_outdated(question, self._moves | {name: moves}):
+            elif (refusal := self._check(inquiry, question, self._moves | {name: moves})) is None:
                 return self._close(inquiry, context, name, moves)
+            elif refusal.rail == UNKNOWN_LOAD:
+                return _waiting(f"{name} stays open: {refusal.message}")
             else:
                 reasons.append(f"the moves that empty {name} are outdated")
                 self.answers.expire()

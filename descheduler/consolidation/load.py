@@ -9,12 +9,13 @@ from typing import Final, NamedTuple
 from descheduler.plans.layout import Amounts, ProblemLayout
 from descheduler.plans.measurements import LoadMeasurements
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import is_fully_measured
+from policies.eviction.verdict.headroom import spare_load
 from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, amount, per_unit
 from policies.values.pods import Pod
-from policies.values.signals import Confidence
 
 AT_THE_PEAK: Final = " at the peak"  # ends the names of the solver's extra resources
 
@@ -73,7 +74,7 @@ def _filled_in(uses: Sequence[float | None], expected: Sequence[_Outlook], *, lo
 
 def fully_measured(measured: LoadMeasurements) -> set[str]:
     """Return the nodes whose load is known well enough to move pods to them."""
-    return {name for name, one in measured.standings.items() if one.confidence is Confidence.FULL and one.refusable}
+    return {name for name, one in measured.standings.items() if is_fully_measured(one)}
 
 
 class PeakLoad:
@@ -121,7 +122,7 @@ class PeakLoad:
             peaks.capacity[name] = full
             if score is not None:
                 total = sum(highest) + max(0.0, score * full - sum(present))
-                peaks.spare[name] = (1 - context.policy.buoyancy.filter_below) * full - total
+                peaks.spare[name] = spare_load(0.0, context.policy) * full - total
         return peaks
 
     def spare(self, coming: Sequence[Pod]) -> list[Mapping[str, float]]:

@@ -18,11 +18,14 @@ from descheduler.cycle.state import (
     history_scope,
     inventory_of,
     settling_time,
+    use_by_uid,
     without_signals,
 )
 from descheduler.ledger.keeper import Ledger
 from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
 from policies.eviction import benefit
+from policies.eviction.arrivals import find_arrivals
+from policies.eviction.known_load import Samples
 from policies.eviction.memory import GROWTH_SPAN
 from policies.eviction.rules.analysis import (
     arithmetic,
@@ -107,8 +110,24 @@ class CycleSignals:
             return state
         use = self.workload_use(state, loaded)
         failures = self._reader(state.cluster, loaded).failures()
+        return self.with_standings(state, use, loaded).with_failures(failures, (f"{name}.workload" for name in use))
+
+    def with_standings(self, state: CycleState, workloads: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
+        """Score the nodes, given the use of workloads. Only the replacements of recent moves are queried."""
+        pods = [] if state.analysis is None else find_arrivals(state.ledger.records, state.analysis)
+        arrivals = measure_pods(pods[:_MOST_MEASURED], state=state, open_reader=partial(self._open_reader, loaded))
         with self._timed("evaluate"):
-            return state.with_standings(use).with_failures(failures, (f"{name}.workload" for name in use))
+            return state.with_standings(workloads, arrivals=arrivals)
+
+    def use_of(self, pods: Collection[Pod], state: CycleState, loaded: LoadedPolicy) -> Samples:
+        """Return the state's samples with the use of a few pods, or with why that could not be read."""
+        if (seen := state.analysis) is None:
+            return state.samples
+        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
+        grids = _additive_use(reader, state)
+        failures = (pod_use_failure(grid, reader.failures(), name) for name, grid in grids.items())
+        use = {name: use_by_uid(seen, name, grid) for name, grid in grids.items()}
+        return replace(state.samples, use=use, failure=next(filter(None, failures), None))
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
         """Add their measured use to the first candidates of the rules that read no signals themselves."""
@@ -118,7 +137,11 @@ class CycleSignals:
 
         def with_use(candidate: Candidate) -> Candidate:
             known = None if candidate.scores else measured.get(candidate.pod.uid)
-            return candidate if known is None else replace(candidate, scores=known.scores)
+            return (
+                candidate
+                if known is None
+                else replace(candidate, scores=known.scores).noting(pod_scores=known.pod_scores)
+            )
 
         return [replace(one, candidates=tuple(map(with_use, one.candidates))) if measured else one for one in proposals]
 
@@ -318,7 +341,12 @@ def measure_pods(
     """Query the use of a few pods, and return them as candidates by UID."""
     if not pods or state.analysis is None:
         return {}
-    signals, reader = state.policy.signals, open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
-    additive = (name for name, one in signals.resources.items() if one.additive and signals.measure_pods(name))
-    measured = with_pod_use(state.analysis, {name: reader.pods(name, state.cluster.now) for name in additive})
+    reader = open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
+    measured = with_pod_use(state.analysis, _additive_use(reader, state))
     return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}
+
+
+def _additive_use(reader: SignalReader, state: CycleState) -> Mapping[str, Grid]:
+    signals = state.policy.signals
+    additive = (name for name, one in signals.resources.items() if one.additive and signals.measure_pods(name))
+    return {name: reader.pods(name, state.cluster.now) for name in additive}

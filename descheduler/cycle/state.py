@@ -14,8 +14,9 @@ import numpy as np
 from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from policies.eviction.arrivals import load_to_come
 from policies.eviction.context import EvictionContext, live_context
-from policies.eviction.known_load import KnownLoad
+from policies.eviction.known_load import KnownLoad, Samples
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
@@ -29,7 +30,7 @@ from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import Anchors, coverage
 from policies.values.cluster import Cluster
 from policies.values.controls import Controls
-from policies.values.evictions import Action, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
+from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
 from policies.values.pods import live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
@@ -64,6 +65,7 @@ class CycleState:
     expected: ExpectedUse = field(default_factory=ExpectedUse)
     controls: Controls = field(default_factory=Controls)
     top_users: tuple[Mapping[str, Any], ...] = ()
+    samples: Samples = field(default_factory=Samples)
 
     @property
     def observing(self) -> bool:
@@ -96,10 +98,11 @@ class CycleState:
             heating=frozenset() if self.analysis is None else self.analysis.contention.heating,
             idle=self.idle,
             expected=self.expected,
+            samples=self.samples,
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the rails check candidates against. No surge passes until `Mover.inform` is called."""
+        """Return the context that the rails check candidates against. Surges need `Mover.inform` too."""
         return live_context(
             self.cluster,
             self.policy,
@@ -152,19 +155,28 @@ class CycleState:
         """Return the state with the per-pod usage that the rules need added to it."""
         return self if self.analysis is None else replace(self, analysis=analysis.with_pod_use(self.analysis, use))
 
-    def with_standings(self, workloads: Mapping[str, Grid]) -> "CycleState":
+    def with_standings(
+        self, workloads: Mapping[str, Grid], *, arrivals: Mapping[str, Candidate] | None = None
+    ) -> "CycleState":
         """Return the state with the node scores that are used to choose destinations.
 
         The scores include the estimated load of pods that were bound too recently to be measured. `workloads` maps a
-        resource to its usage by workload, if the policy has a query for that.
+        resource to its usage by workload, if the policy has a query for that. `arrivals` are the replacements of
+        recent moves by UID, as measured; they count with the load of their predecessors.
         """
         if self.analysis is None:
             return self
         turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
         expected = _expected_use(self.analysis, self.history_with(workloads), turns)
-        standings = _standings(self.analysis, expected, turns)
+        standings = _standings(self.analysis, expected, turns, arrivals=arrivals or {}, records=self.ledger.records)
+        samples = Samples(
+            saturation=self.analysis.saturation,
+            rate_windows=analysis.arithmetic(self.policy.signals).rate_windows,
+            since=self.cluster.now - self.policy.signals.stale_after,
+            assumed={turn.pod.uid for turn in turns},
+        )
         idle = idle_workloads(workloads.get(CPU)) if self.policy.eviction.placeholder_room else frozenset()
-        return replace(self, standings=standings, expected=expected, idle=idle)
+        return replace(self, standings=standings, expected=expected, idle=idle, samples=samples)
 
     def history_with(self, workloads: Mapping[str, Grid]) -> SignalHistory:
         """Return the signals together with the present usage by workload of each resource."""
@@ -227,7 +239,12 @@ def _expected_use(seen: SignalAnalysis, history: SignalHistory, turns: Sequence[
 
 
 def _standings(
-    seen: SignalAnalysis, expected: ExpectedUse, turns: Sequence[PodTransition]
+    seen: SignalAnalysis,
+    expected: ExpectedUse,
+    turns: Sequence[PodTransition],
+    *,
+    arrivals: Mapping[str, Candidate],
+    records: Iterable[EvictionRecord],
 ) -> Mapping[str, NodeStanding]:
     estimator = LoadEstimator(
         saturation=seen.saturation,
@@ -236,11 +253,15 @@ def _standings(
         ratios=expected.ratios,
         replicas=expected.replicas,
     )
+    loads = estimator.of_all(turns)
+    if arrivals:
+        others = estimator.of_all(turn for turn in turns if turn.pod.uid not in arrivals)
+        loads = np.fmax(loads, others + load_to_come(records, arrivals, seen))
     return score_nodes(
         analysis.present_saturation(seen),
         include_slack=seen.policy.buoyancy.include_slack,
         slacks=objectives.node_slacks(seen.objectives),
-        loads=analysis.with_memory_growth(seen, estimator.of_all(turns)),
+        loads=analysis.with_memory_growth(seen, loads),
     )
 
 
@@ -350,7 +371,7 @@ def collect_measurements(
     expected = estimate_use_of(bound.by_node, history, signals=state.policy.signals, ratios_for=[*bound])
     return LoadMeasurements(
         standings=state.standings,
-        use={name: _use(state.analysis, name, grid) for name, grid in pods.items()},
+        use={name: use_by_uid(state.analysis, name, grid) for name, grid in pods.items()},
         ratios=expected.ratios,
         replicas=expected.replicas,
         residents=expected.residents,
@@ -358,7 +379,7 @@ def collect_measurements(
     )
 
 
-def _use(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
+def use_by_uid(analysis: SignalAnalysis, resource: str, grid: Grid) -> Mapping[str, float]:
     """Return the usage of each measured pod by UID, converted from a score to the resource's own unit."""
     signal, found = analysis.policy.signals.resources[resource], dict[str, float]()
     anchors = Anchors(signal.zero, signal.full)

@@ -6,7 +6,7 @@ keeper, the reporter or the event writer.
 
 import math
 import random
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from functools import partial
@@ -18,6 +18,7 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.gates import lift_forgotten_gates
 from descheduler.cycle.scored_nodes import ScoredNodes
+from descheduler.cycle.sharing import SharedSignals
 from descheduler.cycle.sightings import SightingKeeper
 from descheduler.cycle.signals import CycleSignals, judge
 from descheduler.cycle.state import (
@@ -41,6 +42,7 @@ from descheduler.moves.evicting import (
     EvictionOptions,
     ReservationWaiter,
 )
+from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.requests import relief_request
 from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import decisions
@@ -58,18 +60,19 @@ from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, swapping_rules
 from policies.plans.claimed import PlanClaims
-from policies.plans.purposes.registry import enabled_purposes
 from policies.scope import uses_enrolment
 from policies.scoring.resource_scores import Measured
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.pods import Pod
+from policies.values.signals import Grid
 from policies.values.status import CauseKind, State, Status
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
+_NO_USE: Final[Mapping[str, Grid]] = {}
 _GATE_POLL_SECONDS: Final = 0.25  # seconds between tries to take the lock
 
 
@@ -144,6 +147,7 @@ class Cycle:
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
+        self._shared = SharedSignals(self._signals, deps)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
@@ -154,7 +158,7 @@ class Cycle:
         """
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
-        with COLLECTOR.paused():
+        with self._shared.turn(), COLLECTOR.paused():
             state = self._observe(loaded)
             with self._timed("verify"):
                 state, landed = self._verify(state)
@@ -173,7 +177,7 @@ class Cycle:
         if surge_wait:
             self.moves.finish(surge_wait)
         ended = self.moves.take_ended()
-        with self._timed("plans"):
+        with self._shared.turn(), self._timed("plans"):
             self._serve_plans(outcomes, swaps, state, loaded, at=began)
         result = CycleResult(
             at=state.cluster.now,
@@ -353,6 +357,7 @@ class Cycle:
 
         recheck = Recheck(deps, state, again, at=at)
 
+        @self._shared.turn()
         def revalidate(victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
             waited = deps.clock.monotonic() - at  # for a budget, or for earlier victims
             if waited >= state.policy.signals.step:
@@ -388,17 +393,17 @@ class Cycle:
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
+        plan, known, workloads = state.policy.plan, state, _NO_USE
+        if not (plan.active or swaps or self._deps.gate.plan):
+            self._deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
+        elif state.analysis is not None:
+            known, workloads = self._shared.tell_plans(state, loaded, at=at)
         if swaps:
             self._deps.ask(swapping.swap_request(swaps, state, at=at))
-        plan = state.policy.plan
         if plan.violations:
             self._violations.ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
         if not plan.active or state.analysis is None:
             return
-        workloads = self._signals.workload_use(state, loaded)
-        known = state if state.standings else state.with_standings(workloads)
-        if not all(purpose.expires for purpose in enabled_purposes(state.policy)):
-            self._deps.tell_plans(collect_measurements(known, pods={}, workloads=workloads), at=at)
         swapped = {swap.leaving.node for swap in swaps}
         stuck: dict[str, list[tuple[str, ...]]] = {}  # by the rule whose own limits apply, if it has any
         for one in outcomes:

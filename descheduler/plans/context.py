@@ -2,30 +2,34 @@
 
 import math
 import random
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Callable, Collection, Container, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final, Protocol, TypeAlias
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram
 
-from descheduler.ledger.keeper import Ledger, LedgerKeeper
+from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on_one_clock
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.moves.surging import Mover
+from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
 from descheduler.reporting.events import EventWriter
 from descheduler.reporting.reporter import Reporter
-from policies.eviction.context import EvictionContext
-from policies.eviction.known_load import KnownLoad
+from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.known_load import KnownLoad, Samples
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.gains import victim_is_running
 from policies.values.cluster import Cluster
+from policies.values.controls import Controls
 from policies.values.evictions import Refusal, Victim
 from policies.values.plans import Plan, PlanAction
+from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from sources.kube.api import KubeApi
+from sources.kube.api import ApiError, KubeApi
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
 
@@ -146,6 +150,7 @@ class PlanDependencies:
     rng: random.Random = field(default_factory=lambda: random.Random(0))  # noqa: S311  # jitter, not a secret
     rejection: Callable[[], str | None] = lambda: None
     stops: StopTracker = field(default_factory=StopTracker)
+    latest: Callable[[], tuple[LoadMeasurements, float]] = lambda: (NOTHING_MEASURED, -math.inf)
 
     @property
     def controls(self) -> ControlsReader:
@@ -162,14 +167,53 @@ class PlanDependencies:
     @property
     def load(self) -> KnownLoad:
         """What the checks of plans know of the signals."""
-        since = self.clock.monotonic() - self.policy().policy.signals.stale_after
-        return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
+        return self._load_with(())
+
+    def measure(self, pods: Collection[Pod]) -> KnownLoad:
+        """Return the load with the own use of some pods. This queries the signals, so no lock may be held."""
+        measured, at = self.latest()
+        if measured.meter is not None and at < self._stale_before():  # a single run has only one cycle
+            try:
+                measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.keeper.read()))
+            except (ApiError, LedgerUnreadable) as error:
+                return replace(self.load, samples=Samples(failure=str(error)))
+        return self._load_with(pods)
+
+    def measure_plan(self, plan: Plan, cluster: Cluster) -> KnownLoad:
+        """Return the load with the own use of the pods that a plan has yet to move."""
+        return self.measure([cluster.pods[one.uid] for one in plan.disruptions if victim_is_running(one, cluster)])
+
+    def _load_with(self, pods: Collection[Pod]) -> KnownLoad:
+        (measured, at), since = self.latest(), self._stale_before()
+        if measured.meter is None or at < since:
+            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
+        return measured.meter.measure(pods) if pods else measured.meter.load
+
+    def _stale_before(self) -> float:
+        return self.clock.monotonic() - self.policy().policy.signals.stale_after
+
+    def context(
+        self, cluster: Cluster, ledger: Ledger, policy: Policy, load: KnownLoad, *, observing: bool
+    ) -> EvictionContext:
+        """Return the context in which a whole plan is solved or validated."""
+        return live_context(
+            cluster,
+            policy,
+            own_namespace=self.namespace,
+            observing=observing,
+            controls=Controls(),  # the planner has checked them, and `reread` does before each step
+            records=ledger.records,
+            load=load,
+            lookups=self.mover(),
+        )
 
     def reread(
-        self, victim: Victim, ledger: Ledger, policy: Policy, *, observing: bool = False
+        self, victim: Victim, ledger: Ledger, policy: Policy, *, observing: bool = False, load: KnownLoad | None = None
     ) -> EvictionContext | Refusal:
         """Return the current context of a step's eviction, or a refusal if the cluster cannot be read."""
-        return ContextReader(self.reader, self.controls).reread(victim, ledger, policy, self.load, observing=observing)
+        return ContextReader(self.reader, self.controls).reread(
+            victim, ledger, policy, load or self.load, observing=observing
+        )
 
     def mover(self) -> Mover:
         """Return a `Mover` that carries out surges and writes their records on behalf of plans."""

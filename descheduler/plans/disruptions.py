@@ -18,8 +18,10 @@ from descheduler.plans.outcome import (
     overtaken,
 )
 from descheduler.plans.surges import PlanSurges
+from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
+from policies.plans.end_state import NO_NODE
 from policies.plans.failures import overtaken_steps, without_steps
 from policies.plans.gains import left_by_itself
 from policies.plans.progress import Progress, deadline
@@ -30,6 +32,7 @@ from policies.values.surges import NOT_STARTING, Surge
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
+_SPOILED: Final = frozenset({NO_HEADROOM, NO_NODE})
 _STEP_POLL: Final = 0.25
 _SEEN_WITHIN: Final = 2.0
 _CONTROLS_EVERY: Final = 2.0
@@ -141,8 +144,10 @@ class DisruptionRunner:
         for step in steps:
             # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
             stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._persist(step)
-            if stop_reason is not None and stop_reason.word == EVICTION_REFUSED and self._surges.open:
-                stop_reason = self._drop([step], stop_reason)
+            if stop_reason is not None and self._ends_only_its_step(stop_reason):
+                if self._drop([step], stop_reason) is None:
+                    continue
+                return stop_reason
             if stop_reason is not None and stop_reason.word == NO_GAIN:
                 _LOG.info("plan %s skips a step: %s", self._watch.guard.plan.name, stop_reason.reason)
                 continue
@@ -155,6 +160,12 @@ class DisruptionRunner:
                 return stop_reason
         return None
 
+    def _ends_only_its_step(self, why: StopReason) -> bool:
+        """Return whether the rest of a plan goes on. One that has not begun is better solved again."""
+        if why.word == EVICTION_REFUSED:
+            return bool(self._surges.open)
+        return why.word in _SPOILED and bool(self._surges.begun or self._watch.evicted_at)
+
     def _persist(self, step: PlanEntry) -> StopReason | None:
         return retry_transient(self._deps, partial(self._evict, step))
 
@@ -166,6 +177,8 @@ class DisruptionRunner:
         if self._surges.open or self._watch.evicted_at:
             stop_reason = self._evict(step)
             if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED}:
+                return stop_reason
+            if stop_reason.word in _SPOILED and self._watch.guard.purpose.indivisible:
                 return stop_reason
             if (stop_reason := self._await_surges() or self._await_victims()) is not None:
                 return stop_reason
@@ -222,6 +235,7 @@ class DisruptionRunner:
         if step not in self._watch.plan.entries:
             return StopReason(word=NO_GAIN, reason=f"{step} depends on a step that failed")
         self._let_newcomers_renew()
+        self._evictions.measure(self._watch.look()[0])
         cluster, progress = self._watch.look()
         # Checked before anything is written for the step, and again right before the eviction call.
         stop_reason = (

@@ -170,7 +170,7 @@ class PlanExecutor:
             return StopReason(word="unreadable", reason=f"the cluster could not be read again: {error}", passing=True)
         self._watch.validated = cluster
         deps, policy = self._deps, self._loaded.policy
-        context = deps.load.context(cluster, ledger, policy, own_namespace=deps.namespace, observing=False)
+        context = deps.context(cluster, ledger, policy, deps.measure_plan(self._guard.plan, cluster), observing=False)
         refusal = validation.validate_plan(
             self._guard.plan, context, resting=self._resting, purpose=self._guard.purpose
         )

@@ -21,13 +21,17 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.outcome import ABORT_REQUESTED, OVERTAKEN, StopReason
 from descheduler.solver.solution import Stop
 from policies.eviction.halting import find_halt, find_standstill
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import POLICY_REJECTED, READABLE
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.reservations import with_reservation
+from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, gains, validation
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
+from policies.plans.targets import with_own_use
+from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
@@ -43,7 +47,7 @@ _RETRY_FOR: Final = 5.0  # short, because the plan's reservations keep other pod
 _GONE: Final = "gone"
 EVICTION_REFUSED: Final = "eviction-refused"
 YIELDED: Final = "yielded"
-_OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE})
+_OVERTAKEN: Final = frozenset({OVERTAKEN, validation.DRIFT, end_state.NO_ROOM, end_state.NO_NODE, NO_HEADROOM})
 _TRANSIENT: Final = rails_with(Trait.PLAN_WAITS) | {gains.ABSENT, validation.DOOMED}
 
 
@@ -290,7 +294,12 @@ class PlanEvictions:
         self._overtaken = overtaken
         self._steps = {step.uid: step for step in plan.disruptions}
         self._done: list[Victim] = []
+        self._load: KnownLoad | None = None
         self.detached: dict[str, EvictionRecord] = {}
+
+    def measure(self, cluster: Cluster) -> None:
+        """Measure the pods that are yet to move, for the checks of the next steps. This may take seconds."""
+        self._load = self._deps.measure_plan(self.plan, cluster)
 
     def evict(self, step: PlanEntry, pod: Pod | None) -> StopReason | None:
         """Evict a step's pod. Return a stop reason if the eviction failed or its outcome is unknown."""
@@ -357,7 +366,7 @@ class PlanEvictions:
         stop_reason = self._overtaken()
         if stop_reason is not None:
             return Refusal(stop_reason.word, stop_reason.reason, Scope.CLUSTER)
-        context = self._deps.reread(victim, ledger, self._loaded.policy, observing=self._guard is None)
+        context = self._deps.reread(victim, ledger, self._loaded.policy, observing=self._guard is None, load=self._load)
         if isinstance(context, Refusal):
             return context
         context, cluster = replace(context, victims=tuple(self._done)), context.cluster
@@ -372,7 +381,7 @@ class PlanEvictions:
             return refusal or Refusal(_GONE, f"{victim.candidate.pod} is gone")
         if step.surge and (refusal := self._check_guard()) is not None:
             return refusal
-        return replace(victim, candidate=replace(victim.candidate, pod=pod))
+        return replace(victim, candidate=with_own_use(replace(victim.candidate, pod=pod), context))
 
     def _check_guard(self) -> Refusal | None:
         """Run the `PlanGuard` checks before detaching a pod, since detaching bypasses `GuardedEvictor`."""

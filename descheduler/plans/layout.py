@@ -16,7 +16,7 @@ from numpy.typing import NDArray
 
 from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
-from policies.eviction.forecast import ClusterForecast, awaiting_replacement, representative_pod
+from policies.eviction.forecast import ClusterForecast, awaiting_replacement, representative_pod, without_moves
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
 from policies.eviction.verdict.method import release_for_plan
@@ -262,9 +262,7 @@ class ProblemLayout:
     @cached_property
     def forecast(self) -> ClusterForecast:
         """What the verdict knows of the nodes."""
-        return ClusterForecast(
-            context=self.context, standings=self.context.standings, troubled=(), occupancy=self.occupancy
-        )
+        return without_moves(self.context, self.occupancy)
 
     @cached_property
     def ground(self) -> Occupancy:

@@ -1,15 +1,35 @@
 """The measured load of nodes and pods that a cycle hands to the planner."""
 
-from collections.abc import Mapping
-from dataclasses import dataclass, field
-from typing import Final
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Final, Protocol
 
+from descheduler.ledger.keeper import Ledger
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.placeholders import IDLE_CORES, is_among
 from policies.scope import workload_of
 from policies.scoring.expected_use import ExpectedUse
+from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import NodeStanding
+
+
+class LoadMeter(Protocol):
+    """The planner's access to the signals, as of one cycle."""
+
+    @property
+    def load(self) -> KnownLoad:
+        """What that cycle knew."""
+        ...
+
+    def measure(self, pods: Collection[Pod]) -> KnownLoad:
+        """Return that load with the use of a few pods, which are queried by name."""
+        ...
+
+    def renew(self, cluster: Cluster, ledger: Ledger) -> None:
+        """Measure the nodes again and hand the planner a new meter, in place of a cycle that does not come."""
+        ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -23,6 +43,12 @@ class LoadMeasurements(ExpectedUse):
     standings: Mapping[str, NodeStanding] = field(default_factory=dict)
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     idle: frozenset[str] = frozenset()
+    meter: LoadMeter | None = None
+
+    def with_use(self, use: Mapping[str, Mapping[str, float]]) -> "LoadMeasurements":
+        """Return the measurements with the own use of more pods."""
+        merged = {name: {**self.use.get(name, {}), **by_uid} for name, by_uid in use.items()}
+        return replace(self, use={**self.use, **merged})
 
     def is_idle(self, pod: Pod) -> bool:
         """Return whether a pod uses almost no CPU. An unmeasured pod is judged by its workload's usage."""

@@ -191,6 +191,7 @@ class PlanRun:
                 _LOG.warning("failed to write observed plan %s: %s", plan.name, error)
         seen = deps.reader.snapshot()
         evictions = PlanEvictions(deps, plan, self.loaded, guard=None, purpose=self.request.purpose)
+        evictions.measure(seen)
         for step in plan.disruptions:
             stop_reason = evictions.evict(step, seen.pods.get(step.uid))
             if stop_reason is not None:

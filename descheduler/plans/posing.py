@@ -54,6 +54,7 @@ class SolveInput:
     for_room: bool = False  # the released way to say `purpose=KEPT_ROOM`
     only_if_quiet: bool = True
     start: Plan | None = None
+    named: frozenset[str] = frozenset()  # the UIDs of pods that were measured for this solve alone
 
     def __post_init__(self) -> None:
         """Translate `for_room`."""
@@ -73,7 +74,10 @@ class SolveInput:
         return SolveLoad(
             at=cluster.now,
             node_scores=np.array([np.nan if score is None else score for score in scores]),
-            measured_pods=np.array([measured.knows_use_of(pod, name) for pod in pods for name in resources], bool),
+            measured_pods=np.array(
+                [pod.uid not in self.named and measured.knows_use_of(pod, name) for pod in pods for name in resources],
+                bool,
+            ),
         )
 
 

@@ -12,7 +12,7 @@ from descheduler.plans.problem import BuiltProblem
 from descheduler.solver.checker.plan import check
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Solution
-from policies.eviction.forecast import forecast_cluster
+from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import last_resorts
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
@@ -34,7 +34,7 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     arriving = {at: site for at, site in enumerate(assignment) if site is not None and site != problem.items[at].node}
     if not arriving or built.preempts_up_to is not None:
         return solution
-    forecast = forecast_cluster(built.context, built.context.standings, ())
+    forecast = forecast_of(built.context)
     occupancy = built.context.new_occupancy()
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):

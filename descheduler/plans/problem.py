@@ -35,6 +35,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.verdict.headroom import spare_load
 from policies.eviction.verdict.intents import KEEP_ROOM, MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
@@ -80,7 +81,11 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
 
 def accepting(layout: ProblemLayout, measured: LoadMeasurements) -> tuple[bool, ...]:
     """Return whether each node accepts any pod at all. One that is congested, for example, does not."""
-    return tuple(allowed_nodes(PLACE_PENDING, forecast_cluster(layout.context, measured.standings, ()))(None).tolist())
+    return tuple(
+        allowed_nodes(PLACE_PENDING, forecast_cluster(layout.context, measured.standings, layout.context.troubled))(
+            None
+        ).tolist()
+    )
 
 
 def _rows(layout: ProblemLayout, measured: LoadMeasurements) -> Iterator[_Row]:
@@ -110,7 +115,7 @@ def _row(
     for pod, use in zip(layout.pods, uses, strict=True):
         if pod.node is not None:
             present[pod.node] += use
-    share, everything = 1 - layout.context.policy.buoyancy.filter_below, sum(uses)
+    share, everything = spare_load(0.0, layout.context.policy), sum(uses)
     room = []
     for name, full in capacity.items():
         if name not in loads or full == 0:

@@ -95,6 +95,10 @@ class PlanRequestQueue:
         """Store the latest measurements, for the requests that do not bring their own."""
         self._measured, self._standings = (measured, at), (measured.standings, at)
 
+    def latest(self) -> tuple[LoadMeasurements, float]:
+        """Return the latest measurements, and when they were taken (monotonic seconds)."""
+        return self._measured
+
     def measured_nodes(self) -> Container[str]:
         """Return the nodes that the latest cycle measured."""
         return self._standings[0]

@@ -225,6 +225,7 @@ class PlanService:
             gate=gate,
             measured_nodes=self.queue.measured_nodes,
             standings=self.queue.standings,
+            latest=self.queue.latest,
             clock=setting.clock,
             leads=setting.leads,
             stopping=setting.stop.is_set,

@@ -6,6 +6,7 @@ Also defines the result of an attempt and the state kept between attempts.
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from functools import partial
 from typing import Final
 
 from descheduler.ledger.keeper import Ledger, on_one_clock
@@ -15,6 +16,7 @@ from descheduler.plans.from_solution import to_plan
 from descheduler.plans.given import plan_given_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
+from descheduler.plans.own_use import solve_with_own_use
 from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, given_moves, problem_to_solve
 from descheduler.plans.preferred_targets import with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
@@ -282,7 +284,7 @@ class RequestSolver:
             measured=first.measured if self._fresh else NOTHING_MEASURED,
             start=plan,
         )
-        computed = self.solver.compute(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
+        computed = self._solve_and_judge(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
         self.memory.learn(computed, again=True)
         return computed.plan
 
@@ -307,9 +309,13 @@ class RequestSolver:
             return question
         self.queue.solving(self.request.trigger)
         try:
-            return self.solver.compute(question, template, stop)
+            return self._solve_and_judge(question, template, stop)
         finally:
             self.queue.solving("")
+
+    def _solve_and_judge(self, question: SolveInput, template: Plan, stop: Stop) -> ComputedPlan:
+        solve = partial(self.solver.compute, template=template, stop=stop)
+        return solve_with_own_use(question, solve, measure=self.deps.measure, stop=stop)
 
     def question(
         self, limit: float, relief: frozenset[str] = frozenset(), *, observing: bool, since: float = -math.inf
@@ -324,10 +330,7 @@ class RequestSolver:
         if missing is not None:
             return PlanningResult(outcome=UNREADABLE, detail=f"{missing}: {seen.unreadable[missing]}")
         cluster, ledger = on_one_clock(seen, self.ledger)
-        context = deps.load.context(
-            cluster, ledger, self.loaded.policy, own_namespace=deps.namespace, observing=observing
-        )
-        context = deps.mover().inform(context)
+        context = deps.context(cluster, ledger, self.loaded.policy, deps.load, observing=observing)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
         if not pending and self.request.trigger == PERIODIC:  # the usual case, and building the problem is expensive

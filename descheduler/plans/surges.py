@@ -104,7 +104,13 @@ class PlanSurges:
             return Refusal(READABLE, stop_reason.reason)
         plan, purpose = self._guard.plan, self._guard.purpose
         context = purpose.with_limits(context)
-        return last_refusal(candidate, context) or check_awaited_room(plan, candidate.node, context, purpose)
+        if (refusal := last_refusal(candidate, context)) is not None:
+            return refusal
+        if purpose.indivisible:  # its other step counts on this surge, whose record `ledger` lacks
+            own = (one for one in self.open.values() if one.pod_uid == candidate.pod.uid)
+            load = self._deps.measure_plan(plan, context.cluster)
+            context = replace(context, records=(*context.records, *own)).with_load(load)
+        return check_awaited_room(plan, candidate.node, context, purpose)
 
     def _why_wait(self, uid: str) -> str | None:
         """Return why a pod of an indivisible plan must not be evicted yet, or None.

@@ -14,6 +14,7 @@ from types import ModuleType
 from typing import Final
 
 from policies._compat.handover import add_handover
+from policies._compat.methods import add_retired_methods
 from policies._compat.renames import add_old_names
 
 _PACKAGES: Final = ("bayplan.", "descheduler.", "extender.", "policies.", "simulator.", "sources.", "webhook.")
@@ -55,6 +56,7 @@ class _ModuleLoader(SourceFileLoader):
         super().exec_module(module)
         add_old_names(module)
         add_handover(module)
+        add_retired_methods(module)
         vars(module).setdefault("__getattr__", partial(_resolve, self.name, path=vars(module).get("__path__")))
 
 

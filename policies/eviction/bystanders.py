@@ -17,6 +17,7 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.limits import evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rules.analysis import is_evictable_kind
+from policies.eviction.verdict.headroom import spare_load
 from policies.scoring.resource_scores import above, below
 from policies.values.evictions import Candidate, Overload, Refusal, Scope, Victim
 from policies.values.formatting import format_share
@@ -174,14 +175,13 @@ class _SharedRoom:
         if forecast is None or forecast.context.policy.eviction.destination == "off":
             return True
         occupancy = forecast.occupancy if candidate.preempts_up_to is None else forecast.vacated
-        keep = forecast.context.policy.buoyancy.filter_below
         requests = forecast.replacements.of(candidate.pod).requests.without(occupancy.ignored).amounts
         scores, ratios = forecast.scores[self._resource], forecast.moves(candidate).ratios[self._resource]
         for row in map(occupancy.rows.row.__getitem__, victim.alternatives):
             load = self._load.get(row, 0.0) + candidate.scores[self._resource] * float(ratios[row])
             wanted = (name for name, amount in requests.items() if amount > 0)
             fits = all(self._requests[row, name] + requests[name] <= occupancy.free(name)[row] for name in wanted)
-            if fits and not below(1.0 - float(scores[row]) - load, keep):
+            if fits and not below(spare_load(float(scores[row]), forecast.context.policy), load):
                 self._load[row] = load
                 self._requests.update({(row, name): amount for name, amount in requests.items()})
                 return True

@@ -69,7 +69,7 @@ class ClusterForecast:
     def measured(self) -> Mapping[str, NodeStanding]:
         """The scores of the nodes that have a fresh value for every resource, and at least one value of known age."""
         standings = ((name, self.standings[name]) for name in self.occupancy.rows.row if name in self.standings)
-        return {name: each for name, each in standings if _counts_as_measured(each)}
+        return {name: each for name, each in standings if is_fully_measured(each)}
 
     @cached_property
     def whole(self) -> Mask:
@@ -152,7 +152,11 @@ class ClusterForecast:
         """Return each node's headroom with the candidate's load; NaN for a node that is not fully measured."""
         if not self.scores:
             return np.full(len(self.whole), np.nan)
-        return headroom_with(self.scores, self._load_of(candidate.pod, candidate.scores, source=candidate.node))
+        return headroom_with(self.scores, self.load_of(candidate))
+
+    def load_of(self, candidate: Candidate) -> dict[str, Floats]:
+        """Return what a candidate would add to each node's scores."""
+        return self._load_of(candidate.pod, candidate.scores, source=candidate.node)
 
     def memo(self, key: Hashable, compute: Callable[[], _Value]) -> _Value:
         """Compute a value once for as long as no further victim is expected."""
@@ -242,7 +246,8 @@ class ClusterForecast:
             column[row] = np.maximum(0.0, column[row] - scores[name])
 
 
-def _counts_as_measured(standing: NodeStanding) -> bool:
+def is_fully_measured(standing: NodeStanding) -> bool:
+    """Return whether a node's load is known well enough to move pods to it."""
     return standing.confidence is Confidence.FULL and standing.refusable and bool(standing.scores)
 
 
@@ -258,6 +263,16 @@ def forecast_cluster(
     for victim in context.unrecorded_victims():
         forecast.expect(victim)
     return forecast
+
+
+def forecast_of(context: EvictionContext) -> ClusterForecast:
+    """Return the forecast under the context's own load."""
+    return forecast_cluster(context, context.standings, context.troubled)
+
+
+def without_moves(context: EvictionContext, occupancy: Occupancy) -> ClusterForecast:
+    """Return the nodes as they are, for a solver that counts the moves in flight itself."""
+    return ClusterForecast(context=context, standings=context.standings, troubled=context.troubled, occupancy=occupancy)
 
 
 def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:

@@ -125,7 +125,8 @@ def judge_eviction(case: EvictionCase, uid: str) -> EvictionVerdict:
     overload = next((one.overload for one in case.proposals if candidate in one.candidates), None)
     if not refusals and case.standings is not None:
         alone = Proposal(rule="", trouble="", candidates=(candidate,), overload=overload)
-        (outcome,) = choose([alone], context, case.standings, ())
+        troubled = context.troubled if case.analysis is None else case.analysis.contention.troubled
+        (outcome,) = choose([alone], context, case.standings, troubled)
         refusals = tuple(refusal for _, refusal in outcome.refused)
         destination = None if outcome.victim is None else outcome.victim.destination
     elif not refusals and overload is not None:

@@ -73,8 +73,12 @@ def likelier_landings(victim: Victim, ranked: Sequence[str], forecast: ClusterFo
 
 def node_at_risk(candidate: Candidate, forecast: ClusterForecast) -> str | None:
     """Return a node that kube-scheduler may choose by itself, and that is in trouble or would be with the pod."""
-    scores = predict_scores(candidate, forecast)
-    harmful = np.where(_overloaded_by(candidate, forecast), scores, -1)
+    return likely_node(predict_scores(candidate, forecast), _overloaded_by(candidate, forecast), forecast)
+
+
+def likely_node(scores: Counts, among: Mask, forecast: ClusterForecast) -> str | None:
+    """Return the one of some harmful nodes that kube-scheduler may choose by these scores, or None."""
+    harmful = np.where(among, scores, -1)
     if harmful.max() < 0 or chance_to_score(scores > harmful.max(), scores >= 0) >= CERTAIN_ENOUGH:
         return None
     return forecast.occupancy.rows.nodes[int(harmful.argmax())].name

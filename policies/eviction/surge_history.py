@@ -55,7 +55,7 @@ def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
-    """Yield the records that `why_leader_only` and `why_grown` read, which must outlast the ledger's usual retention."""
+    """Yield the records that `why_leader_only` and `why_grown` read, which outlast the ledger's usual retention."""
     standbys = _standbys(workload, view)
     if standbys and view.cluster.now < standbys[0].at + 2 * _STANDBY_WAITS[-1]:
         yield from standbys

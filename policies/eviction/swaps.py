@@ -13,7 +13,8 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
-from policies.eviction.verdict.intents import LOAD, NO_DESTINATION, NO_USEFUL_MOVE, SWAP_PARTNER
+from policies.eviction.verdict.headroom import lacks_headroom
+from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, SWAP_LEAVER, SWAP_PARTNER
 from policies.eviction.verdict.method import release_for_plan, surge_or_evict
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.occupancy import Mask
@@ -21,12 +22,11 @@ from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.model.policy import Policy, swapping_rules
 from policies.scoring import overload
-from policies.scoring.moves import UNCOUNTABLE_MARGIN, headroom_with
-from policies.scoring.resource_scores import below
+from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.values.evictions import Candidate, Outcome, Proposal, Refusal, Victim, as_evidence
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
-from policies.values.resources import MEMORY, NOTHING
+from policies.values.resources import NOTHING
 
 # These bound the cost of a cycle. Beyond the coolest few nodes and the largest few pods, a swap rarely pays.
 _HOT_NODES: Final = 8
@@ -163,7 +163,7 @@ class _SwapSearch:
         """Return the nodes that could take a pod if they had room, without putting more of its replicas together."""
         if candidate.pod.uid not in self._allowed:
             forecast, context = self._forecast, self._forecast.context
-            among = allowed_nodes(LOAD if candidate.node == self._hot else SWAP_PARTNER, forecast)(candidate.pod)
+            among = allowed_nodes(SWAP_LEAVER if candidate.node == self._hot else SWAP_PARTNER, forecast)(candidate.pod)
             among = among & ~self._rows.named([candidate.node, *context.crowded_nodes(candidate)])
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
@@ -191,24 +191,13 @@ class _SwapSearch:
         )
 
     def _has_headroom(self, coming: Candidate, going: Candidate) -> bool:
-        """Return whether a node keeps its headroom in the other resources, such as memory in a swap for CPU.
-
-        Its memory must also hold both pods at once, because one may arrive before the other has left.
-        """
+        """Return whether a node keeps its headroom in each resource that the exchange raises."""
         forecast, row = self._forecast, self._rows.row[going.node]
-        keep, now = (
-            forecast.context.policy.buoyancy.filter_below,
-            {name: one[[row]] for name, one in forecast.scores.items()},
-        )
-        added = {name: coming.scores[name] * ratios[row] for name, ratios in forecast.moves(coming).ratios.items()}
-        if MEMORY in added and MEMORY in now and now[MEMORY] + added[MEMORY] > 1.0:
-            return False
-        net = {
-            name: added[name] - going.scores[name] if name in added and name in going.scores else UNCOUNTABLE_MARGIN
-            for name in now
-        }
-        rising = {name: now[name] for name in now if net[name] > 0 and name != self._gain.resource}
-        return not below(headroom_with(rising, net), keep).any()
+        scores = {name: one.item(row) for name, one in forecast.scores.items()}
+        added, freed = ({name: one.item(row) for name, one in forecast.load_of(pod).items()} for pod in (coming, going))
+        for name in scores.keys() - (coming.scores.keys() & going.scores.keys()):
+            added[name] = max(added.get(name, 0.0), freed.get(name, 0.0) + UNCOUNTABLE_MARGIN)
+        return not lacks_headroom(scores, added, forecast.context.policy, freed=freed, only_rising=True)
 
     def _has_order(self, first: Candidate, second: Candidate) -> bool:
         """Return whether the rails let two pods move in this order. The second one always finds room to surge."""

@@ -4,6 +4,7 @@ from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
+from policies.eviction.verdict.platforms import shares_platform
 from policies.feasibility.occupancy import term_matches_pod
 from policies.model.policy import Policy
 from policies.plans.claims import Claims, PlacementClaim, claim_place, claim_room
@@ -149,11 +150,19 @@ class PodPlanView:
         return moved and all(entry.uid != self.pod.uid for entry in self.plan.entries)
 
     def no_way_back(self, offered: Iterable[str]) -> list[str]:
-        """Return the nodes that a replacement may not use instead of its planned one: its source, and closed nodes."""
+        """Return the nodes that a replacement may not use instead of its planned one.
+
+        These are its source, closed nodes, and those of a platform that was not checked for it.
+        """
         if self.kind is None or not self.is_replacement:
             return []
         sources, nodes = self.force.sources[self.kind], self.nodes
-        return [name for name in offered if name in sources or ((node := nodes.get(name)) and is_closed(node))]
+        checked = [node for name in (*sources, *self.awaited) if (node := nodes.get(name))]
+
+        def is_barred(node: Node | None) -> bool:
+            return node is not None and (is_closed(node) or not shares_platform(node, checked or [node]))
+
+        return [name for name in offered if name in sources or is_barred(nodes.get(name))]
 
     def destination(self, offered: Container[str]) -> str | None:
         """Return the node that a planned pod should go to; None if kube-scheduler offers none of its planned nodes.

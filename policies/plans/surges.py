@@ -60,12 +60,13 @@ def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, R
 
 
 def order_surges(
-    plan: Plan, context: EvictionContext, *, surge_only: Collection[str]
+    plan: Plan, context: EvictionContext, *, surge_only: Collection[str], tight: Collection[str | None] = ()
 ) -> tuple[Plan, tuple[PlanEntry, ...]]:
     """Order a plan's steps so that many of its moves can surge, and mark those moves.
 
     `surge_only` holds the UIDs of pods that may move only by a surge. The result is the reordered plan, together with
-    the steps of any such pods that cannot surge. A plan with such steps must not be carried out.
+    the steps of any such pods that cannot surge. A plan with such steps must not be carried out. Where possible,
+    pods leave the `tight` nodes before others come.
     """
     able = {
         step.uid
@@ -80,9 +81,11 @@ def order_surges(
     steps: list[PlanEntry] = []
     while waiting:
         # A workload that has just lost a pod is not fully available.
-        possible = (step for step in waiting if step.uid in able and step.workload not in short)
+        occupied = {step.source for step in waiting if step.source in tight}
+        unblocked = [step for step in waiting if step.target not in occupied] or waiting
+        possible = (step for step in unblocked if step.uid in able and step.workload not in short)
         free = next((step for step in possible if room.why_not_free(step) is None), None)
-        plain = (step for step in waiting if step.uid not in surge_only)
+        plain = (step for step in unblocked if step.uid not in surge_only)
         chosen = free or min(plain, key=lambda step: step.uid in able, default=None)
         if chosen is None:
             return plan, tuple(waiting)

@@ -4,7 +4,7 @@ A plan is one joint decision, so it is refused as a whole. A repair is a new rev
 """
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
@@ -13,9 +13,10 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.placeholders import only_placeholders_up_to
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
 from policies.eviction.verdict.intents import PLACE_PENDING
-from policies.eviction.verdict.nodes import closed_nodes
+from policies.eviction.verdict.nodes import why_closed
 from policies.feasibility.replacement import Replacements
 from policies.plans.end_state import NO_NODE, check_end_state
+from policies.plans.failures import without_steps
 from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
 from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
@@ -31,6 +32,7 @@ from policies.plans.reservations import (
     wanted_counts,
 )
 from policies.plans.surges import check_target_is_free, why_order_fails
+from policies.plans.targets import PlanTargets
 from policies.values import cluster
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim
@@ -71,7 +73,7 @@ def validate_plan(
         or check_end_state(plan, context.cluster, scheduler=context.policy.scheduler)
         or _order_overtaken(plan, context)
         or purpose.check_plan(plan, context)
-        or _closed_target((*plan.disruptions, *_waiting(plan, context.cluster)), _forecast(context), purpose)
+        or _check_targets(plan, None, context, purpose)
         or _refused(plan, context, resting or {}, purpose)
     )
 
@@ -93,7 +95,7 @@ def validate_step(
         or _placeholders_changed(plan, context)
         or _still_possible(plan, entry, context)
         or purpose.check_step(plan, context)
-        or _closed_target((entry, *_waiting(plan, context.cluster)), _forecast(context), purpose)
+        or _check_targets(plan, entry, context, purpose)
         or _still_worth(plan, entry, context)
         or first_plan_refusal(purpose.candidate(entry, context.cluster.pods[entry.uid]), context)
         or check_target_is_free(plan, entry, context)
@@ -112,15 +114,17 @@ def validate_later_steps(
     cluster = context.cluster
     # A pod whose eviction proceeds in the background (a virtual machine's) is still running.
     taken = {entry.uid, *(victim.candidate.pod.uid for victim in context.victims)}
-    left = still_wanted(plan, cluster).disruptions
-    later = [step for step in left if step.uid not in taken and victim_is_running(step, cluster)]
+    left = still_wanted(plan, cluster)
+    targets = PlanTargets(left, context, purpose)
+    later = [step for step in left.disruptions if step.uid not in taken and victim_is_running(step, cluster)]
     context = context.plus(
         Victim(candidate=purpose.candidate(entry, cluster.pods[entry.uid]), destination=entry.target)
     )
-    forecast = _forecast(context)
     for step in later:
         candidate = purpose.candidate(step, cluster.pods[step.uid])
-        refusal = first_plan_refusal(candidate, context) or _closed_target((step,), forecast, purpose)
+        refusal = first_plan_refusal(candidate, context)
+        if refusal is None and (spoiled := targets.check(step)) is not None:
+            refusal = None if entry in without_steps(plan, [step], evicted=()).entries else spoiled
         if refusal is not None:
             return Refusal(DOOMED, f"a later step, evicting {step}, would be refused: {refusal}", refusal.scope)
         context = context.plus(Victim(candidate=candidate, destination=step.target))
@@ -128,9 +132,15 @@ def validate_later_steps(
 
 
 def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose: PlanPurpose) -> Refusal | None:
-    """Refuse to make room on a node that has been closed meanwhile to the pending pod that waits for it."""
+    """Refuse to make room on a node that the pod which waits for it may no longer go to.
+
+    Of the running pods, only the other half of a swap counts: its first half alone would overload a node.
+    """
     waiting = tuple(entry for entry in _waiting(plan, context.cluster) if entry.target == node)
-    return _closed_target(waiting, _forecast(context), purpose) if waiting else None
+    if not waiting and not purpose.indivisible:
+        return None
+    targets = PlanTargets(plan, context, purpose)
+    return _closed_target(waiting, targets.forecast) if waiting else targets.first_refusal(targets.due)
 
 
 def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
@@ -139,25 +149,21 @@ def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
     return (entry for entry in pending if (pod := cluster.pods.get(entry.uid)) and pod.node is None)
 
 
-def _forecast(context: EvictionContext) -> ClusterForecast:
-    return ClusterForecast(context=context, standings=context.standings, troubled=(), occupancy=context.new_occupancy())
-
-
-def _closed_target(steps: tuple[PlanEntry, ...], forecast: ClusterForecast, purpose: PlanPurpose) -> Refusal | None:
-    """Refuse a step whose target has been closed to it since the plan was solved."""
-    for step in steps:
-        row, intent = (
-            forecast.occupancy.rows.row.get(step.target or ""),
-            purpose.intent if step.source else PLACE_PENDING,
-        )
-        for closed in (
-            closed_nodes(forecast.context.cluster.pods[step.uid], intent, forecast) if row is not None else ()
-        ):
-            if closed.rows[row]:
-                left_out = forecast.context.view.left_out.get(step.target or "")
-                why = f"left out ({left_out})" if left_out else f"ruled out: {closed.reason}"
-                return Refusal(NO_NODE, f"{step.target}, the target of {step}, is {why}", Scope.NODE)
+def _closed_target(pending: Iterable[PlanEntry], forecast: ClusterForecast) -> Refusal | None:
+    """Refuse if a pending pod's target has been closed to it since the plan was solved."""
+    for entry in pending:
+        if why := why_closed(forecast.context.cluster.pods[entry.uid], entry.target or "", PLACE_PENDING, forecast):
+            return Refusal(NO_NODE, why, Scope.NODE)
     return None
+
+
+def _check_targets(
+    plan: Plan, step: PlanEntry | None, context: EvictionContext, purpose: PlanPurpose
+) -> Refusal | None:
+    """Judge the target of the step that is about to start, or of every step, and those of the pending pods."""
+    targets = PlanTargets(still_wanted(plan, context.cluster) if step else plan, context, purpose)
+    refusal = targets.check(step, at_once=True) if step else targets.first_refusal(plan.disruptions)
+    return refusal or _closed_target(_waiting(plan, context.cluster), targets.forecast)
 
 
 def _unreadable(cluster: Cluster) -> Refusal | None:

@@ -17,7 +17,7 @@ from policies.values.cluster import WorkloadRef
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, Landing, RecordState, Refusal, Scope
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
-from policies.values.surges import FAILURES, NOT_STARTING, Surge
+from policies.values.surges import FAILURES, NOT_STARTING, Cause, Surge
 from policies.values.workload_kinds import KINDS, Replicas
 
 # Seconds that a pod must stay Ready once it has lost its readiness: a crash loop is Ready between crashes. Arbitrary.
@@ -27,6 +27,7 @@ _BROKEN_FOR: Final = 120.0
 _BROKEN_STATES: Final = frozenset(
     {"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "CreateContainerConfigError", "CrashLoopBackOff"}
 )
+_AVOID_NODE_FOR: Final = 6 * 3600.0  # seconds; arbitrary: several cool-downs, in which the other nodes get their turn
 _CRASHES: Final = 3  # restarts; the kubelet may show a container in a crash loop as terminated instead of waiting
 
 
@@ -302,6 +303,30 @@ def find_unstarted(ref: WorkloadRef | None, context: EvictionContext) -> Evictio
     ready = (context.cluster.pods[uid] for uid in context.view.ready_in(ref))
     recovered = any(pod.created_at >= surge.started_at and (pod.ready_since or 0.0) <= ready_before for pod in ready)
     return None if recovered else record
+
+
+def nodes_with_failed_starts(pod: Pod, context: EvictionContext) -> list[str]:
+    """Return the nodes where a replacement from a pod's controller has lately failed, and none has run since."""
+    view, ref = context.view, context.cluster.workload_of.get(pod.uid)
+    failed = view.memo(_failed_on_a_node, lambda: _failed_on_a_node(context))
+    found = []
+    for record in failed.get((pod.namespace, pod.owner.name), ()) if failed and pod.owner else ():
+        there = (one for one in view.pods_on.get(record.verification.node, ()) if one.uid in view.ready_in(ref))
+        if not any(_is_new(one, record) for one in there):
+            found.append(record.verification.node or "")
+    return found
+
+
+def _failed_on_a_node(context: EvictionContext) -> dict[tuple[str, str], list[EvictionRecord]]:
+    found, times = dict[tuple[str, str], list[EvictionRecord]](), LandingTimes.of(context.policy)
+    for one in context.records:
+        if one.surge:
+            failed = one.surge.cause is Cause.NOT_READY
+        else:
+            failed = never_ready(one) and is_overdue(one, context.now, times)
+        if failed and one.verification.node and one.controller and context.now - one.at < _AVOID_NODE_FOR:
+            found.setdefault((one.namespace, one.controller.name), []).append(one)
+    return found
 
 
 def recently_unstarted(context: EvictionContext) -> dict[WorkloadRef, float]:

@@ -15,6 +15,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
+from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
     NO_USEFUL_MOVE,
@@ -196,10 +197,12 @@ def _keep_with_headroom(
     if not useful.open.any():
         return np.full(len(useful.open), np.nan)
     keep, headroom = buoyancy.filter_below, forecast.headroom_with(candidate)
-    lacking = below(headroom, keep)
+    lacking = lacks_headroom(forecast.scores, forecast.load_of(candidate), policy)
     if intent.may_congest:
         source = forecast.standing_of(candidate.node)
-        lacking &= below(headroom, min(buoyancy.deschedule_below, 1.0 - max(source.scores.values()) if source else 1.0))
+        lacking = lacking & below(
+            headroom, min(buoyancy.deschedule_below, 1.0 - max(source.scores.values()) if source else 1.0)
+        )
     if buoyancy.include_slack == "filter":
         headroom, lacking = np.minimum(headroom, forecast.slack), lacking | below(forecast.slack, keep)
     useful.close(lacking | forecast.congested, f"less than {format_share(keep)} headroom left")

@@ -19,6 +19,7 @@ from policies.values.signals import Floats
 RESOLVED: Final = "resolved"
 NO_DESTINATION: Final = "no-destination"
 NO_USEFUL_MOVE: Final = "no-useful-move"
+NO_HEADROOM: Final = "no-headroom"
 UNSAFE_LANDING: Final = "unsafe-landing"
 NO_SUITABLE_NODE: Final = frozenset({NO_DESTINATION, NO_USEFUL_MOVE, UNSAFE_LANDING})
 
@@ -41,6 +42,8 @@ class Nodes(Flag):
     LEFT_LATELY = auto()
     KEPT_ROOM = auto()
     RELIEVED = auto()
+    OTHER_PLATFORM = auto()
+    FAILED_THERE = auto()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -67,28 +70,33 @@ class Intent:
 
 
 # Single moves. Repairs and optional moves have a stricter test of their own than CAUSING_REPAIRS.
-LOAD: Final = Intent(for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
-MEMORY: Final = replace(LOAD, last_resort=Nodes.KEPT_ROOM | Nodes.LEFT_LATELY | Nodes.RELIEVED)
+LOAD: Final = Intent(
+    for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM | Nodes.FAILED_THERE
+)
+MEMORY: Final = replace(LOAD, last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED)
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
-    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.EMPTY | Nodes.RELIEVED,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.EMPTY | Nodes.RELIEVED | Nodes.FAILED_THERE,
 )
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)
-SWAP_PARTNER: Final = replace(LOAD, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
+SWAP_LEAVER: Final = replace(LOAD, last_resort=Nodes.KEPT_ROOM)
+SWAP_PARTNER: Final = replace(SWAP_LEAVER, ignores=Nodes.EMPTY | Nodes.TROUBLED | Nodes.CONGESTED)
 _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR: REPAIR, Urgency.OPTIONAL: OPTIONAL}
 
 # Steps of plans. A plan overrides steering, and its end state is checked as a whole.
 _PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS
 PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
-    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED | Nodes.FAILED_THERE,
 )
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM)
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY)  # its problem sets kept room aside
-SWAP: Final = Intent(ignores=_PLANNED | SWAP_PARTNER.ignores | Nodes.KEPT_ROOM)
+EMPTY_NODE: Final = replace(CONSOLIDATE, needs_signals=True)  # the steps; the search also answers without signals
+SWAP_AWAY: Final = Intent(needs_signals=True, ignores=_PLANNED | Nodes.EMPTY | Nodes.KEPT_ROOM)
+SWAP: Final = Intent(ignores=SWAP_AWAY.ignores | SWAP_PARTNER.ignores)  # the step to the overloaded node
 
 # The pod leaves either way, and kube-scheduler alone chooses the node.
 DRAIN: Final = Intent(

@@ -1,46 +1,58 @@
-"""The verdict on a single move: its rails, method and destination, when it is chosen and again before it starts."""
+"""The verdict on a move: its rails, method and destination, when it is chosen and again before it starts."""
 
 import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
+import numpy as np
+
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.landing import predict_scores
 from policies.eviction.rails.order import first_refusal
-from policies.eviction.steering import likelier_landings
+from policies.eviction.steering import likelier_landings, likely_node
 from policies.eviction.verdict.destinations import (
     MAX_ALTERNATIVES,
     Destination,
     promising_destinations,
     search_destinations,
 )
+from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
+    NO_HEADROOM,
+    UNSAFE_LANDING,
+    Intent,
+    Nodes,
     check_landing,
     check_needed,
     check_steering,
     gain_of,
+    intent_of,
     is_for_webhook,
     with_advice,
 )
 from policies.eviction.verdict.method import surge_or_evict
-from policies.eviction.verdict.nodes import nodes_with_kept_room
+from policies.eviction.verdict.nodes import closed_nodes, nodes_with_kept_room, why_closed
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.evictions import (
     Action,
     Candidate,
     Refusal,
+    Scope,
     Victim,
 )
+from policies.values.formatting import format_share
 from policies.values.signals import NodeStanding
 
 GONE = "gone"
+_ONLY_PLATFORM = Intent(ignores=~Nodes.OTHER_PLATFORM)
 
 
 def judge(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     """Return the candidate as a victim, with its method and its best destination, or the first reason to refuse it."""
-    return surge_or_evict(candidate, forecast.context, partial(_check_move, forecast=forecast), surge_first=True)
+    return surge_or_evict(candidate, forecast.context, partial(_check_candidate, forecast=forecast), surge_first=True)
 
 
 def recheck(
@@ -67,8 +79,69 @@ def recheck(
     forecast = forecast_cluster(context, standings, troubled)
     victim = replace(victim, candidate=candidate)
     return (
-        check_needed(candidate, forecast) or _recheck_destination(victim, forecast) or check_landing(victim, forecast)
+        check_needed(candidate, forecast) or _recheck_destination(victim, forecast) or _check_landing(victim, forecast)
     )
+
+
+def check_move(
+    victim: Victim,
+    intent: Intent,
+    forecast: ClusterForecast,
+    *,
+    shift: Mapping[str, float],
+    freed: Mapping[str, float],
+) -> Refusal | None:
+    """Judge a destination that a solver or a swap has chosen, by the nodes and the headroom of single moves.
+
+    `shift` is how the destination's scores change before the pod arrives, and `freed` the load that leaves after that.
+    """
+    candidate, node, policy = victim.candidate, victim.destination or "", forecast.context.policy
+    if (row := forecast.occupancy.rows.row.get(node)) is None:
+        return Refusal(NO_DESTINATION, f"{node}, the target of {candidate.pod}, is gone", Scope.NODE)
+    if (why := why_closed(candidate.pod, node, intent, forecast)) is not None:
+        return Refusal(NO_DESTINATION, why, Scope.NODE)
+    scores = {name: one.item(row) + shift.get(name, 0.0) for name, one in forecast.scores.items()}
+    added = {name: one.item(row) for name, one in forecast.load_of(candidate).items()}
+    for name, score in scores.items():
+        if lacks_headroom({name: score}, added, policy, freed=freed, only_rising=Nodes.CONGESTED in intent.ignores):
+            message = (
+                f"{node}, the target of {candidate.pod}, would have less than "
+                f"{format_share(policy.buoyancy.filter_below)} headroom: its {name} is expected at {score:.0%}, "
+                f"and the pod adds {added.get(name, 0.0):.0%}"
+            )
+            return Refusal(NO_HEADROOM, message, Scope.NODE)
+    return None
+
+
+def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+    return check_landing(victim, forecast) or _check_platform(victim, forecast)
+
+
+def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
+    """Refuse to replace a working pod if kube-scheduler chooses the node, and may choose one where it cannot run."""
+    candidate, context, policy = victim.candidate, forecast.context, forecast.context.policy
+    if not candidate.pod.ready or policy.eviction.destination == "off":
+        return None
+    others = [*closed_nodes(candidate.pod, _ONLY_PLATFORM, forecast)]
+    if not any(one.rows.any() for one in others) or _is_sent_to_destination(victim, forecast):
+        return None
+    scores, rows = predict_scores(candidate, forecast), forecast.occupancy.rows
+    by_extender = context.is_steered(candidate.pod) and not policy.steers_by_webhook
+    if by_extender and policy.steering.avoid_source:
+        scores = np.where(rows.named(context.view.left_out), -1, scores)
+    for other in others:
+        # The extender's own scores are not predicted.
+        if node := likely_node(np.minimum(scores, 0) if by_extender else scores, other.rows, forecast):
+            why = f"kube-scheduler could put the replacement on {node}, a node {other.reason}"
+            return Refusal(UNSAFE_LANDING, f"{why}; list the values that its image supports in its node affinity")
+    return None
+
+
+def _is_sent_to_destination(victim: Victim, forecast: ClusterForecast) -> bool:
+    candidate, context = victim.candidate, forecast.context
+    reserves = context.policy.steering.reserve_destination and intent_of(candidate, context.policy).reserves
+    steered = (candidate.needs_extender or context.is_steered(candidate.pod)) and not candidate.unsteered
+    return reserves and steered and victim.destination is not None and check_steering(victim, forecast) is None
 
 
 def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
@@ -87,10 +160,12 @@ def _recheck_destination(victim: Victim, forecast: ClusterForecast) -> Refusal |
     return found.refusal()
 
 
-def _check_move(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
+def _check_candidate(candidate: Candidate, forecast: ClusterForecast) -> Victim | Refusal:
     answer = first_refusal(candidate, forecast.context) or _pick_destination(candidate, forecast)
     return (
-        answer if isinstance(answer, Refusal) else check_landing(answer, forecast) or _noting_steering(answer, forecast)
+        answer
+        if isinstance(answer, Refusal)
+        else _check_landing(answer, forecast) or _noting_steering(answer, forecast)
     )
 
 

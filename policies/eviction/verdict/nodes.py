@@ -8,10 +8,12 @@ from typing import Final
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
+from policies.eviction.rails.failed_starts import nodes_with_failed_starts
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.intents import Intent, Nodes
+from policies.eviction.verdict.platforms import is_mixed, known_platforms
 from policies.feasibility.node_filters import RejectedNodes
-from policies.feasibility.occupancy import Mask
+from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
@@ -27,6 +29,17 @@ _STILL_GROWING_FOR: Final = 900.0  # seconds; arbitrary: what filled a node's me
 def closed_nodes(pod: Pod, intent: Intent, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     """Yield the nodes that cannot be a pod's destination, however much room they have."""
     return _find(~(intent.ignores | intent.last_resort), pod, intent, forecast)
+
+
+def why_closed(pod: Pod, node: str, intent: Intent, forecast: ClusterForecast) -> str | None:
+    """Return why the node that a plan has chosen for a pod is closed to it, or None."""
+    row = forecast.occupancy.rows.row.get(node)
+    for closed in closed_nodes(pod, intent, forecast) if row is not None else ():
+        if closed.rows[row]:
+            left_out = forecast.context.view.left_out.get(node)
+            why = f"left out ({left_out})" if left_out else f"ruled out: {closed.reason}"
+            return f"{node}, the target of {pod}, is {why}"
+    return None
 
 
 def allowed_nodes(intent: Intent, forecast: ClusterForecast) -> Callable[[Pod | None], Mask]:
@@ -113,6 +126,32 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
     yield RejectedNodes("that the pod was moved off within the hour", forecast.occupancy.rows.named(left))
 
 
+def nodes_of_other_platforms(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
+    """Yield the nodes of an architecture or operating system that a pod's image may not be built for."""
+    view = occupancy.view
+    for key, known in known_platforms(pod, view).items() if is_mixed(view) else ():
+        yield view.memo((_without_value, key, known), partial(_without_value, key, known, occupancy))
+
+
+def _without_value(key: str, known: frozenset[str], occupancy: Occupancy) -> RejectedNodes:
+    rows = occupancy.rows.where(lambda node: key in node.labels and node.labels[key] not in known)
+    return RejectedNodes(f"with a {key} that the workload neither runs on nor names", rows)
+
+
+def _other_platforms(pod: Pod, forecast: ClusterForecast) -> Iterable[RejectedNodes]:
+    if not is_mixed(forecast.context.view):
+        return ()
+    named = forecast.replacements.of(pod).constraints if pod.node else pod.constraints
+    return nodes_of_other_platforms(
+        pod if named is pod.constraints else replace(pod, constraints=named), forecast.occupancy
+    )
+
+
+def _failed_there(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    if failed := nodes_with_failed_starts(pod, forecast.context):
+        yield RejectedNodes("where an earlier replacement did not start", forecast.occupancy.rows.named(failed))
+
+
 def nodes_with_kept_room(pod: Pod, forecast: ClusterForecast) -> Sequence[str]:
     """Return the nodes where a pod, or its replacement, would take room that is kept for larger pods."""
     if not forecast.context.policy.plan.keep_room:
@@ -156,6 +195,8 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
     Nodes.CONGESTED: _congested,
 }
 _BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
+    Nodes.OTHER_PLATFORM: _other_platforms,
+    Nodes.FAILED_THERE: _failed_there,
     Nodes.CAUSING_REPAIRS: nodes_that_cause_repairs,
     Nodes.STEERED: _steered,
     Nodes.LEFT_LATELY: _left_lately,

@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import under_plan
-from policies.eviction.verdict.intents import MAKE_ROOM, Intent
+from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING, Intent
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal
@@ -75,6 +75,10 @@ class PlanPurpose:
             workload=step.workload,
             surge=step.surge,
         )
+
+    def intent_of(self, entry: PlanEntry) -> Intent:
+        """Return how the verdict treats the target of an entry."""
+        return self.intent if entry.source else PLACE_PENDING
 
     def why_needless(self, plan: Plan, cluster: Cluster) -> str | None:
         """Return why a running plan has reached its aim without its remaining steps, if only its purpose can tell."""

@@ -31,7 +31,7 @@ class EmptyNodes(PlanPurpose):
     """
 
     name = CONSOLIDATION
-    intent = intents.CONSOLIDATE
+    intent = intents.EMPTY_NODE
     rank = 4
     background = True
     rest_after_failure = 30.0  # the node's deadline is running, and ends the retries

@@ -64,6 +64,11 @@ class SwapPods(PlanPurpose):
             return super().candidate(step, pod)
         return replace(swap.leaving if step.uid == swap.leaving.pod.uid else swap.partner, pod=pod, surge=step.surge)
 
+    def intent_of(self, entry: PlanEntry) -> intents.Intent:
+        """Let only the partner go to an overloaded node."""
+        swap = self._swaps.get(entry.uid)
+        return intents.SWAP_AWAY if swap is not None and entry.uid == swap.leaving.pod.uid else self.intent
+
     def check_step(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Refuse to begin if the gain may have shrunk since it was computed. A swap that has begun goes on."""
         why = None if context.victims else self._why_outdated(plan, context)

@@ -1,0 +1,85 @@
+"""Shares the cycle's signals with the planner, whose thread measures pods by name through the same reader."""
+
+import threading
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.state import CycleState, collect_measurements
+from descheduler.ledger.keeper import Ledger
+from descheduler.plans.measurements import LoadMeasurements
+from policies.eviction.known_load import KnownLoad
+from policies.model.loading import LoadedPolicy
+from policies.plans.purposes.registry import enabled_purposes
+from policies.values.cluster import Cluster
+from policies.values.pods import Pod
+from policies.values.signals import Grid
+
+_POLL: Final = 0.02  # seconds
+
+
+class SharedSignals:
+    """Lets one thread at a time use the reader, which remembers what it was asked about and what failed."""
+
+    def __init__(self, signals: CycleSignals, deps: CycleDependencies) -> None:
+        self.signals, self.deps = signals, deps
+        self._lock = threading.RLock()
+
+    @contextmanager
+    def turn(self) -> Iterator[None]:
+        """Hold the reader."""
+        while not self._lock.acquire(timeout=_POLL):
+            self.deps.pause(_POLL)  # on a simulated clock, the other thread runs only while this one pauses
+        try:
+            yield
+        finally:
+            self._lock.release()
+
+    def tell_plans(
+        self, state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> tuple[CycleState, Mapping[str, Grid]]:
+        """Hand a state's load to the planner. Return the state with the nodes' scores, and the use of workloads."""
+        solves = state.policy.plan.active
+        workloads = self.signals.workload_use(state, loaded) if solves or not state.standings else {}
+        state = state if state.standings else self.signals.with_standings(state, workloads, loaded)
+        measured, load = LoadMeasurements(standings=state.standings), state.load
+        if solves and (state.compared or not all(purpose.expires for purpose in enabled_purposes(state.policy))):
+            measured = collect_measurements(state, pods={}, workloads=workloads)
+            load = replace(load, expected=measured)
+        self.deps.tell_plans(replace(measured, meter=_Meter(self, state, loaded, load)), at=at)
+        return state, workloads
+
+
+@dataclass(slots=True)
+class _Meter:
+    """A `LoadMeter`. Pods are measured at the time of the state, like its nodes, so one answer serves many steps."""
+
+    shared: SharedSignals
+    state: CycleState
+    loaded: LoadedPolicy
+    load: KnownLoad
+    _answers: list[tuple[set[str], KnownLoad]] = field(default_factory=list)
+
+    def measure(self, pods: Collection[Pod]) -> KnownLoad:
+        uids = {pod.uid for pod in pods}
+        if not self.state.coverage:  # each intent says whether it goes by requests then
+            return self.load
+        if (known := next((load for asked, load in self._answers if uids <= asked), None)) is None:
+            with self.shared.turn():
+                if self.shared.deps.policy().hash != self.loaded.hash:  # or the new policy's reader would be closed
+                    samples = replace(self.load.samples, failure="the policy has changed")
+                else:
+                    samples = self.shared.signals.use_of(pods, self.state, self.loaded)
+            known = replace(self.load, samples=samples)
+            self._answers.append((uids, known))
+        return known
+
+    def renew(self, cluster: Cluster, ledger: Ledger) -> None:
+        shared = self.shared
+        at, loaded = shared.deps.clock.monotonic(), shared.deps.policy()
+        with shared.turn():
+            state = shared.signals.evaluate(cluster, ledger, loaded, age=shared.deps.clock.monotonic() - at)
+            shared.tell_plans(state, loaded, at=at)

@@ -1,0 +1,20 @@
+"""Released methods that Bayplan itself no longer uses. They are added to their classes as these are loaded."""
+
+# ruff: noqa: ANN401  # the types are of higher layers, which this one must not import
+
+import importlib
+import warnings
+from types import ModuleType
+from typing import Any
+
+
+def add_retired_methods(module: ModuleType) -> None:
+    """Adapt the classes of a module that has just been loaded."""
+    if module.__name__ == "policies.eviction.known_load":
+        module.KnownLoad.context = _context
+
+
+def _context(self: Any, cluster: Any, ledger: Any, policy: Any, *, own_namespace: str, observing: bool) -> Any:
+    warnings.warn("KnownLoad.context is now policies.eviction.context.live_context", DeprecationWarning, stacklevel=2)
+    build = importlib.import_module("policies.eviction.context").preview_context
+    return build(cluster, policy, own_namespace=own_namespace, observing=observing, records=ledger.records, load=self)

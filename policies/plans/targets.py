@@ -1,0 +1,142 @@
+"""Puts a plan's moves before the verdict, each with the load that the other entries bring to its target or take off it.
+
+A solver goes by estimates. Here a pod counts with its own use, if it was measured by name.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import awaiting_replacement, forecast_of
+from policies.eviction.rules.departures import has_left
+from policies.eviction.verdict.intents import NO_HEADROOM, Nodes
+from policies.eviction.verdict.judging import check_move
+from policies.plans.end_state import NO_NODE
+from policies.plans.gains import victim_is_running
+from policies.plans.purposes.base import PlanPurpose
+from policies.scoring.assumed_load import full_capacity
+from policies.scoring.resource_scores import Anchors
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
+from policies.values.plans import Plan, PlanEntry
+from policies.values.pods import Pod
+
+UNKNOWN_LOAD: Final = "unknown-load"
+_NOISE: Final = 0.02  # of a node; solvers pack up to the limit, and a plan that stops halfway has moved pods in vain
+
+_Load = Mapping[str, float]
+
+
+def with_own_use(candidate: Candidate, context: EvictionContext) -> Candidate:
+    """Return a candidate with the use that was measured by name, which its record then keeps."""
+    scores, uid = {}, candidate.pod.uid
+    for name, signal in context.policy.signals.resources.items():
+        full = full_capacity(context.cluster.nodes.get(candidate.node), name, Anchors(signal.zero, signal.full))
+        if uid in context.samples.use.get(name, ()) and full > 0:
+            scores[name] = context.samples.use[name][uid] / full
+    return replace(candidate, scores={**candidate.scores, **scores}).noting(pod_scores=scores | candidate.pod_scores)
+
+
+class PlanTargets:
+    """The targets of a plan's moves, as far as `context` shows its progress."""
+
+    def __init__(self, plan: Plan, context: EvictionContext, purpose: PlanPurpose) -> None:
+        self._plan, self._context, self._purpose = plan, context, purpose
+        self.forecast = forecast_of(replace(context, victims=()))  # the steps that were taken have records
+        records = (one for step in plan.disruptions for one in context.view.pod_records(step.uid))
+        self._taken = {one.pod_uid: one for one in records if one.counts}
+        running = (step for step in plan.disruptions if victim_is_running(step, context.cluster))
+        self.due = [step for step in running if step.uid not in self._taken]
+
+    def first_refusal(self, steps: Iterable[PlanEntry]) -> Refusal | None:
+        """Return why one of these steps would be refused when its turn comes, or None."""
+        return next(filter(None, map(self.check, steps)), None)
+
+    def check(self, step: PlanEntry, *, at_once: bool = False) -> Refusal | None:
+        """Judge a step's target. If the step starts `at_once`, it cannot count on surges that may yet be undone."""
+        if step.target is None or step not in self.due:
+            return None
+        if (failure := self._context.samples.failure) is not None:
+            return Refusal(UNKNOWN_LOAD, f"the use of {step} could not be read: {failure}", Scope.CLUSTER)
+        turn = self.due.index(step)
+        before = [*self._departed(step, at_once=at_once), *self._leaving(self.due[:turn], step.target)]
+        after = self._leaving(self.due[turn:], step.target)
+        if Nodes.CONGESTED in self._purpose.intent_of(step).ignores:
+            return self._judge(step, gone=(), freed=[*before, *after])  # it only has to be the smaller pod
+        if step.surge:
+            return self._judge(step, gone=before, freed=after)
+        return self._judge(step, gone=[*before, *after], freed=())  # plain evictions follow within seconds
+
+    def tight_nodes(self) -> set[str | None]:
+        """Return the targets that have headroom only once other pods of the plan have left them."""
+        sources = {step.source for step in self.due}
+        return {step.target for step in self.due if step.target in sources and self._judge(step, gone=(), freed=())}
+
+    def _judge(self, step: PlanEntry, *, gone: Iterable[_Load], freed: Iterable[_Load]) -> Refusal | None:
+        more, less, noise = _total(self._arriving(step)), _total(gone), _NOISE if self._taken else 0.0
+        refusal = check_move(
+            Victim(candidate=self._candidate(step), destination=step.target),
+            self._purpose.intent_of(step),
+            self.forecast,
+            shift={name: more.get(name, 0.0) - less.get(name, 0.0) - noise for name in self.forecast.additive},
+            freed=_total(freed),
+        )
+        return refusal if refusal is None or refusal.rail == NO_HEADROOM else replace(refusal, rail=NO_NODE)
+
+    def _arriving(self, step: PlanEntry) -> Iterator[_Load]:
+        """Yield the load that reaches a step's target first, and that the forecast does not have."""
+        node, pods = step.target or "", self._context.cluster.pods
+        for earlier in self.due[: self.due.index(step)]:
+            if earlier.target == node:
+                yield self._load_on(node, self._candidate(earlier))
+        placed = (pods.get(one.uid) for one in self._plan.entries if one.source is None and one.target == node)
+        for pod in (*(one for one in placed if one and one.node is None), *self._bound_lately(node)):
+            origin = self._context.view.origin_of(pod.uid)
+            source, scores = (origin.node, origin.pod_scores) if origin else ("", {})
+            yield self._load_on(node, Candidate(pod=pod, node=source, rule="", reason="", scores=scores))
+
+    def _bound_lately(self, node: str) -> Iterator[Pod]:
+        """Yield the pods that came after the node was measured, except replacements that the forecast still awaits."""
+        context = self._context
+        awaited = Counter(one.workload for one in awaiting_replacement(context) if one.destination == node)
+        for pod in context.view.pods_on.get(node, ()):
+            if not context.samples.include(pod) and not pod.terminating:
+                awaited[ref := context.cluster.workload_of.get(pod.uid)] -= 1
+                if awaited[ref] < 0:
+                    yield pod
+
+    def _leaving(self, steps: Iterable[PlanEntry], node: str) -> list[_Load]:
+        return [self._load_on(node, self._candidate(step)) for step in steps if step.source == node]
+
+    def _departed(self, step: PlanEntry, *, at_once: bool) -> Iterator[_Load]:
+        """Yield the load of the pods that were taken off a step's target, as far as its samples still show it."""
+        for record in self._taken.values():
+            if record.node == step.target and not (at_once and record.surging and not self._purpose.indivisible):
+                yield {name: load * self._still_shown(record, name) for name, load in self._load_of(record).items()}
+
+    def _load_of(self, record: EvictionRecord) -> _Load:
+        pod = self._context.cluster.pods.get(record.pod_uid)
+        known = (one.candidate for one in self._context.victims if one.candidate.pod.uid == record.pod_uid)
+        taken = next(known, pod and Candidate(pod=pod, node=record.node, rule="", reason="", scores=record.pod_scores))
+        return record.pod_scores if taken is None else self._load_on(record.node, taken)
+
+    def _still_shown(self, record: EvictionRecord, resource: str) -> float:
+        context = self._context
+        if not has_left(record, context.cluster) or resource not in self.forecast.scores:
+            return 1.0
+        return context.samples.still_shown(record.node, resource, left_at=min(record.left_by, context.now))
+
+    def _candidate(self, step: PlanEntry) -> Candidate:
+        return with_own_use(self._purpose.candidate(step, self._context.cluster.pods[step.uid]), self._context)
+
+    def _load_on(self, node: str, candidate: Candidate) -> _Load:
+        row = self.forecast.occupancy.rows.row.get(node)
+        return {} if row is None else {name: one.item(row) for name, one in self.forecast.load_of(candidate).items()}
+
+
+def _total(loads: Iterable[_Load]) -> _Load:
+    total: dict[str, float] = {}
+    for load in loads:
+        total |= {name: total.get(name, 0.0) + share for name, share in load.items()}
+    return total
