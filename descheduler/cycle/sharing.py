@@ -1,10 +1,7 @@
 """Shares the cycle's signals with the planner, whose thread measures pods by name through the same reader."""
 
-import threading
-from collections.abc import Collection, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
-from typing import Final
 
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.signals import CycleSignals
@@ -18,25 +15,12 @@ from policies.values.cluster import Cluster
 from policies.values.pods import Pod
 from policies.values.signals import Grid
 
-_POLL: Final = 0.02  # seconds
-
 
 class SharedSignals:
-    """Lets one thread at a time use the reader, which remembers what it was asked about and what failed."""
+    """Hands the planner each cycle's load, with a meter for the pods of its plans."""
 
     def __init__(self, signals: CycleSignals, deps: CycleDependencies) -> None:
         self.signals, self.deps = signals, deps
-        self._lock = threading.RLock()
-
-    @contextmanager
-    def turn(self) -> Iterator[None]:
-        """Hold the reader."""
-        while not self._lock.acquire(timeout=_POLL):
-            self.deps.pause(_POLL)  # on a simulated clock, the other thread runs only while this one pauses
-        try:
-            yield
-        finally:
-            self._lock.release()
 
     def tell_plans(
         self, state: CycleState, loaded: LoadedPolicy, *, at: float
@@ -68,7 +52,7 @@ class _Meter:
         if not self.state.coverage:  # each intent says whether it goes by requests then
             return self.load
         if (known := next((load for asked, load in self._answers if uids <= asked), None)) is None:
-            with self.shared.turn():
+            with self.shared.signals.turn():
                 if self.shared.deps.policy().hash != self.loaded.hash:  # or the new policy's reader would be closed
                     samples = replace(self.load.samples, failure="the policy has changed")
                 else:
@@ -80,6 +64,6 @@ class _Meter:
     def renew(self, cluster: Cluster, ledger: Ledger) -> None:
         shared = self.shared
         at, loaded = shared.deps.clock.monotonic(), shared.deps.policy()
-        with shared.turn():
-            state = shared.signals.evaluate(cluster, ledger, loaded, age=shared.deps.clock.monotonic() - at)
+        with shared.signals.turn():
+            state = shared.signals.evaluate(cluster, ledger, loaded)
             shared.tell_plans(state, loaded, at=at)

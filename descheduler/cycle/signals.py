@@ -3,8 +3,9 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
+import threading
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 from functools import partial
 from itertools import compress, islice
@@ -47,7 +48,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
 from policies.scoring.contention import without_departed
 from policies.values.cluster import Cluster
-from policies.values.evictions import Action, Candidate, Landing, Proposal
+from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
@@ -62,6 +63,7 @@ from sources.signals.reader import (
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
+_POLL: Final = 0.02  # seconds
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
 
@@ -77,11 +79,24 @@ class CycleSignals:
         *,
         rules: Iterable[Rule],
         timed: Callable[[str], AbstractContextManager[None]],
+        pause: Callable[[float], object] = lambda _: None,
     ) -> None:
         self._open_reader = open_reader
         self._timed = timed
+        self._pause = pause
+        self._lock = threading.RLock()
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
+
+    @contextmanager
+    def turn(self) -> Iterator[None]:
+        """Keep other threads off the reader, which remembers what it was asked about and what failed."""
+        while not self._lock.acquire(timeout=_POLL):
+            self._pause(_POLL)  # on a simulated clock, the other thread runs only while this one pauses
+        try:
+            yield
+        finally:
+            self._lock.release()
 
     def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0) -> CycleState:
         """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago."""
@@ -114,7 +129,8 @@ class CycleSignals:
 
     def with_standings(self, state: CycleState, workloads: Mapping[str, Grid], loaded: LoadedPolicy) -> CycleState:
         """Score the nodes, given the use of workloads. Only the replacements of recent moves are queried."""
-        pods = [] if state.analysis is None else find_arrivals(state.ledger.records, state.analysis)
+        records = state.ledger.records
+        pods = find_arrivals(records, state.analysis) if records and state.analysis else []
         arrivals = measure_pods(pods[:_MOST_MEASURED], state=state, open_reader=partial(self._open_reader, loaded))
         with self._timed("evaluate"):
             return state.with_standings(workloads, arrivals=arrivals)
@@ -131,19 +147,21 @@ class CycleSignals:
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
         """Add their measured use to the first candidates of the rules that read no signals themselves."""
-        moving = (one for proposal in proposals for one in proposal.candidates if one.action is Action.MOVE)
-        pods = [*islice((one.pod for one in moving if not intent_of(one, state.policy).for_load), _MOST_MEASURED)]
-        measured = measure_pods(pods, state=state, open_reader=partial(self._open_reader, loaded))
-
-        def with_use(candidate: Candidate) -> Candidate:
-            known = None if candidate.scores else measured.get(candidate.pod.uid)
-            return (
-                candidate
-                if known is None
-                else replace(candidate, scores=known.scores).noting(pod_scores=known.pod_scores)
-            )
-
+        measured = self._own_use((one for proposal in proposals for one in proposal.candidates), state, loaded)
+        with_use = partial(_with_use, measured=measured)
         return [replace(one, candidates=tuple(map(with_use, one.candidates))) if measured else one for one in proposals]
+
+    def measure_victims(self, victims: Sequence[Victim], state: CycleState, loaded: LoadedPolicy) -> list[Victim]:
+        """Add their measured use to the victims that were chosen by an estimate, for their last check."""
+        measured = self._own_use((one.candidate for one in victims if not one.candidate.scores), state, loaded)
+        return [replace(one, candidate=_with_use(one.candidate, measured=measured)) for one in victims]
+
+    def _own_use(
+        self, candidates: Iterable[Candidate], state: CycleState, loaded: LoadedPolicy
+    ) -> Mapping[str, Candidate]:
+        moving = (one for one in candidates if one.action is Action.MOVE and not intent_of(one, state.policy).for_load)
+        pods = [one.pod for one in islice(moving, _MOST_MEASURED)]
+        return measure_pods(pods, state=state, open_reader=partial(self._open_reader, loaded))
 
     def newest(self, state: CycleState, loaded: LoadedPolicy, *, at: float) -> NewestSamples | None:
         """Return the newest samples, which are read on demand; None if the source has none behind its values."""
@@ -293,6 +311,11 @@ class CycleSignals:
             bound_pods = LiveBoundPods.of(cluster)
             known = self._indexed = cluster.pods, bound_pods, inventory_of(cluster, bound_pods).pods
         return known[1:]
+
+
+def _with_use(candidate: Candidate, *, measured: Mapping[str, Candidate]) -> Candidate:
+    known = None if candidate.scores else measured.get(candidate.pod.uid)
+    return candidate if known is None else replace(candidate, scores=known.scores).noting(pod_scores=known.pod_scores)
 
 
 def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -> Landed:

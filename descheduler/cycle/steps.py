@@ -146,8 +146,9 @@ class Cycle:
         self._violations = ViolationRequests(deps.ask)
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed)
+        self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause)
         self._shared = SharedSignals(self._signals, deps)
+        self._shares = False
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
@@ -158,7 +159,7 @@ class Cycle:
         """
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
-        with self._shared.turn(), COLLECTOR.paused():
+        with self._signals.turn(), COLLECTOR.paused():
             state = self._observe(loaded)
             with self._timed("verify"):
                 state, landed = self._verify(state)
@@ -177,7 +178,7 @@ class Cycle:
         if surge_wait:
             self.moves.finish(surge_wait)
         ended = self.moves.take_ended()
-        with self._shared.turn(), self._timed("plans"):
+        with self._signals.turn(), self._timed("plans"):
             self._serve_plans(outcomes, swaps, state, loaded, at=began)
         result = CycleResult(
             at=state.cluster.now,
@@ -313,7 +314,8 @@ class Cycle:
         self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy, *, at: float, patience: float
     ) -> tuple[EvictionAttempt, ...]:
         deps = self._deps
-        victims = [outcome.victim for outcome in outcomes if outcome.victim is not None]
+        with self._signals.turn():
+            victims = self._signals.measure_victims([one.victim for one in outcomes if one.victim], state, loaded)
 
         def outdated() -> bool:
             return deps.policy().hash != loaded.hash
@@ -357,7 +359,7 @@ class Cycle:
 
         recheck = Recheck(deps, state, again, at=at)
 
-        @self._shared.turn()
+        @self._signals.turn()
         def revalidate(victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
             waited = deps.clock.monotonic() - at  # for a budget, or for earlier victims
             if waited >= state.policy.signals.step:
@@ -394,9 +396,10 @@ class Cycle:
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
         plan, known, workloads = state.policy.plan, state, _NO_USE
-        if not (plan.active or swaps or self._deps.gate.plan):
+        shared, self._shares = self._shares, bool(plan.active or swaps or self._deps.gate.plan)
+        if shared and not self._shares:
             self._deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
-        elif state.analysis is not None:
+        if self._shares and state.analysis is not None:
             known, workloads = self._shared.tell_plans(state, loaded, at=at)
         if swaps:
             self._deps.ask(swapping.swap_request(swaps, state, at=at))

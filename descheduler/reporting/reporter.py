@@ -20,8 +20,8 @@ from policies.model.policy import Policy
 from policies.scoring.resource_scores import Saturation, above, amount
 from policies.values.handover import ClosedNode, ConsolidationReport
 from policies.values.messages import (
+    Message,
     PatchCause,
-    cause_of,
 )
 from policies.values.plans import Plan
 from policies.values.pods import Pod
@@ -258,7 +258,8 @@ def last_run(result: CycleResult) -> dict[str, Any]:
 
 
 def _line(line: EvictionDecision) -> dict[str, Any]:
-    causes = (one.value for one in map(cause_of, (line.message, line.reason)) if isinstance(one, PatchCause))
+    typed = (one.cause for one in (line.message, line.reason) if isinstance(one, Message))
+    causes = (one.value for one in typed if isinstance(one, PatchCause))
     texts = line.texts() | {"patchCause": next(causes, None)}
     return {key: text[:_LONGEST_TEXT] for key, text in texts.items() if text}
 

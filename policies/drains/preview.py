@@ -103,7 +103,7 @@ class DrainPreviewer:
             return found
         if unknown := self._find_unreadable(*self._kinds_for_surge(pod)):
             return replace(found, held=unknown)
-        if plain.outcome is Outcome.HANGS and eligibility.why_never_evicted(pod, self._context):
+        if plain.outcome is Outcome.HANGS and why_never_evicted(pod, self._context):
             return found  # no surge helps, and `plain` says why
         if why := eligibility.why_not_held(pod, self._context):
             return found.without_surge(f"no surge: {why}")

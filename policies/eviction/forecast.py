@@ -11,11 +11,11 @@ import numpy as np
 from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
+from policies.eviction.verdict.headroom import BatchMoveScores, headroom_with
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.scope import workload_of
 from policies.scoring.assumed_load import with_load
-from policies.scoring.moves import BatchMoveScores, headroom_with
 from policies.scoring.node_scores import Standings
 from policies.scoring.ranking import rate_node
 from policies.scoring.resource_scores import Anchors, capacity

@@ -157,7 +157,7 @@ class PodPlanView:
         if self.kind is None or not self.is_replacement:
             return []
         sources, nodes = self.force.sources[self.kind], self.nodes
-        checked = [node for name in (*sources, *self.awaited) if (node := nodes.get(name))]
+        checked = [node for name in (*sources, *self.awaited) if (node := nodes.get(name or ""))]
 
         def is_barred(node: Node | None) -> bool:
             return node is not None and (is_closed(node) or not shares_platform(node, checked or [node]))

@@ -116,10 +116,13 @@ class PlanTargets:
                 yield {name: load * self._still_shown(record, name) for name, load in self._load_of(record).items()}
 
     def _load_of(self, record: EvictionRecord) -> _Load:
-        pod = self._context.cluster.pods.get(record.pod_uid)
-        known = (one.candidate for one in self._context.victims if one.candidate.pod.uid == record.pod_uid)
-        taken = next(known, pod and Candidate(pod=pod, node=record.node, rule="", reason="", scores=record.pod_scores))
-        return record.pod_scores if taken is None else self._load_on(record.node, taken)
+        """Return a taken pod's load. If it was not measured, the estimate needs the pod, which may be gone."""
+        victims = (one.candidate.pod for one in self._context.victims if one.candidate.pod.uid == record.pod_uid)
+        if (pod := next(victims, self._context.cluster.pods.get(record.pod_uid))) is None:
+            return record.pod_scores
+        return self._load_on(
+            record.node, Candidate(pod=pod, node=record.node, rule="", reason="", scores=record.pod_scores)
+        )
 
     def _still_shown(self, record: EvictionRecord, resource: str) -> float:
         context = self._context

@@ -115,7 +115,7 @@ def validate_later_steps(
     # A pod whose eviction proceeds in the background (a virtual machine's) is still running.
     taken = {entry.uid, *(victim.candidate.pod.uid for victim in context.victims)}
     left = still_wanted(plan, cluster)
-    targets = PlanTargets(left, context, purpose)
+    targets, begun = PlanTargets(left, context, purpose), bool(context.victims)
     later = [step for step in left.disruptions if step.uid not in taken and victim_is_running(step, cluster)]
     context = context.plus(
         Victim(candidate=purpose.candidate(entry, cluster.pods[entry.uid]), destination=entry.target)
@@ -124,7 +124,8 @@ def validate_later_steps(
         candidate = purpose.candidate(step, cluster.pods[step.uid])
         refusal = first_plan_refusal(candidate, context)
         if refusal is None and (spoiled := targets.check(step)) is not None:
-            refusal = None if entry in without_steps(plan, [step], evicted=()).entries else spoiled
+            # A plan that has not begun is better solved again.
+            refusal = None if begun and entry in without_steps(plan, [step], evicted=()).entries else spoiled
         if refusal is not None:
             return Refusal(DOOMED, f"a later step, evicting {step}, would be refused: {refusal}", refusal.scope)
         context = context.plus(Victim(candidate=candidate, destination=step.target))

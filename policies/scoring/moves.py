@@ -3,8 +3,8 @@
 The effect can be computed only for additive resources for which the pod's score (`R_i`) is known. For any other
 resource, the destination's headroom before the move must be 0.1 more than the filter requires.
 
-`move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against every node. A
-property test checks that they agree.
+The verdict's `move_effects` is `move_effect` vectorised over destinations, because every candidate is tried against
+every node. A property test checks that they agree.
 """
 
 import math
@@ -12,10 +12,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-import numpy as np
-
-from policies.scoring.resource_scores import Flags, below
-from policies.values.signals import Floats
+from policies.scoring.resource_scores import below
 
 UNCOUNTABLE_MARGIN: Final = 0.1
 
@@ -108,77 +105,3 @@ def _gains(move: MoveScores, *, source: Mapping[str, float], destination: Mappin
     before = max(max(move.source[name], move.destination[name]) for name in counted)
     after = max(max(source[name], destination[name]) for name in counted)
     return below(after, before)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
-class BatchMoveScores:
-    """The resource scores needed to evaluate moving one pod to each of many nodes.
-
-    `source` holds the scores of the source node, and `contested` names its most contended resource. `pod` holds the
-    pod's scores for the additive resources that are measured. `destinations` holds the scores of the other nodes (NaN
-    if not measured), and `ratios` the source's capacity divided by each node's. Both have one array element per node.
-    """
-
-    source: Mapping[str, float]
-    pod: Mapping[str, float]
-    contested: str
-    destinations: Mapping[str, Floats]
-    ratios: Mapping[str, Floats]
-
-
-@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
-class BatchMoveEffects:
-    """The predicted effect of moving a pod to each of many nodes.
-
-    The arrays hold each node's headroom after the move, whether that is enough, and whether the move is a net gain.
-    """
-
-    headroom: Floats
-    fits: Flags
-    gains: Flags
-
-
-def headroom_with(scores: Mapping[str, Floats], added: Mapping[str, Floats | float]) -> Floats:
-    """Return each node's headroom in its most contended resource once load is added; NaN if it is not measured."""
-    highest = np.full(len(next(iter(scores.values()), ())), np.nan)
-    for name, column in scores.items():
-        highest = np.fmax(highest, column + added.get(name, 0.0))
-    return 1.0 - highest
-
-
-def move_effects(moves: BatchMoveScores, *, keep: float) -> BatchMoveEffects:
-    """Predict the effect of moving a pod to each node, where a destination must keep a headroom of `keep`."""
-    after = {name: _after(moves, name) for name in moves.destinations}
-    count = len(next(iter(after.values()), ()))
-    uncountable = dict.fromkeys(after.keys() - moves.pod.keys(), UNCOUNTABLE_MARGIN)
-    fits, known = ~below(headroom_with(after, uncountable), keep), _known(moves, count)
-    headroom = np.nan_to_num(headroom_with(after, {}))
-    return BatchMoveEffects(headroom=headroom, fits=fits & known, gains=known & _gains_by_node(moves, after, count))
-
-
-def _after(moves: BatchMoveScores, name: str) -> Floats:
-    scores = moves.destinations[name]
-    return scores + moves.pod[name] * moves.ratios[name] if name in moves.pod else scores
-
-
-def _known(moves: BatchMoveScores, count: int) -> Flags:
-    contested = moves.destinations.get(moves.contested)
-    if contested is None or moves.contested not in moves.source:
-        return np.zeros(count, np.bool_)
-    return np.isfinite(contested)
-
-
-def _gains_by_node(moves: BatchMoveScores, after: Mapping[str, Floats], count: int) -> Flags:
-    """Return, for each destination, whether the highest score on it and the source is lower after the move."""
-    if moves.contested not in moves.pod:
-        contested = moves.destinations.get(moves.contested)
-        if contested is None:
-            return np.zeros(count, np.bool_)
-        return np.asarray(below(contested, moves.source.get(moves.contested, math.nan)))
-    then, now = np.full(count, np.nan), np.full(count, np.nan)
-    for name in moves.pod.keys() & moves.source.keys() & moves.destinations.keys():
-        measured = np.isfinite(moves.destinations[name])
-        source = moves.source[name]
-        now = np.fmax(now, np.where(measured, np.maximum(source, moves.destinations[name]), np.nan))
-        then = np.fmax(then, np.where(measured, np.maximum(taken_off(source, moves.pod[name]), after[name]), np.nan))
-    return then < now - 1e-9

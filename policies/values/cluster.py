@@ -109,6 +109,8 @@ class Node:
     conditions: tuple[NodeCondition, ...] = ()
 
 
+PLATFORM_LABELS: Final = ("kubernetes.io/arch", "kubernetes.io/os")
+
 # Cluster Autoscaler leaves taints with this prefix out of its templates, so it still grows the node's group.
 CLOSED_TAINT: Final = Taint("status-taint.cluster-autoscaler.kubernetes.io/bayplan", "", "NoSchedule")
 

@@ -7,7 +7,7 @@ from functools import cached_property
 from operator import attrgetter
 from typing import Any, Final, TypeVar, cast
 
-from policies.values.cluster import Cluster, Pdb, WorkloadRef, is_closed, why_unusable
+from policies.values.cluster import PLATFORM_LABELS, Cluster, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
 from policies.values.indexer import index_by, select, summarise
 from policies.values.pods import Pod, live_pods
@@ -129,6 +129,12 @@ class ClusterIndex:
     def closed(self) -> frozenset[str]:
         """The nodes that consolidation has closed."""
         return frozenset(node.name for node in self.cluster.nodes.values() if node.taints and is_closed(node))
+
+    @cached_property
+    def has_mixed_platforms(self) -> bool:
+        """Whether the nodes differ in architecture or operating system."""
+        nodes = self.cluster.nodes.values()
+        return any(len({node.labels.get(key) for node in nodes} - {None}) > 1 for key in PLATFORM_LABELS)
 
     def pdbs_of(self, pod: Pod) -> list[Pdb]:
         """Return every PDB that selects a pod."""

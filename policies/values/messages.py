@@ -54,20 +54,22 @@ class EnrolmentCause(StrEnum):
     NOT_LABELLED = "not-labelled"
 
 
-class _Message(str):  # noqa: SLOT000  # a string's subclass can have no slots
+class Message(str):  # noqa: SLOT000  # a string's subclass can have no slots
+    """A text with its cause."""
+
     cause: StrEnum | None
 
 
 def with_cause(text: str, cause: StrEnum | None) -> str:
     """Return a text that carries a cause, also to another process."""
-    message = _Message(text)
+    message = Message(text)
     message.cause = cause
     return message
 
 
 def cause_of(text: str | None) -> StrEnum | None:
     """Return the cause that a text carries, or None."""
-    return text.cause if isinstance(text, _Message) else None
+    return text.cause if isinstance(text, Message) else None
 
 
 def prefixed(subject: str, text: str) -> str:

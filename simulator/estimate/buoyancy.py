@@ -4,10 +4,10 @@ import math
 
 import numpy as np
 
+from policies.eviction.verdict.headroom import BatchMoveEffects, BatchMoveScores, move_effects
 from policies.eviction.verdict.nodes import NO_RETURN_FOR
 from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
-from policies.scoring.moves import BatchMoveEffects, BatchMoveScores, move_effects
 from policies.scoring.node_scores import EXTENDER_POINTS, node_scores
 from policies.scoring.resource_scores import Flags, below, gated
 from policies.values.signals import Floats

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from controlplane.findings import Finding
-from controlplane.soak.headroom import UseSample, overloading
+from controlplane.soak.headroom import overloading
 from evaluation.crashes import __main__ as crashes
 from evaluation.crashes.runs import CrashRun
 from evaluation.known.causes import CAUSES, KnownFinding, triage
@@ -88,14 +88,6 @@ def plan_sends_back(caused):
     return script.detach("b", mark="move").start("c", node="n1").evict("b")
 
 
-def plan_overloads(caused):
-    spec = {"trigger": "periodic", "entries": [{"uid": "a" if caused else "other", "pod": "a", "target": "n2"}]}
-    script = Script().edit("PlacementPlan", "plan", spec=spec).detach("a", mark="move").start("b").evict("a")
-    nodes, use = {"t/a": "n1", "t/b": "n2"}, {name: {"t/a": full, "t/b": full} for name, full in HEADROOM.full.items()}
-    script.samples += [UseSample(script.at + offset, nodes, use) for offset in (-15, 15)]
-    return script
-
-
 CASES = {
     sibling_turns_unready: "undo-race",
     patch_is_held_up: "undo-race",
@@ -108,7 +100,6 @@ CASES = {
     replica_set_goes_at_zero: "orphan-at-zero",
     verdict_still_stands: "awaiting-adoption",
     plan_sends_back: "missed-target",
-    plan_overloads: "unmeasured-step",
 }
 
 

@@ -15,7 +15,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
-from policies.eviction.verdict.headroom import lacks_headroom
+from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, move_effects
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
     NO_USEFUL_MOVE,
@@ -31,7 +31,7 @@ from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.preferences import preference_costs
 from policies.feasibility.replacement import beside_original
-from policies.scoring.moves import UNCOUNTABLE_MARGIN, BatchMoveScores, move_effects
+from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.scoring.resource_scores import below
 from policies.values.evictions import (
     Candidate,

@@ -120,7 +120,7 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
 def _check_platform(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
     """Refuse to replace a working pod if kube-scheduler chooses the node, and may choose one where it cannot run."""
     candidate, context, policy = victim.candidate, forecast.context, forecast.context.policy
-    if not candidate.pod.ready or policy.eviction.destination == "off":
+    if not (context.view.has_mixed_platforms and candidate.pod.ready) or policy.eviction.destination == "off":
         return None
     others = [*closed_nodes(candidate.pod, _ONLY_PLATFORM, forecast)]
     if not any(one.rows.any() for one in others) or _is_sent_to_destination(victim, forecast):

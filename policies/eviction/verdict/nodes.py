@@ -11,7 +11,7 @@ from policies.eviction.packed_nodes import empty_packed_nodes
 from policies.eviction.rails.failed_starts import nodes_with_failed_starts
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.verdict.intents import Intent, Nodes
-from policies.eviction.verdict.platforms import is_mixed, known_platforms
+from policies.eviction.verdict.platforms import known_platforms
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
@@ -129,7 +129,7 @@ def _left_lately(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]
 def nodes_of_other_platforms(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Yield the nodes of an architecture or operating system that a pod's image may not be built for."""
     view = occupancy.view
-    for key, known in known_platforms(pod, view).items() if is_mixed(view) else ():
+    for key, known in known_platforms(pod, view).items() if view.has_mixed_platforms else ():
         yield view.memo((_without_value, key, known), partial(_without_value, key, known, occupancy))
 
 
@@ -139,7 +139,7 @@ def _without_value(key: str, known: frozenset[str], occupancy: Occupancy) -> Rej
 
 
 def _other_platforms(pod: Pod, forecast: ClusterForecast) -> Iterable[RejectedNodes]:
-    if not is_mixed(forecast.context.view):
+    if not forecast.context.view.has_mixed_platforms:
         return ()
     named = forecast.replacements.of(pod).constraints if pod.node else pod.constraints
     return nodes_of_other_platforms(

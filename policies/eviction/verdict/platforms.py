@@ -3,18 +3,11 @@
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Final
 
-from policies.values.cluster import Node
+from policies.values.cluster import PLATFORM_LABELS, Node
 from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, Pod
 
-_LABELS: Final = ("kubernetes.io/arch", "kubernetes.io/os")
 _STEADY_AFTER: Final = 300.0  # seconds; without a probe, a pod is Ready between its crashes
-
-
-def is_mixed(view: ClusterIndex) -> bool:
-    """Return whether a cluster's nodes differ in architecture or operating system."""
-    nodes = view.cluster.nodes.values()
-    return view.memo(is_mixed, lambda: any(len(_values(key, nodes)) > 1 for key in _LABELS))
 
 
 def known_platforms(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
@@ -23,14 +16,14 @@ def known_platforms(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]
     A label is left out if none is known to run anywhere, since there is nothing to keep to.
     """
     ran_on = view.memo((_ran_on, pod.namespace, pod.owner or pod.uid), lambda: _ran_on(pod, view))
-    own = [view.cluster.nodes[pod.node]] if pod.node in view.cluster.nodes and pod.ready else []
-    known = {key: ran_on[key] | _values(key, own) for key in _LABELS}
+    own = [node] if pod.ready and (node := view.cluster.nodes.get(pod.node or "")) else []
+    known = {key: ran_on[key] | _values(key, own) for key in PLATFORM_LABELS}
     return {key: values.union(_named(key, pod.constraints)) for key, values in known.items() if values}
 
 
 def shares_platform(node: Node, others: Iterable[Node]) -> bool:
     """Return whether a node is of the same platform as one of some others, as far as their labels tell."""
-    return any(all(len(_values(key, (node, other))) <= 1 for key in _LABELS) for other in others)
+    return any(all(len(_values(key, (node, other))) <= 1 for key in PLATFORM_LABELS) for other in others)
 
 
 def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
@@ -40,8 +33,8 @@ def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:
         names += (one.node for one in view.pods_in(ref) if one.owner == owner and _runs_well(one, cluster.now))
         moved = (one for one in view.workload_records(ref) if one.controller and one.controller.name == owner.name)
         names += (one.node for one in moved if one.surge and not one.was_unready and not one.is_restart)
-    nodes = [cluster.nodes[name] for name in {*names} if name in cluster.nodes]
-    return {key: _values(key, nodes) for key in _LABELS}
+    nodes = [cluster.nodes[name] for name in {*names} if name and name in cluster.nodes]
+    return {key: _values(key, nodes) for key in PLATFORM_LABELS}
 
 
 def _runs_well(pod: Pod, now: float) -> bool:

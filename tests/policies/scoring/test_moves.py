@@ -8,7 +8,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.scoring.moves import BatchMoveScores, MoveScores, move_effect, move_effects, put_on, taken_off
+from policies.eviction.verdict.headroom import BatchMoveScores, move_effects
+from policies.scoring.moves import MoveScores, move_effect, put_on, taken_off
 
 SHARES = st.floats(0, 2)
 

@@ -22,7 +22,6 @@ CAUSES: Final[Mapping[str, Mapping[Violation, Callable[[ObjectRevision, Evidence
     },
     "awaiting-adoption": {Violation.LET_THROUGH: drains.awaited_adoption},
     "missed-target": {Violation.SENT_BACK: landings.missed_plan_target},
-    "unmeasured-step": {Violation.OVERLOADED: landings.followed_plan},
 }
 
 

@@ -11,11 +11,6 @@ def missed_plan_target(seen: ObjectRevision, evidence: Evidence) -> bool:
     return move.plan is not None and move.meant_for is not None and move.target not in {move.meant_for, move.source}
 
 
-def followed_plan(seen: ObjectRevision, evidence: Evidence) -> bool:
-    """The move was a step of a plan."""
-    return _move(seen, evidence).plan is not None
-
-
 def _move(seen: ObjectRevision, evidence: Evidence) -> AuditedMove:
     (move,) = (one for one in evidence.moves if one.seen.revision == seen.revision)
     return move
