@@ -16,6 +16,7 @@ source:
   - policies/eviction/surge_steps.py
   - policies/eviction/rails
   - policies/eviction/verdict
+  - policies/plans/targets.py
   - policies/plans/validation.py
 # The tests that may kill a mutant, except for property tests. Each runs once without a mutant, so long ones are left out.
 tests:

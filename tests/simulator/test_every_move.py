@@ -99,6 +99,10 @@ class Site(RecommendedShop):
             self.wait(3)
         return False
 
+    def moved_busy_pod(self):
+        """Return whether the replica on n1 was detached or evicted."""
+        return any((one.workload.name, one.node) == ("api", "n1") for one in self.records())
+
     def touched(self):
         """Return the apps of the pods that were detached or evicted."""
         return [one.workload.name for one in self.records()]
@@ -115,7 +119,9 @@ def test_the_pod_moves_if_nothing_is_spoiled(kind):
         site.start()
 
         assert site.until(site.touched, begins_within(kind)), site.refusals
-        assert site.until(lambda: site.places("api")["n2"], 240), [one.reason for one in plans(site)]
+        assert site.until(lambda: site.moved_busy_pod() and site.places("api")["n2"], 240), [
+            one.reason for one in plans(site)
+        ]
 
 
 @pytest.mark.slow
@@ -129,7 +135,7 @@ def test_spoiled_before_the_decision(kind, spoiler):
         site.wait(begins_within(kind))
 
         planned = [step.target for plan in plans(site) for step in plan.disruptions]
-        assert ("api" in site.touched()) is ((kind, spoiler) in LAST_RESORTS)
+        assert site.moved_busy_pod() is ((kind, spoiler) in LAST_RESORTS)
         assert "n2" not in planned
         assert "bayplan" not in str(site.server.find("nodes", "n1").get("spec"))
 
@@ -140,12 +146,14 @@ def test_spoiled_before_the_decision(kind, spoiler):
 def test_spoiled_between_two_steps(kind, spoiler):
     with Site(kind) as site:
         site.start()
-        assert site.until(site.touched, begins_within(kind))
+        site.until(site.touched, begins_within(kind))
+        assert site.touched() == ["guest"]
 
         SPOILERS[spoiler](site)
         site.wait(180)
 
-        assert site.touched() == ["guest"]
+        # The rule that asked for a plan may still repair by itself.
+        assert site.moved_busy_pod() is (kind == "violations" and ("repair", spoiler) in LAST_RESORTS)
         assert kind != "swap" or site.places("guest") == {"n2": 1}  # half a swap would add to the overload
 
 
@@ -157,7 +165,7 @@ def test_a_plan_is_solved_again_for_a_node_that_has_headroom(kind):
         site.deploy("worker", "warm", uses=5, requests=5, annotations=PINNED)  # one move would do, by the mean
         site.start()
 
-        assert site.until(lambda: "api" in site.touched(), 300)
+        assert site.until(site.moved_busy_pod, 300)
         assert site.records()[-1].destination == "n2"
 
 
@@ -185,7 +193,7 @@ def test_a_destination_keeps_room_for_the_load_of_a_replacement_that_is_still_st
             shop.deploy(app, name, uses=0.1, spec=slow)
             shard = Profile(cores=3, cache=0, bandwidth=0, sways=0)
             shop.cluster.loads.surges[f"shop/{shop.pods(app)[0]['metadata']['name']}"] = shard
-        shop.enforce()
+        shop.enforce(after=900)
         shop.uses("besidesecond", 5.5)
 
         shop.wait(330)

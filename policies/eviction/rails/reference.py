@@ -52,6 +52,8 @@ destinations, and only the node limit caps victims per node. These rails are add
 | `placeholder` | the pod is a [placeholder](../design/buoyancy.md#4d-placeholders), or needs a placeholder's room \
 but may not preempt |
 | `shared-volume` | another pod uses the same single-node volume |
+| `no-headroom` | the target would lack [headroom](../design/verdict.md#headroom) with the pod's own load |
+| `unknown-load` | the query for the use of the moving pods failed |
 
 Plans skip these pending pods; `bayplan plan solve` lists them:
 

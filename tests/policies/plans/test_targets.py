@@ -1,0 +1,119 @@
+"""How much of its own load a step may bring to n2, which uses 2 of its 4 cores and may use 3.6."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.eviction.known_load import Samples
+from policies.plans.purposes.registry import PENDING_PODS, purpose_of
+from policies.plans.targets import PlanTargets, with_own_use
+from policies.plans.validation import validate_later_steps
+from policies.values.evictions import RecordState, Victim
+from policies.values.surges import Surge, SurgePhase
+from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.plans.plan_builders import make_plan
+from tests.policies.plans.validity import BOTH, situation_of, two_moves
+from tests.policies.situations import make_candidate, make_record, make_situation, make_standings
+
+PODS = {
+    name: make_pod(name, workload=name, node=node, cpu=500)
+    for name, node in (("web", "n1"), ("guest", "n2"), ("api", "n3"), ("big", None))
+}
+SURGING = {"state": RecordState.INTENT, "surge": Surge(phase=SurgePhase.DETACHED, started_at=NOW, deadline=NOW + 600)}
+AFTER_GUEST = {"guest": "n3", "web": "n2"}
+AFTER_API = {"api": "n2", "web": "n2"}
+NEW = make_pod("new", workload="api", node="n2", cpu=500, bound_at=NOW - 1)
+
+
+class HalfShown(Samples):
+    def still_shown(self, *_, **__):
+        return 0.5
+
+
+def taken(name, **changes):
+    return make_record(name, workload=name, node=PODS[name].node, **changes).noting(pod_scores={"cpu": 0.25})
+
+
+def targets_for(cores, *, move=None, place=None, gone=(), more=(), records=(), purpose=PENDING_PODS, **samples):
+    nodes = [*map(make_node, ("n1", "n2", "n3"))]
+    plan = make_plan(make_cluster(nodes, PODS.values()), move=move or {"web": "n2"}, place=place)
+    use = {"cpu": {"uid-web": cores, "uid-guest": 1.0, "uid-api": 1.0}}
+    context = make_situation(
+        make_cluster(nodes, [*(pod for name, pod in PODS.items() if name not in gone), *more]),
+        standings=make_standings(n1=2, n2=2, n3=1),
+        records=tuple(records),
+        samples=HalfShown(use=use, since=NOW - 60, **samples),
+    )
+    return PlanTargets(plan, context, purpose), next(one for one in plan.entries if one.pod == "web")
+
+
+def refusal(cores, *, at_once=False, **case):
+    targets, step = targets_for(cores, **case)
+    return targets.check(step, at_once=at_once)
+
+
+# A plan that has begun gets 0.08 cores for noise.
+MOST = {
+    "alone": (1.6, {}),
+    "after another step": (0.6, {"move": AFTER_API}),
+    "before another step": (1.6, {"move": {"web": "n2", "api": "n2"}}),
+    "another step elsewhere": (1.6, {"move": {"api": "n1", "web": "n2"}}),
+    "beside a pending pod": (1.1, {"place": {"big": "n2"}}),
+    "a pending pod elsewhere": (1.6, {"place": {"big": "n1"}}),
+    "a pod leaves first": (2.6, {"move": AFTER_GUEST}),
+    "a pod leaves afterwards": (2.6, {"move": {"web": "n2", "guest": "n1"}}),
+    "it is evicted": (2.68, {"move": AFTER_GUEST, "records": [taken("guest")], "at_once": True}),
+    "it is surging": (2.68, {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)]}),
+    "which may be undone": (1.68, {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)], "at_once": True}),
+    "unless both go together": (
+        2.68,
+        {"move": AFTER_GUEST, "records": [taken("guest", **SURGING)], "at_once": True, "purpose": purpose_of("swap")},
+    ),
+    "the samples have lost half of it": (2.18, {"move": AFTER_GUEST, "records": [taken("guest")], "gone": ["guest"]}),
+    "a replacement is on its way": (0.68, {"move": AFTER_API, "records": [taken("api", destination="n2")]}),
+    "it is bound, and not named yet": (0.6, {"records": [taken("api", destination="n2")], "more": [NEW]}),
+    "it is named": (0.6, {"records": [taken("api", replacement="new", landed_on="n2")], "more": [NEW]}),
+    "a pod came after the samples": (1.1, {"more": [NEW]}),
+    "and is going again": (1.6, {"more": [replace(NEW, terminating=True)]}),
+    "the scores include it": (1.6, {"more": [NEW], "assumed": {NEW.uid}}),
+}
+
+
+@pytest.mark.parametrize("case", MOST)
+def test_the_most_that_a_step_may_bring(case):
+    cores, changes = MOST[case]
+
+    assert refusal(cores - 0.01, **changes) is None
+    assert refusal(cores + 0.01, **changes).rail == "no-headroom"
+
+
+def test_the_refusal_has_the_figures():
+    assert refusal(2).message == (
+        "n2, the target of default/web, would have less than 10% headroom: "
+        "its cpu is expected at 50%, and the pod adds 50%"
+    )
+
+
+def test_a_failed_query_is_not_taken_for_an_idle_pod():
+    assert str(refusal(0, failure="timed out")) == "unknown-load: the use of default/web could not be read: timed out"
+
+
+@pytest.mark.parametrize(
+    ("cores", "move", "tight"), [(1.5, AFTER_GUEST, set()), (2, AFTER_GUEST, {"n2"}), (2, None, set())]
+)
+def test_a_node_is_tight_if_a_pod_must_leave_it_first(cores, move, tight):
+    assert targets_for(cores, move=move)[0].tight_nodes() == tight
+
+
+def test_a_steps_record_keeps_the_measured_use():
+    context = make_situation(samples=Samples(use={"cpu": {"uid-web-0": 1.0}}))
+
+    assert with_own_use(make_candidate(), context).pod_scores == {"cpu": 0.25}
+
+
+def test_a_plan_that_has_begun_takes_the_steps_that_do_not_depend_on_a_refused_one():
+    plan, earlier = make_plan(two_moves(), move=BOTH), Victim(candidate=make_candidate(PODS["guest"]), destination=None)
+    context = situation_of(two_moves(), standings=make_standings(n1=1, n2=1, n3=4.6))
+
+    assert validate_later_steps(plan, plan.disruptions[0], context).rail == "plan-doomed"
+    assert validate_later_steps(plan, plan.disruptions[0], context.plus(earlier)) is None
