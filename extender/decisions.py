@@ -96,6 +96,7 @@ class HandlerState:
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
+    node_objects: Mapping[str, Node] = field(default_factory=dict)
 
 
 class Gathered(NamedTuple):
@@ -257,6 +258,7 @@ class ExtenderHandler:
             confined_to=confining_nodes(records, now=state.clock.now()) if records else frozenset(),
             reserved=reserved,
             congests=state.congests,
+            nodes=state.node_objects,
         )
 
     def _plan_first(self, pod: Pod) -> bool:

@@ -348,6 +348,7 @@ class ExtenderService:
             HandlerState(
                 compiled_policies=memory.compiled_policies,
                 nodes=memory.board,
+                node_objects=memory.cache.nodes,
                 congests=lambda pod, node: memory.board.congests(pod, node, records=memory.ledger.of(owners(pod))),
                 ledger=memory.ledger,
                 holding=memory.holding,

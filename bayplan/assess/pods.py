@@ -21,9 +21,7 @@ from policies.scoring.resource_scores import Flags
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
 from policies.values.formatting import format_duration
-from policies.values.messages import (
-    naming,
-)
+from policies.values.messages import naming
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import NOTHING, Resources, total
 

@@ -10,11 +10,7 @@ from bayplan.doctor.installation import REAPPLY, InstallationReader, Raw
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from policies._compat import messages as earlier
 from policies.values.drains import PROBE_POD
-from policies.values.messages import (
-    IdleCause,
-    cause_of,
-    decode_message,
-)
+from policies.values.messages import IdleCause, cause_of, decode_message
 from sources.kube.api import NotFound, StatusError, may_evict
 from sources.kube.decode_fields import label_selector
 from sources.signals.reader import first_and_count

@@ -9,10 +9,7 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
 from policies.scope import excluded_namespaces, labelled_namespaces, opts_out
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
-from policies.values.messages import (
-    EnrolmentCause,
-    cause_of,
-)
+from policies.values.messages import EnrolmentCause, cause_of
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from sources.kube.enrolment import read_enrolment, scheduler_is_live
 from sources.signals.reader import first_and_count

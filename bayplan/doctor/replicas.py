@@ -10,11 +10,7 @@ from typing import Any, Final, TypeAlias
 from prometheus_client.parser import text_string_to_metric_families
 from prometheus_client.samples import Sample
 
-from policies.values.messages import (
-    RemarkCause,
-    cause_of,
-    decode_message,
-)
+from policies.values.messages import RemarkCause, cause_of, decode_message
 from sources.kube.api import ApiError
 from sources.kube.extender_proxy import AdminPage, ExtenderPod
 from sources.signals.prober import NOT_YET

@@ -8,11 +8,7 @@ from bayplan.doctor.installation import DESCHEDULER, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
 from descheduler.reporting import reporter
 from policies._compat import messages as earlier
-from policies.values.messages import (
-    PatchCause,
-    cause_of,
-    decode_message,
-)
+from policies.values.messages import PatchCause, cause_of, decode_message
 from policies.values.workload_kinds import ROLLOUT
 from sources.kube.custom_resources import reports_path
 from sources.kube.fence import CILIUM_PATH, FENCE, FENCE_PATH, OPENSHIFT_PATH, is_extended

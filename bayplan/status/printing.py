@@ -9,9 +9,7 @@ from bayplan.explain.printing import columns
 from bayplan.holds import HELD_EVICTIONS
 from bayplan.powers import describe_powers
 from policies.values.formatting import format_count, format_duration, format_share
-from policies.values.messages import (
-    naming,
-)
+from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
 

@@ -13,11 +13,12 @@ from typing import Final
 from descheduler.consolidation.answers import Answers, CancelledError, summarize, to_report
 from descheduler.consolidation.handover import HandoverKeeper
 from descheduler.consolidation.recheck import check_moves
-from descheduler.plans.own_use import with_siblings
+from descheduler.plans.own_use import pods_concerned
 from descheduler.plans.planner import PlanRun
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.solving import CANCELLED, OBSERVED, STANDBY, PlanningResult, RequestSolver
 from policies.eviction.context import EvictionContext
+from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.rails.order import cluster_halts
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.verdict.intents import NO_DESTINATION
@@ -26,7 +27,6 @@ from policies.plans.consolidation.pacing import group_by_node, next_moves, outst
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import unquiet_nodes
 from policies.plans.purposes.consolidation import EmptyNodes
-from policies.plans.targets import UNKNOWN_LOAD
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Consolidation, Move
 from policies.values.evictions import Refusal
@@ -132,7 +132,10 @@ class Consolidator:
         waited_for, decided = self._waits_for, self._next_plan(context)
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
-            if self._check(inquiry, question, self._moves) is not None:
+            refusal = self._check(inquiry, question, self._moves)
+            if refusal is not None and refusal.rail == UNKNOWN_LOAD:
+                return _waiting(f"a closed node waits: {refusal.message}")
+            if refusal is not None:
                 repaired = self._repair(inquiry, self._with_named_pods(inquiry, question))
                 return self._next_plan(context) if repaired else _waiting("no safe moves were found for a closed node")
             self._doubted_at.clear()
@@ -175,7 +178,7 @@ class Consolidator:
         refusal = check_moves(context, every, moves.keys(), measured=question.measured.with_use(samples.use))
         if refusal is not None:
             _LOG.debug("the moves that empty %s are outdated: %s", ", ".join(moves), refusal)
-            named = (pod.uid for pod in with_siblings(pods, context))
+            named = (pod.uid for pod in pods_concerned(pods, (move.target for move in every), context))
             self._named = [*dict.fromkeys((*named, *self._named))][:_MOST_NAMED]
         return refusal
 

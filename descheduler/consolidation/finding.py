@@ -14,9 +14,7 @@ from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate
 from descheduler.solver.solution import Options, Solver, Stop
-from policies.plans.consolidation.daemons import (
-    why_daemons_fill,
-)
+from policies.plans.consolidation.daemons import why_daemons_fill
 from policies.plans.consolidation.last_pods import DEFAULT_THRESHOLD
 from policies.plans.consolidation.local_data import (
     why_data_is_not_located,

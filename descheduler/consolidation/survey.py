@@ -13,11 +13,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.plans.consolidation import spare
-from policies.plans.consolidation.daemons import (
-    DaemonBudgets,
-    daemon_share_limit,
-    why_daemons_fill,
-)
+from policies.plans.consolidation.daemons import DaemonBudgets, daemon_share_limit, why_daemons_fill
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import NOT_DRAINED, why_too_full_to_drain
 from policies.plans.consolidation.limits import under_consolidation

@@ -49,7 +49,7 @@ class _Meter:
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         uids = {pod.uid for pod in pods}
-        if not self.state.coverage:  # each intent says whether it goes by requests then
+        if not self.state.coverage:  # its samples say whether to wait, and each intent whether it goes by requests
             return self.load
         if (known := next((load for asked, load in self._answers if uids <= asked), None)) is None:
             with self.shared.signals.turn():
@@ -65,5 +65,5 @@ class _Meter:
         shared = self.shared
         at, loaded = shared.deps.clock.monotonic(), shared.deps.policy()
         with shared.signals.turn():
-            state = shared.signals.evaluate(cluster, ledger, loaded)
+            state = shared.signals.evaluate(cluster, ledger, loaded, age=shared.deps.clock.monotonic() - at)
             shared.tell_plans(state, loaded, at=at)

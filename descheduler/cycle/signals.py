@@ -3,6 +3,7 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
+import math
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -25,7 +26,7 @@ from descheduler.cycle.state import (
 from descheduler.ledger.keeper import Ledger
 from descheduler.reporting.reporter import hottest_nodes, in_shares, top_users
 from policies.eviction import benefit
-from policies.eviction.arrivals import find_arrivals
+from policies.eviction.arrivals import find_arrivals, overloading_surges
 from policies.eviction.known_load import Samples
 from policies.eviction.memory import GROWTH_SPAN
 from policies.eviction.rules.analysis import (
@@ -49,6 +50,7 @@ from policies.model.policy import memory_rules
 from policies.scoring.contention import without_departed
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
+from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Grid, Traces
@@ -63,6 +65,7 @@ from sources.signals.reader import (
 
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
+_SHORT_OUTAGE: Final = 300.0  # seconds; arbitrary: longer than a restart of Prometheus
 _POLL: Final = 0.02  # seconds
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
@@ -84,6 +87,7 @@ class CycleSignals:
         self._open_reader = open_reader
         self._timed = timed
         self._pause = pause
+        self._measured_at = -math.inf
         self._lock = threading.RLock()
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
@@ -116,8 +120,25 @@ class CycleSignals:
                 reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
             )
             state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
+            samples = Samples(failure=self._note_outage(state), overloading=self._overloading(state, loaded))
+            state = replace(state, samples=samples)
         with self._timed("evaluate"):
             return replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
+
+    def _note_outage(self, state: CycleState) -> str | None:
+        """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
+        if state.coverage:
+            self._measured_at = state.cluster.now
+        elif (lost_for := state.cluster.now - self._measured_at) < _SHORT_OUTAGE:
+            return f"no node has been measured for {format_duration(lost_for)}"
+        return None
+
+    def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
+        """Find the surges whose destination has become overloaded. Only doubtful replacements are queried."""
+        if state.analysis is None or not any(one.surging for one in state.ledger.records):
+            return {}
+        measure = partial(measure_pods, state=state, open_reader=partial(self._open_reader, loaded))
+        return overloading_surges(state.ledger.records, state.analysis, measure)
 
     def score_destinations(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Score the nodes as destinations."""

@@ -169,7 +169,8 @@ class CycleState:
         turns = recent_bindings(self.analysis.bound_pods, signals=self.policy.signals, now=self.cluster.now)
         expected = _expected_use(self.analysis, self.history_with(workloads), turns)
         standings = _standings(self.analysis, expected, turns, arrivals=arrivals or {}, records=self.ledger.records)
-        samples = Samples(
+        samples = replace(
+            self.samples,
             saturation=self.analysis.saturation,
             rate_windows=analysis.arithmetic(self.policy.signals).rate_windows,
             since=self.cluster.now - self.policy.signals.stale_after,

@@ -24,10 +24,7 @@ from policies.scope import PodScope
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
-from policies.values.messages import (
-    cause_of,
-    with_cause,
-)
+from policies.values.messages import cause_of, with_cause
 from policies.values.signals import Freshness, Grid, SignalHistory
 from policies.values.status import CauseKind, State, Status
 from sources.kube.api import KubeApi, may_evict

@@ -36,12 +36,7 @@ from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
 from descheduler.moves import evicting
-from descheduler.moves.evicting import (
-    EvictionAttempt,
-    EvictionDependencies,
-    EvictionOptions,
-    ReservationWaiter,
-)
+from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.requests import relief_request
 from descheduler.plans.violation_requests import ViolationRequests

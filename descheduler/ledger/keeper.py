@@ -22,15 +22,7 @@ from policies.model.eviction import Limit
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
-from policies.values.evictions import (
-    SETTLES_AFTER,
-    Action,
-    EvictionRecord,
-    Landing,
-    RecordState,
-    Refusal,
-    Verification,
-)
+from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi

@@ -10,10 +10,7 @@ from descheduler.moves import detaching
 from policies.eviction.rails.surge import why_adopted
 from policies.eviction.verdict.copies import why_selection_changes
 from policies.values.cluster import WorkloadRef
-from policies.values.messages import (
-    PatchCause,
-    with_cause,
-)
+from policies.values.messages import PatchCause, with_cause
 from policies.values.pods import Owner, Pod
 from policies.values.surges import Autoscaler
 from policies.values.workload_kinds import kind_by_hash

@@ -167,7 +167,10 @@ class PlanDependencies:
     @property
     def load(self) -> KnownLoad:
         """What the checks of plans know of the signals."""
-        return self._load_with(())
+        (measured, at), since = self.latest(), self._stale_before()
+        if measured.meter is None or at < since:
+            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
+        return measured.meter.load
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         """Return the load with the own use of some pods. This queries the signals, so no lock may be held."""
@@ -177,17 +180,14 @@ class PlanDependencies:
                 measured.meter.renew(*on_one_clock(self.reader.snapshot(), self.keeper.read()))
             except (ApiError, LedgerUnreadable) as error:
                 return replace(self.load, samples=Samples(failure=str(error)))
-        return self._load_with(pods)
+            if self.latest()[1] < self._stale_before():
+                return replace(self.load, samples=Samples(failure="measuring took longer than signals.staleAfter"))
+        meter = self.latest()[0].meter
+        return meter.measure(pods) if meter and pods else self.load
 
     def measure_plan(self, plan: Plan, cluster: Cluster) -> KnownLoad:
         """Return the load with the own use of the pods that a plan has yet to move."""
         return self.measure([cluster.pods[one.uid] for one in plan.disruptions if victim_is_running(one, cluster)])
-
-    def _load_with(self, pods: Collection[Pod]) -> KnownLoad:
-        (measured, at), since = self.latest(), self._stale_before()
-        if measured.meter is None or at < since:
-            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
-        return measured.meter.measure(pods) if pods else measured.meter.load
 
     def _stale_before(self) -> float:
         return self.clock.monotonic() - self.policy().policy.signals.stale_after

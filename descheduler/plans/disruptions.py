@@ -9,14 +9,7 @@ from typing import Final
 
 from descheduler.plans.context import ReadCluster
 from descheduler.plans.guard import EVICTION_REFUSED, YIELDED, AbortWatcher, PlanEvictions, PlanGuard, retry_transient
-from descheduler.plans.outcome import (
-    FAILED,
-    PlanEnd,
-    PlanStatusWriter,
-    StopReason,
-    aborted,
-    overtaken,
-)
+from descheduler.plans.outcome import FAILED, PlanEnd, PlanStatusWriter, StopReason, aborted, overtaken
 from descheduler.plans.surges import PlanSurges
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
@@ -34,6 +27,7 @@ from sources.kube import api
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
 _SPOILED: Final = frozenset({NO_HEADROOM, NO_NODE})
 _STEP_POLL: Final = 0.25
+_MEASURED_WITHIN: Final = 120.0  # seconds; several cycles, and two new measurements of a single run
 _SEEN_WITHIN: Final = 2.0
 _CONTROLS_EVERY: Final = 2.0
 _NEWCOMERS: Final = 3.0  # a replica renews its Lease every 2 s
@@ -143,7 +137,7 @@ class DisruptionRunner:
         steps = self._watch.guard.plan.disruptions
         for step in steps:
             # A plain eviction cannot be undone, so it waits until the surges before it have succeeded.
-            stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._persist(step)
+            stop_reason = self._begin_surge(step) if step.surge else self._await_surges() or self._evict_outright(step)
             if stop_reason is not None and self._ends_only_its_step(stop_reason):
                 if self._drop([step], stop_reason) is None:
                     continue
@@ -164,7 +158,29 @@ class DisruptionRunner:
         """Return whether the rest of a plan goes on. One that has not begun is better solved again."""
         if why.word == EVICTION_REFUSED:
             return bool(self._surges.open)
-        return why.word in _SPOILED and bool(self._surges.begun or self._watch.evicted_at)
+        return why.word in _SPOILED and self._has_begun
+
+    def _evict_outright(self, step: PlanEntry) -> StopReason | None:
+        """Evict a step's pod. Its target may have headroom only once the earlier victims have gone."""
+        stop_reason = self._persist(step)
+        if stop_reason is not None and stop_reason.word == NO_HEADROOM and self._watch.evicted_at:
+            return self._await_victims() or self._persist(step)
+        return stop_reason
+
+    def _await_measurement(self) -> StopReason | None:
+        """Measure the pods that are yet to move. A plan that has begun waits a while for a query that fails."""
+        ends = self._deps.clock.monotonic() + _MEASURED_WITHIN
+        while True:
+            cluster, progress = self._watch.look()
+            if self._evictions.measure(cluster) or not self._has_begun or self._deps.clock.monotonic() >= ends:
+                return None  # the step's own check refuses it if it is not measured
+            if (stop_reason := self._watch.check(progress) or self._surges.advance(cluster)) is not None:
+                return stop_reason
+            self._deps.pause(_CONTROLS_EVERY)
+
+    @property
+    def _has_begun(self) -> bool:
+        return self._surges.begun or bool(self._watch.evicted_at)
 
     def _persist(self, step: PlanEntry) -> StopReason | None:
         return retry_transient(self._deps, partial(self._evict, step))
@@ -194,7 +210,7 @@ class DisruptionRunner:
                 steps = overtaken_steps(self._watch.plan, cluster, before=self._watch.validated)
                 stop_reason = self._drop(steps, stop_reason) if steps else stop_reason
             else:
-                stop_reason = self._watch.check(progress) or self._surges.advance()
+                stop_reason = self._watch.check(progress) or self._surges.advance(cluster)
             if stop_reason is not None:
                 return stop_reason
             self._deps.pause(_STEP_POLL)
@@ -232,10 +248,11 @@ class DisruptionRunner:
             self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
+        if step in self._watch.plan.entries and (stop_reason := self._await_measurement()) is not None:
+            return stop_reason
         if step not in self._watch.plan.entries:
             return StopReason(word=NO_GAIN, reason=f"{step} depends on a step that failed")
         self._let_newcomers_renew()
-        self._evictions.measure(self._watch.look()[0])
         cluster, progress = self._watch.look()
         # Checked before anything is written for the step, and again right before the eviction call.
         stop_reason = (

@@ -297,9 +297,10 @@ class PlanEvictions:
         self._load: KnownLoad | None = None
         self.detached: dict[str, EvictionRecord] = {}
 
-    def measure(self, cluster: Cluster) -> None:
-        """Measure the pods that are yet to move, for the checks of the next steps. This may take seconds."""
+    def measure(self, cluster: Cluster) -> bool:
+        """Measure the pods that are yet to move, for the checks of the next steps. Return whether that worked."""
         self._load = self._deps.measure_plan(self.plan, cluster)
+        return self._load.samples.failure is None
 
     def evict(self, step: PlanEntry, pod: Pod | None) -> StopReason | None:
         """Evict a step's pod. Return a stop reason if the eviction failed or its outcome is unknown."""

@@ -21,7 +21,7 @@ from policies.values.plans import Plan
 from policies.values.pods import Pod
 
 _MOST_SOLVES: Final = 3
-_MOST_SIBLINGS: Final = 100  # few enough to be queried by name
+_MOST_OTHERS: Final = 80  # of each kind; few enough to be queried by name
 
 
 def solve_with_own_use(
@@ -49,7 +49,7 @@ def solve_with_own_use(
             # Without a state, the cluster does not count as solved.
             state = first.state if answer.rail == NO_HEADROOM else ""
             return replace(computed, plan=None, why_none=answer.rail, refusal=answer, state=state, question=question)
-        load = measure(with_siblings(moved, context))
+        load = measure(pods_concerned(moved, (step.target for step in computed.plan.disruptions), context))
         measured = replace(asked.measured.with_use(load.samples.use), standings=load.standings)
         named = asked.named.union(*load.samples.use.values())
         asked = replace(asked, measured=measured, named=named, solved=SolvedStates(), time_limit=asked.time_limit / 2)
@@ -57,17 +57,19 @@ def solve_with_own_use(
     return computed if computed is first else replace(computed, state=first.state, question=asked)
 
 
-def with_siblings(pods: Collection[Pod], context: EvictionContext) -> list[Pod]:
-    """Return some pods and their siblings, for which the workload's mean is just as wrong."""
-    refs = dict.fromkeys(context.cluster.workload_of.get(pod.uid) for pod in pods)
-    siblings: Iterable[Pod] = (one for ref in refs if ref for one in context.view.pods_in(ref) if one.node)
-    return [*{pod.uid: pod for pod in (*pods, *islice(siblings, _MOST_SIBLINGS))}.values()]
+def pods_concerned(moved: Collection[Pod], targets: Iterable[str | None], context: EvictionContext) -> list[Pod]:
+    """Return the pods of refused moves, their siblings, whose mean is as wrong, and those that could make way."""
+    refs = dict.fromkeys(context.cluster.workload_of.get(pod.uid) for pod in moved)
+    siblings = (one for ref in refs if ref for one in context.view.pods_in(ref) if one.node)
+    residents = (one for node in dict.fromkeys(targets) if node for one in context.view.pods_on.get(node, ()))
+    pods = (*moved, *islice(siblings, _MOST_OTHERS), *islice(residents, _MOST_OTHERS))
+    return [*{pod.uid: pod for pod in pods}.values()]
 
 
 def _judge(plan: Plan, context: EvictionContext, question: SolveInput, *, surge_only: frozenset[str]) -> Plan | Refusal:
     """Return the plan in an order in which pods leave before their load is needed, or the verdict's refusal."""
     targets = PlanTargets(plan, context, question.purpose)
-    if any(step.surge for step in plan.entries) and (tight := targets.tight_nodes()):
+    if tight := targets.tight_nodes():
         ordered, stuck = order_surges(plan, context, surge_only=surge_only, tight=tight)
         plan = plan if stuck else ordered
         targets = PlanTargets(plan, context, question.purpose)

@@ -93,7 +93,8 @@ class PlanRequestQueue:
 
     def tell(self, measured: LoadMeasurements, *, at: float) -> None:
         """Store the latest measurements, for the requests that do not bring their own."""
-        self._measured, self._standings = (measured, at), (measured.standings, at)
+        if at >= self._measured[1]:  # the planner may have measured during a long cycle
+            self._measured, self._standings = (measured, at), (measured.standings, at)
 
     def latest(self) -> tuple[LoadMeasurements, float]:
         """Return the latest measurements, and when they were taken (monotonic seconds)."""

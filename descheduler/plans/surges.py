@@ -8,9 +8,12 @@ from typing import Final
 from descheduler.ledger.keeper import Ledger
 from descheduler.plans.guard import PlanGuard
 from descheduler.plans.outcome import StopReason
+from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.surge_steps import PLAN_ACTIVE, cause_of_ending, last_refusal, surge_of
+from policies.plans.gains import victim_is_running
 from policies.plans.validation import check_awaited_room
+from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.plans import PlanEntry
 from policies.values.surges import Cause, Surge, SurgePhase
@@ -43,18 +46,24 @@ class PlanSurges:
         self._stepped_at = -math.inf
         self.open: dict[PlanEntry, EvictionRecord] = {}
         self.begun = False
+        self._load: KnownLoad | None = None
 
     def follow(self, step: PlanEntry, record: EvictionRecord) -> None:
         """Start tracking a step whose pod was just detached."""
         self.open[step] = record
         self.begun = True
 
-    def advance(self) -> StopReason | None:
-        """Advance the surges if that is due. Return a stop reason if the plan must stop."""
+    def advance(self, cluster: Cluster | None = None) -> StopReason | None:
+        """Advance the surges if that is due. Return a stop reason if the plan must stop.
+
+        `cluster` has the plan's pods. A swap's other half is measured before the first half becomes final.
+        """
         now = self._deps.clock.monotonic()
         if now - self._stepped_at < _STEP_EVERY:
             return None
         self._stepped_at = now
+        if cluster is not None and self._guard.purpose.indivisible:
+            self._load = self._deps.measure_plan(self._guard.plan, cluster)
         if (stop_reason := self._guard.check_process() or self._guard.check_not_halted()) is not None:
             return stop_reason
         for step in filter(self.open.__contains__, list(self.open)):  # a failure may end others
@@ -97,19 +106,23 @@ class PlanSurges:
         """
         if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
             return Refusal(PLAN_ACTIVE, why)
-        context = self._deps.reread(Victim(candidate=candidate, destination=None), ledger, self._deps.policy().policy)
+        plan, purpose, deps = self._guard.plan, self._guard.purpose, self._deps
+        context = deps.reread(
+            Victim(candidate=candidate, destination=None), ledger, deps.policy().policy, load=self._load
+        )
         if isinstance(context, Refusal):
             return context
         if (stop_reason := self._guard.check_still_active()) is not None:
             return Refusal(READABLE, stop_reason.reason)
-        plan, purpose = self._guard.plan, self._guard.purpose
         context = purpose.with_limits(context)
+        target = next((step.target for step in plan.entries if step.uid == candidate.pod.uid), None)
+        if any(step.source == target and victim_is_running(step, context.cluster) for step in plan.disruptions):
+            context = replace(context, samples=replace(context.samples, overloading={}))  # load is yet to leave it
         if (refusal := last_refusal(candidate, context)) is not None:
             return refusal
         if purpose.indivisible:  # its other step counts on this surge, whose record `ledger` lacks
             own = (one for one in self.open.values() if one.pod_uid == candidate.pod.uid)
-            load = self._deps.measure_plan(plan, context.cluster)
-            context = replace(context, records=(*context.records, *own)).with_load(load)
+            context = replace(context, records=(*context.records, *own))
         return check_awaited_room(plan, candidate.node, context, purpose)
 
     def _why_wait(self, uid: str) -> str | None:

@@ -19,10 +19,7 @@ from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionD
 from policies.model.policy import Policy
 from policies.scoring.resource_scores import Saturation, above, amount
 from policies.values.handover import ClosedNode, ConsolidationReport
-from policies.values.messages import (
-    Message,
-    PatchCause,
-)
+from policies.values.messages import Message, PatchCause
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY

@@ -20,11 +20,7 @@ from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
 from policies.values.evictions import EvictionRecord, Verification
 from policies.values.formatting import format_duration
-from policies.values.messages import (
-    WaitCause,
-    prefixed,
-    with_cause,
-)
+from policies.values.messages import WaitCause, prefixed, with_cause
 from policies.values.pods import Pod
 from policies.values.surges import Cause, Surge, SurgePhase
 

@@ -10,10 +10,7 @@ from policies.model.drains import Drains
 from policies.values.drains import EvictionHold, HoldPhase, PassCause
 from policies.values.formatting import format_count, format_duration
 from policies.values.handover import format_time
-from policies.values.messages import (
-    WaitCause,
-    cause_of,
-)
+from policies.values.messages import WaitCause, cause_of
 
 _MOST_ENDED: Final = 20
 _OUTCOMES: Final[Mapping[str, str]] = {

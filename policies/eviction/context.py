@@ -251,7 +251,7 @@ def live_context(  # noqa: PLR0913  # none has a default, so that none can be fo
     load: KnownLoad,
     lookups: SurgeLookups | None,
 ) -> EvictionContext:
-    """Return the context of a service that may act. An input of None was not read, and whatever needs it refuses."""
+    """Return the context of a service that may act. An input of None was not read, and refuses Bayplan's own moves."""
     return EvictionContext(
         cluster=cluster,
         policy=policy,

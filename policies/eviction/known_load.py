@@ -3,6 +3,7 @@
 import math
 from collections.abc import Collection, Container, Mapping
 from dataclasses import dataclass, field
+from typing import Final
 
 from policies.scoring.assumed_load import SampleWindow, newest_samples, unseen_share
 from policies.scoring.expected_use import ExpectedUse
@@ -11,13 +12,16 @@ from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import NodeStanding
 
+UNKNOWN_LOAD: Final = "unknown-load"
+
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Samples:
     """What the nodes' scores rest on, and what the pods use that were measured by name.
 
     The scores include every pod that was bound before `since` (Unix seconds), and those in `assumed` (UIDs). `use` is
-    in cores or base units, by resource and UID. `failure` is why it could not be read.
+    in cores or base units, by resource and UID. `failure` is why moves must wait for the signals. `overloading` says,
+    by the UID of a surging pod, why it is better off where it is.
     """
 
     saturation: Saturation | None = None
@@ -26,6 +30,7 @@ class Samples:
     assumed: Container[str] = ()
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     failure: str | None = None
+    overloading: Mapping[str, str] = field(default_factory=dict)
 
     def include(self, pod: Pod) -> bool:
         """Return whether a bound pod's load is part of its node's scores."""

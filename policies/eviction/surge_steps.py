@@ -10,6 +10,7 @@ from typing import Any, Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
+from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
@@ -17,6 +18,7 @@ from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
 from policies.eviction.undoing import choose_replacement
 from policies.eviction.verdict.copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
+from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.feasibility.pod_filters import SPREAD, filter_spread
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
@@ -33,7 +35,7 @@ _FIRST_STATUS_WITHIN: Final = 5.0  # seconds between a pod's start time and its 
 _STILL_DETACHED: Final = "; the pod stays detached: "
 EVICTION_API: Final = "eviction-api"
 PLAN_ACTIVE: Final = "plan-active"
-_TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE}
+_TEMPORARY: Final = rails_with(Trait.SURGE_WAITS) | {EVICTION_API, PLAN_ACTIVE, UNKNOWN_LOAD}
 
 _Reason: TypeAlias = tuple[Cause, str]
 
@@ -165,6 +167,8 @@ def last_refusal(candidate: Candidate, context: EvictionContext) -> Refusal | No
     pod = context.cluster.pods.get(candidate.pod.uid)
     if pod is None or pod.detached is None:
         return Refusal(READABLE, f"the cluster does not show {candidate.pod} as detached")
+    if (why := context.samples.overloading.get(pod.uid)) is not None:
+        return Refusal(NO_HEADROOM, why)
     candidate = replace(candidate, pod=pod, surge=False, needs_extender=False)
     rails = (rail for rail in rails_for(candidate) if Trait.ONLY_AT_START not in rail.traits)
     refusals = (rail.check(candidate, context) for rail in rails)

@@ -12,6 +12,7 @@ from enum import StrEnum
 from typing import Final, TypeAlias
 
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
+from policies.eviction.verdict.platforms import other_platforms
 from policies.model.buoyancy import Buoyancy
 from policies.placement.gathering import Gathering
 from policies.placement.packing import Packing
@@ -19,6 +20,7 @@ from policies.placement.placeholders import ExpectedPreemption
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
 from policies.scoring.ranking import Ratings
+from policies.values.cluster import Node
 from policies.values.pods import Pod
 
 # 0.29 * 100 is 28.999999999999996.
@@ -42,6 +44,7 @@ class Reason(StrEnum):
     DESTINATION = "destination"
     AWAITING = "awaiting"
     CONDITION = "condition"
+    PLATFORM = "platform"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -60,6 +63,7 @@ TEXTS: Final = {
     Reason.LEFT_OUT: "node(s) were not measured by Bayplan, which recently evicted a pod of this workload",
     Reason.DESTINATION: "node(s) were not the destination that Bayplan checked for this replacement",
     Reason.AWAITING: "node(s) were reserved by Bayplan for the replacement of another pod",
+    Reason.PLATFORM: "node(s) had an architecture or system that Bayplan did not check for this replacement",
     Reason.CONDITION: "node(s) had a condition for which Bayplan evicts pods",
 }
 # The reasons that end with the plan.
@@ -104,6 +108,7 @@ class PlacementView:
     gathering: Gathering | None = None
     packing: Packing | None = None
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False  # with the pod's expected load
+    nodes: Mapping[str, Node] = field(default_factory=dict)
 
     @property
     def planned(self) -> bool:
@@ -214,6 +219,15 @@ def _refusal_limit(field: CandidateNodes, view: PlacementView) -> int:
     return max(0, min(most, len(field.left) - 1))
 
 
+def check_platform(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+    """Keep a replacement that misses its destination to the platforms checked for it, if such a node is left."""
+    own = view.reserved.own
+    if own is None or (own.node in field.left and own.node not in view.ratings.below):
+        return Reason.PLATFORM, []
+    others = other_platforms(field.left, view.nodes, checked=(own.record.node, own.node, *own.record.alternatives))
+    return Reason.PLATFORM, others if len(others) < len(field.left) else []
+
+
 def check_steering(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Refuse the nodes that the workload was evicted from, but never the last remaining node.
 
@@ -304,6 +318,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_reservations,
     check_plan_anti_affinity,
     check_placeholders,
+    check_platform,
     check_steering,
     check_surge,
     check_left_out,
@@ -313,7 +328,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_checked_node,
     check_awaiting,
 )
-_USUAL_CHECKS: Final = CHECKS[:-2]  # while no destination is reserved
+_USUAL_CHECKS: Final = tuple(one for one in CHECKS[:-2] if one is not check_platform)  # while nothing is reserved
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
 
 

@@ -88,6 +88,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     left_out = context.view.left_out
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
+        nodes=context.cluster.nodes,
         scope=PodScope.of(policy.scope, context.own_namespace),
         buoyancy=policy.buoyancy,
         ratings=replace(ratings, left_out=left_out, sick=sick_nodes(context.cluster.nodes, policy)),

@@ -4,7 +4,7 @@ from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from policies.eviction.verdict.platforms import shares_platform
+from policies.eviction.verdict.platforms import other_platforms
 from policies.feasibility.occupancy import term_matches_pod
 from policies.model.policy import Policy
 from policies.plans.claims import Claims, PlacementClaim, claim_place, claim_room
@@ -157,12 +157,9 @@ class PodPlanView:
         if self.kind is None or not self.is_replacement:
             return []
         sources, nodes = self.force.sources[self.kind], self.nodes
-        checked = [node for name in (*sources, *self.awaited) if (node := nodes.get(name or ""))]
-
-        def is_barred(node: Node | None) -> bool:
-            return node is not None and (is_closed(node) or not shares_platform(node, checked or [node]))
-
-        return [name for name in offered if name in sources or is_barred(nodes.get(name))]
+        names = [*offered]
+        barred = {*sources, *other_platforms(names, nodes, checked=(*sources, *self.awaited))}
+        return [name for name in names if name in barred or ((node := nodes.get(name)) and is_closed(node))]
 
     def destination(self, offered: Container[str]) -> str | None:
         """Return the node that a planned pod should go to; None if kube-scheduler offers none of its planned nodes.

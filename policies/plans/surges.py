@@ -74,7 +74,7 @@ def order_surges(
         if can_surge(step, context)
         if step.uid in surge_only or not why_evict_instead(_candidate_of(step, context), context)
     }
-    if not able:
+    if not able and not tight:
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
     room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
     waiting = sorted(plan.disruptions, key=lambda step: step.uid not in surge_only)
@@ -94,9 +94,9 @@ def order_surges(
         waiting.remove(chosen)
         room.take(chosen)
         steps.append(replace(chosen, surge=free is not None))
-    if not any(step.surge for step in steps):
-        return plan, ()
     placements = (entry for entry in plan.entries if not entry.disrupts)
+    if not any(step.surge for step in steps):
+        return replace(plan, entries=(*steps, *placements)) if tight else plan, ()
     # A replacement may take minutes to start, which is too long to hold every other pod.
     return replace(plan, entries=(*steps, *placements), hold="reservations"), ()
 

@@ -6,13 +6,16 @@ A solver goes by estimates. Here a pod counts with its own use, if it was measur
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, forecast_of
+from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.rules.departures import has_left
 from policies.eviction.verdict.intents import NO_HEADROOM, Nodes
 from policies.eviction.verdict.judging import check_move
+from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.end_state import NO_NODE
 from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
@@ -22,7 +25,6 @@ from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope,
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
-UNKNOWN_LOAD: Final = "unknown-load"
 _NOISE: Final = 0.02  # of a node; solvers pack up to the limit, and a plan that stops halfway has moved pods in vain
 
 _Load = Mapping[str, float]
@@ -60,13 +62,21 @@ class PlanTargets:
         if (failure := self._context.samples.failure) is not None:
             return Refusal(UNKNOWN_LOAD, f"the use of {step} could not be read: {failure}", Scope.CLUSTER)
         turn = self.due.index(step)
-        before = [*self._departed(step, at_once=at_once), *self._leaving(self.due[:turn], step.target)]
-        after = self._leaving(self.due[turn:], step.target)
+        gone, freed = self._leaving(self.due[:turn], step.target), self._leaving(self.due[turn:], step.target)
+        for record in (one for one in self._taken.values() if one.node == step.target):
+            if not (at_once and record.surging and not self._purpose.indivisible):
+                still_runs = at_once and not has_left(record, self._context.cluster)
+                (freed if still_runs else gone).append(self._still_shown(record))
         if Nodes.CONGESTED in self._purpose.intent_of(step).ignores:
-            return self._judge(step, gone=(), freed=[*before, *after])  # it only has to be the smaller pod
-        if step.surge:
-            return self._judge(step, gone=before, freed=after)
-        return self._judge(step, gone=[*before, *after], freed=())  # plain evictions follow within seconds
+            return self._judge(step, gone=(), freed=[*gone, *freed])  # it only has to be the smaller pod
+        if freed and self._waits_for_room(step):
+            return self._judge(step, gone=[*gone, *freed], freed=())
+        return self._judge(step, gone=gone, freed=freed)
+
+    def _waits_for_room(self, step: PlanEntry) -> bool:
+        """Return whether a step's replacement cannot be bound before pods have left its target."""
+        replacement = self.forecast.replacements.of(self._context.cluster.pods[step.uid])
+        return not step.surge and why_infeasible(replacement, step.target or "", self.forecast.occupancy) is not None
 
     def tight_nodes(self) -> set[str | None]:
         """Return the targets that have headroom only once other pods of the plan have left them."""
@@ -109,12 +119,6 @@ class PlanTargets:
     def _leaving(self, steps: Iterable[PlanEntry], node: str) -> list[_Load]:
         return [self._load_on(node, self._candidate(step)) for step in steps if step.source == node]
 
-    def _departed(self, step: PlanEntry, *, at_once: bool) -> Iterator[_Load]:
-        """Yield the load of the pods that were taken off a step's target, as far as its samples still show it."""
-        for record in self._taken.values():
-            if record.node == step.target and not (at_once and record.surging and not self._purpose.indivisible):
-                yield {name: load * self._still_shown(record, name) for name, load in self._load_of(record).items()}
-
     def _load_of(self, record: EvictionRecord) -> _Load:
         """Return a taken pod's load. If it was not measured, the estimate needs the pod, which may be gone."""
         victims = (one.candidate.pod for one in self._context.victims if one.candidate.pod.uid == record.pod_uid)
@@ -124,11 +128,13 @@ class PlanTargets:
             record.node, Candidate(pod=pod, node=record.node, rule="", reason="", scores=record.pod_scores)
         )
 
-    def _still_shown(self, record: EvictionRecord, resource: str) -> float:
-        context = self._context
-        if not has_left(record, context.cluster) or resource not in self.forecast.scores:
-            return 1.0
-        return context.samples.still_shown(record.node, resource, left_at=min(record.left_by, context.now))
+    def _still_shown(self, record: EvictionRecord) -> _Load:
+        """Return the load of a pod that was taken off its node, as far as that node's samples still show it."""
+        context, load = self._context, self._load_of(record)
+        if not has_left(record, context.cluster):
+            return load
+        shown = partial(context.samples.still_shown, record.node, left_at=min(record.left_by, context.now))
+        return {name: load[name] * shown(name) for name in load.keys() & self.forecast.scores.keys()}
 
     def _candidate(self, step: PlanEntry) -> Candidate:
         return with_own_use(self._purpose.candidate(step, self._context.cluster.pods[step.uid]), self._context)

@@ -3,10 +3,7 @@
 from dataclasses import dataclass
 from typing import Final
 
-from policies.values.messages import (
-    EnrolmentCause,
-    with_cause,
-)
+from policies.values.messages import EnrolmentCause, with_cause
 from policies.values.workload_kinds import REPLICA_SET, STATEFUL_SET
 
 SECOND_SCHEDULER: Final = "bayplan-scheduler"

@@ -16,14 +16,7 @@ from typing import Any, Final
 from policies.values.cluster import LISTS_OF
 from policies.values.data_stores import data_store_of
 from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
-from policies.values.pods import (
-    GATED,
-    NodeVolume,
-    Owner,
-    Phase,
-    Pod,
-    relevant_annotations,
-)
+from policies.values.pods import GATED, NodeVolume, Owner, Phase, Pod, relevant_annotations
 from policies.values.resources import (
     CPU,
     MEMORY,

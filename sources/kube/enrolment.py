@@ -16,11 +16,7 @@ from policies.model.policy import Policy
 from policies.scope import is_stranded, with_enrolment
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLLED, SECOND_SCHEDULER, Enrolment
-from policies.values.messages import (
-    EnrolmentCause,
-    cause_of,
-    decode_message,
-)
+from policies.values.messages import EnrolmentCause, cause_of, decode_message
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, NotFound, Undecodable

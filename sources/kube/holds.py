@@ -4,11 +4,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from policies.values.drains import HOLDS, Drainer, EvictionHold, HoldPhase, PassCause
-from policies.values.messages import (
-    WaitCause,
-    cause_of,
-    decode_message,
-)
+from policies.values.messages import WaitCause, cause_of, decode_message
 from sources.kube.api import KubeApi, NotFound
 from sources.kube.custom_resources import API_VERSION, custom_path, decode_enum, decode_ref, encode_ref
 from sources.kube.decode_fields import decode_checked

@@ -6,6 +6,7 @@ import yaml
 
 from policies.values.pods import NO_EVICT
 from simulator.cluster import node
+from simulator.kube.objects import merged
 from simulator.loads import Machine
 from simulator.services import SimulatedDescheduler, policy_file
 from sources.kube.custom_resources import decode_record
@@ -46,6 +47,22 @@ class RecommendedShop(Shop):
         self.cluster.enrol("shop")
         self.cluster.install(self.policy)
         self._listen()
+
+    def name_of(self, app, node):
+        """Return the `namespace/name` of an app's pod on a node."""
+        return next(f"shop/{pod['metadata']['name']}" for pod in self.pods(app) if pod["spec"]["nodeName"] == node)
+
+    def edit(self, node, **changes):
+        """Change a node."""
+        self.server.put(merged(self.server.find("nodes", node), changes))
+
+    def until(self, holds, seconds):
+        """Return whether something comes to hold in time."""
+        for _ in range(seconds // 3):
+            if holds():
+                return True
+            self.wait(3)
+        return False
 
     def restart(self):
         """Replace the descheduler by a new process."""

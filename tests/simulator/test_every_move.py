@@ -12,6 +12,7 @@ from simulator.cluster import node
 from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.memory import MemoryGrowth
+from simulator.prometheus import SimulatedPrometheus, SourceUnreachable
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_plan_surges import plans
 
@@ -62,17 +63,9 @@ class Site(RecommendedShop):
             slow["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 60
             self.deploy("guest", "n2", uses=0.1, spec=slow)
 
-    def name_of(self, app, node):
-        """Return the `namespace/name` of an app's pod on a node."""
-        return next(f"shop/{pod['metadata']['name']}" for pod in self.pods(app) if pod["spec"]["nodeName"] == node)
-
     def grow(self, app, node, *, gib):
         """Give a pod more memory."""
         self.cluster.memory.growth[self.name_of(app, node)] = [MemoryGrowth(since=0, size=gib * GIB)]
-
-    def edit(self, node, **changes):
-        """Change a node."""
-        self.server.put(merged(self.server.find("nodes", node), changes))
 
     def sicken(self, node):
         """Give a node the condition that the policy evicts for."""
@@ -90,14 +83,6 @@ class Site(RecommendedShop):
         if self.kind == "pending":
             self.wait(30)
             self.deploy("large", None, uses=0.1, requests=4)
-
-    def until(self, holds, seconds):
-        """Return whether something comes to hold in time."""
-        for _ in range(seconds // 3):
-            if holds():
-                return True
-            self.wait(3)
-        return False
 
     def moved_busy_pod(self):
         """Return whether the replica on n1 was detached or evicted."""
@@ -169,17 +154,121 @@ def test_a_plan_is_solved_again_for_a_node_that_has_headroom(kind):
         assert site.records()[-1].destination == "n2"
 
 
+@pytest.fixture
+def failing(monkeypatch):
+    """The endings of the names of the queries that time out."""
+    endings, evaluate = [], SimulatedPrometheus._evaluate
+
+    def answer(self, query, times):
+        if self._names.get(query, "").endswith(tuple(endings)):
+            raise SourceUnreachable("timed out")
+        return evaluate(self, query, times)
+
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", answer)
+    return endings
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["pending", "consolidation"])
-def test_a_plan_waits_while_its_pods_cannot_be_measured(kind, monkeypatch):
+def test_no_plan_begins_while_its_pods_cannot_be_measured(kind, failing):
     with Site(kind) as site:
-        with monkeypatch.context() as patch:
-            patch.setattr("descheduler.cycle.signals.pod_use_failure", lambda *_: "the query timed out")
-            site.start()
-            site.wait(begins_within(kind))
-            assert (site.touched(), plans(site)) == ([], [])
+        failing.append("cpu.pod")
+        site.start()
+        site.wait(begins_within(kind))
+        assert (site.touched(), plans(site)) == ([], [])
 
+        failing.clear()
         assert site.until(site.touched, 90)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("kind", "query", "cores"), [("pending", "", 6), ("pending", "", 1), ("swap", ".pod", 1)])
+def test_a_plan_waits_out_a_short_outage_between_two_steps(kind, query, cores, failing):
+    with Site(kind) as site:
+        site.start()
+        site.until(site.touched, begins_within(kind))
+        site.uses("resident", cores)
+        site.wait(66)
+
+        failing.append(query)
+        site.wait(75)
+        assert not site.moved_busy_pod()
+
+        failing.clear()
+        assert site.until(site.moved_busy_pod, 75) is (cores == 1)
+
+
+@pytest.mark.slow
+def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing):
+    with Site("repair") as site:
+        site.uses("resident", 6)
+        site.start()
+        site.wait(begins_within("repair"))
+
+        failing.append("")
+
+        assert not site.until(site.touched, 270)
+        assert site.until(site.touched, 60)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("busy", ["neighbour", "replacement"])
+def test_a_surge_is_undone_if_others_have_overloaded_its_destination(busy):
+    with RecommendedShop(nodes=2) as shop:
+        slow = pod_spec()
+        slow["containers"][0]["readinessProbe"]["initialDelaySeconds"] = 90
+        shop.deploy("hog", "n1", uses=5.5, annotations=PINNED)
+        shop.deploy("resident", "n2", uses=1, annotations=PINNED)
+        shop.deploy("api", "n1", uses=3, spec=slow)
+        shop.enforce(after=420)
+        assert shop.until(lambda: shop.places("api")["n2"], 60)
+
+        name = shop.name_of("resident" if busy == "neighbour" else "api", "n2")
+        shop.cluster.loads.surges[name] = Profile(cores=9, cache=0, bandwidth=0, sways=0)
+        shop.wait(150)
+
+        assert shop.places("api") == {"n1" if busy == "neighbour" else "n2": 1}
+
+
+@pytest.mark.slow
+def test_a_plain_eviction_waits_until_the_memory_of_its_target_is_free():
+    with RecommendedShop(nodes=4) as shop:
+        for name, apps in {"n1": "api large", "n2": "api guest", "n3": "guest", "n4": "api guest"}.items():
+            shop.edit(name, metadata={"labels": dict.fromkeys(apps.split(), "yes")})
+
+        def deploy(app, *nodes, cores):
+            spec = pod_spec(probe=False, grace=60, requests={"cpu": cores}) | {"nodeSelector": {app: "yes"}}
+            shop.deploy(app, *nodes, uses=0.1, spec=spec)
+
+        for app, name in (("api", "n1"), ("guest", "n2")):
+            deploy(app, name, "n4", cores="3")
+            shop.cluster.memory.growth[shop.name_of(app, name)] = [MemoryGrowth(since=0, size=18 * GIB)]
+        shop.edit("n4", spec={"unschedulable": True})
+        shop.enforce(after=420, plan=PLANS["pending"])
+        shop.wait(30)
+        deploy("large", None, cores="7")
+        shop.wait(150)
+
+        first, second = shop.records()
+        assert (first.workload.name, second.workload.name) == ("guest", "api")
+        assert second.at - first.at >= 59
+
+
+@pytest.mark.slow
+def test_a_replacement_that_loses_its_destination_keeps_to_its_architecture():
+    with RecommendedShop(nodes=4) as shop:
+        for name in ("n1", "n2", "n3", "n4"):
+            shop.edit(name, metadata={"labels": {ARCH: "arm64" if name == "n3" else "amd64"}})
+        shop.deploy("hog", "n1", uses=5.5, annotations=PINNED)
+        shop.deploy("warm", "n4", uses=6.5, requests=3, annotations=PINNED)
+        shop.deploy("api", "n1", uses=3, spec=pod_spec())
+        shop.enforce()
+        assert shop.until(lambda: shop.places("api")[None], 60)
+
+        shop.edit("n2", spec={"unschedulable": True})
+        shop.wait(3)
+
+        assert shop.places("api") == {"n1": 1, "n4": 1}
 
 
 @pytest.mark.slow

@@ -88,7 +88,14 @@ def plan_sends_back(caused):
     return script.detach("b", mark="move").start("c", node="n1").evict("b")
 
 
+def memory_sends_back(caused):
+    script = Script().detach("a", mark="move").start("b").evict("a").wait(600)
+    script.edit("EvictionRecord", "move-b", spec={"pod": {"uid": "b"}, "rule": "memory" if caused else "buoyancy"})
+    return script.detach("b", mark="move").start("c", node="n1").evict("b")
+
+
 CASES = {
+    memory_sends_back: "back-for-memory",
     sibling_turns_unready: "undo-race",
     patch_is_held_up: "undo-race",
     two_are_given_back: "undos-at-once",

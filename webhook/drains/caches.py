@@ -12,10 +12,7 @@ from policies.eviction.known_load import KnownLoad
 from policies.values.cluster import LEASES, PODS
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
-from policies.values.messages import (
-    IdleCause,
-    with_cause,
-)
+from policies.values.messages import IdleCause, with_cause
 from policies.values.pods import Pod
 from sources.kube.api import KubeApi
 from sources.kube.holds import holds_of

@@ -10,11 +10,7 @@ from prometheus_client import Counter
 
 from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
-from policies.values.messages import (
-    IdleCause,
-    cause_of,
-    with_cause,
-)
+from policies.values.messages import IdleCause, cause_of, with_cause
 from sources.kube.holds import HoldStore
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches

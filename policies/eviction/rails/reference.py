@@ -33,6 +33,7 @@ destination, changed requests, or `eviction.coolDown.max` to pass |
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
 | `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) \
 by less than the price of a move |
+| `unknown-load` | all signals were lost less than five minutes ago, or a plan's query for its pods' use failed |
 | `resolved` | other moves already solve the problem |
 | `gone` | the pod no longer exists |
 """
@@ -53,7 +54,6 @@ destinations, and only the node limit caps victims per node. These rails are add
 but may not preempt |
 | `shared-volume` | another pod uses the same single-node volume |
 | `no-headroom` | the target would lack [headroom](../design/verdict.md#headroom) with the pod's own load |
-| `unknown-load` | the query for the use of the moving pods failed |
 
 Plans skip these pending pods; `bayplan plan solve` lists them:
 

@@ -33,12 +33,7 @@ from policies.feasibility.preferences import preference_costs
 from policies.feasibility.replacement import beside_original
 from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.scoring.resource_scores import below
-from policies.values.evictions import (
-    Candidate,
-    EvictionRecord,
-    Landing,
-    Refusal,
-)
+from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
 from policies.values.formatting import format_duration, format_headroom, format_share
 from policies.values.signals import Floats, NodeStanding
 

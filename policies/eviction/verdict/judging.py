@@ -9,6 +9,7 @@ import numpy as np
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.landing import predict_scores
 from policies.eviction.rails.order import first_refusal
 from policies.eviction.steering import likelier_landings, likely_node
@@ -36,13 +37,7 @@ from policies.eviction.verdict.intents import (
 from policies.eviction.verdict.method import surge_or_evict
 from policies.eviction.verdict.nodes import closed_nodes, nodes_with_kept_room, why_closed
 from policies.feasibility.pod_filters import why_infeasible
-from policies.values.evictions import (
-    Action,
-    Candidate,
-    Refusal,
-    Scope,
-    Victim,
-)
+from policies.values.evictions import Action, Candidate, Refusal, Scope, Victim
 from policies.values.formatting import format_share
 from policies.values.signals import NodeStanding
 
@@ -185,7 +180,9 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     in_place = candidate.action is Action.RESTART and not candidate.surge
     if candidate.action is Action.CLEAN_UP or (in_place and _check_own_node(candidate, forecast) is None):
         return Victim(candidate=candidate, destination=None)
-    if (refusal := gain_of(candidate).check_timing(candidate, forecast)) is not None:
+    if (
+        refusal := _check_signals(forecast.context) or gain_of(candidate).check_timing(candidate, forecast)
+    ) is not None:
         return refusal
     found = search_destinations(candidate, forecast)
     refusal = found.refusal()
@@ -208,6 +205,11 @@ def _pick_destination(candidate: Candidate, forecast: ClusterForecast) -> Victim
     names = tuple(each.node for each in alternatives[:MAX_ALTERNATIVES])
     victim = Victim(candidate=candidate, destination=None, alternatives=names)
     return _with_best_reachable(victim, ranked, forecast) if ranked else victim
+
+
+def _check_signals(context: EvictionContext) -> Refusal | None:
+    failure = context.samples.failure
+    return None if failure is None else Refusal(UNKNOWN_LOAD, f"waiting for the signals to return: {failure}")
 
 
 def _with_best_reachable(victim: Victim, ranked: Sequence[Destination], forecast: ClusterForecast) -> Victim:

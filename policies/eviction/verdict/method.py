@@ -11,9 +11,7 @@ from policies.eviction.rails.surge import ask_for_obstacle, find_obstacle, why_e
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE, UNSAFE_LANDING
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal, SurgeObstacle, Victim
 from policies.values.formatting import format_duration
-from policies.values.messages import (
-    prefixed,
-)
+from policies.values.messages import prefixed
 
 Check: TypeAlias = Callable[[Candidate], Victim | Refusal]
 """Judges a candidate by the method that its `surge` names."""

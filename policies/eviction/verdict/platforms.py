@@ -21,9 +21,12 @@ def known_platforms(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]
     return {key: values.union(_named(key, pod.constraints)) for key, values in known.items() if values}
 
 
-def shares_platform(node: Node, others: Iterable[Node]) -> bool:
-    """Return whether a node is of the same platform as one of some others, as far as their labels tell."""
-    return any(all(len(_values(key, (node, other))) <= 1 for key in PLATFORM_LABELS) for other in others)
+def other_platforms(names: Iterable[str], nodes: Mapping[str, Node], *, checked: Iterable[str | None]) -> list[str]:
+    """Return those of some nodes whose architecture or system none of the `checked` nodes has."""
+    similar = [node for name in checked if (node := nodes.get(name or ""))]
+    known = {key: values for key in PLATFORM_LABELS if (values := _values(key, similar))}
+    found = filter(None, map(nodes.get, names if known else ()))
+    return [one.name for one in found if any(key in one.labels and one.labels[key] not in known[key] for key in known)]
 
 
 def _ran_on(pod: Pod, view: ClusterIndex) -> Mapping[str, frozenset[str]]:

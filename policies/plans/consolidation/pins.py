@@ -12,9 +12,7 @@ from policies.eviction.rails.order import Hold
 from policies.eviction.rails.pod import VETOES
 from policies.eviction.verdict.method import find_protections
 from policies.model.plan import DAY
-from policies.plans.consolidation.daemons import (
-    pin_by_pdb,
-)
+from policies.plans.consolidation.daemons import pin_by_pdb
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles
 from policies.values.cluster import WorkloadRef

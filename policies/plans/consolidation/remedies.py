@@ -7,10 +7,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import order, state, storage
 from policies.eviction.rails import pod as pod_rails
-from policies.plans.consolidation.daemons import (
-    TOLERATE,
-    pin_by_pdb,
-)
+from policies.plans.consolidation.daemons import TOLERATE, pin_by_pdb
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
 from policies.plans.consolidation.pins import PinFinder, as_candidate, can_wait_for

@@ -6,9 +6,7 @@ from policies.drains.holds import why_waiting
 from tests.builders import NOW
 from tests.policies.drains.cases import MARKS, POD, make_context, make_hold, replacement, surging
 from tests.policies.drains.test_holds import DELETED, GONE, step
-from tests.policies.eviction.scenes import (
-    cases,
-)
+from tests.policies.eviction.scenes import cases
 
 UNSIZED = {"workload": {"wanted": None}}
 

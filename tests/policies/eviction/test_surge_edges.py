@@ -7,25 +7,12 @@ import pytest
 from policies.eviction import surge_steps
 from policies.values.cluster import NodeCondition
 from policies.values.controls import Controls
-from policies.values.evictions import (
-    Landing,
-    Refusal,
-    as_evidence,
-)
+from policies.values.evictions import Landing, Refusal, as_evidence
 from policies.values.health import PodHealth
 from policies.values.surges import Cause, Detachment, Strategy, SurgePhase
 from tests.builders import NOW
 from tests.policies.drains.cases import MARKS, POD, SIBLING, WEB, replacement
-from tests.policies.eviction.scenes import (
-    RESTARTED,
-    SURGES,
-    UNREAD,
-    UNREADY,
-    WEBHOOK,
-    assert_says,
-    cases,
-    scene,
-)
+from tests.policies.eviction.scenes import RESTARTED, SURGES, UNREAD, UNREADY, WEBHOOK, assert_says, cases, scene
 from tests.policies.eviction.test_surge_steps import BEGAN, record, unready_with
 from tests.policies.situations import make_record
 

@@ -26,7 +26,10 @@ NEW = make_pod("new", workload="api", node="n2", cpu=500, bound_at=NOW - 1)
 
 
 class HalfShown(Samples):
+    """Samples that were taken half a window after each departure."""
+
     def still_shown(self, *_, **__):
+        """Return a half."""
         return 0.5
 
 
@@ -34,7 +37,8 @@ def taken(name, **changes):
     return make_record(name, workload=name, node=PODS[name].node, **changes).noting(pod_scores={"cpu": 0.25})
 
 
-def targets_for(cores, *, move=None, place=None, gone=(), more=(), records=(), purpose=PENDING_PODS, **samples):
+def targets_for(cores, *, move=None, place=None, gone=(), more=(), records=(), **samples):
+    purpose = samples.pop("purpose", PENDING_PODS)
     nodes = [*map(make_node, ("n1", "n2", "n3"))]
     plan = make_plan(make_cluster(nodes, PODS.values()), move=move or {"web": "n2"}, place=place)
     use = {"cpu": {"uid-web": cores, "uid-guest": 1.0, "uid-api": 1.0}}

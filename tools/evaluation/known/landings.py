@@ -11,6 +11,11 @@ def missed_plan_target(seen: ObjectRevision, evidence: Evidence) -> bool:
     return move.plan is not None and move.meant_for is not None and move.target not in {move.meant_for, move.source}
 
 
+def went_back_for_memory(seen: ObjectRevision, evidence: Evidence) -> bool:
+    """A move for memory, which may go back as a last resort."""
+    return _move(seen, evidence).rule == "memory"
+
+
 def _move(seen: ObjectRevision, evidence: Evidence) -> AuditedMove:
     (move,) = (one for one in evidence.moves if one.seen.revision == seen.revision)
     return move

@@ -6,23 +6,11 @@ from policies.eviction.halting import find_halt
 from policies.eviction.rails import cluster
 from policies.eviction.rails.order import cluster_halts, state_under
 from policies.values.controls import Controls
-from policies.values.evictions import (
-    ONLY_IF,
-    RecordState,
-    Refusal,
-)
+from policies.values.evictions import ONLY_IF, RecordState, Refusal
 from policies.values.status import State
 from policies.values.volumes import Attachment
 from tests.policies.drains.cases import WEB
-from tests.policies.eviction.scenes import (
-    CLEAN_UP,
-    CLEANED,
-    WEBHOOK,
-    assert_says,
-    cases,
-    scene,
-    victim,
-)
+from tests.policies.eviction.scenes import CLEAN_UP, CLEANED, WEBHOOK, assert_says, cases, scene, victim
 from tests.policies.situations import make_record
 
 NO_LEASES = {"controls": Controls(unreadable="timeout")}

@@ -1,27 +1,11 @@
 """Which earlier evictions the rails count, and the last second of each wait."""
 
 from policies.eviction.rails import history
-from policies.values.evictions import (
-    ONLY_IF,
-    Benefit,
-    RecordState,
-    Verdict,
-    as_evidence,
-)
+from policies.values.evictions import ONLY_IF, Benefit, RecordState, Verdict, as_evidence
 from policies.values.health import PodHealth
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import WEB, replacement
-from tests.policies.eviction.scenes import (
-    CLEANED,
-    ENDED,
-    REFUSED,
-    RESTARTED,
-    assert_says,
-    cases,
-    scene,
-    surged,
-    victim,
-)
+from tests.policies.eviction.scenes import CLEANED, ENDED, REFUSED, RESTARTED, assert_says, cases, scene, surged, victim
 from tests.policies.situations import make_record
 
 IMAGINED = {"records": [make_record("web-0", state=RecordState.OBSERVED, reason=ONLY_IF)]}

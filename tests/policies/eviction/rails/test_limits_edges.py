@@ -6,12 +6,8 @@ import pytest
 
 from policies.eviction.rails import limits
 from policies.model.eviction import Limit
-from policies.values.evictions import (
-    as_evidence,
-)
-from policies.values.pods import (
-    Phase,
-)
+from policies.values.evictions import as_evidence
+from policies.values.pods import Phase
 from tests.builders import NOW, make_pod
 from tests.policies.drains.cases import SIBLING, WEB, make_pdb
 from tests.policies.eviction.scenes import (

@@ -8,17 +8,7 @@ from policies.eviction.rails import order
 from policies.eviction.rails.order import Hold, Rail, Trait
 from tests.builders import NOW
 from tests.policies.drains.cases import WEB
-from tests.policies.eviction.scenes import (
-    REPAIR,
-    RESTART,
-    SURGES,
-    UNREAD,
-    UNREADY,
-    WEBHOOK,
-    assert_says,
-    cases,
-    scene,
-)
+from tests.policies.eviction.scenes import REPAIR, RESTART, SURGES, UNREAD, UNREADY, WEBHOOK, assert_says, cases, scene
 
 
 def test_rail_is_documented_by_its_check_unless_it_has_prose():

@@ -6,9 +6,7 @@ import pytest
 
 from policies.eviction.rails import pod, state, storage
 from policies.scope import ENROLL
-from policies.values.evictions import (
-    Refusal,
-)
+from policies.values.evictions import Refusal
 from policies.values.pods import (
     DO_NOT_DISRUPT,
     EVICT,
@@ -23,14 +21,7 @@ from policies.values.resources import NodeSelectorTerm
 from policies.values.volumes import Claim, Volume
 from tests.builders import make_pod
 from tests.policies.drains.cases import POD, WEB
-from tests.policies.eviction.scenes import (
-    CLEAN_UP,
-    REPAIR,
-    UNREAD,
-    assert_says,
-    cases,
-    scene,
-)
+from tests.policies.eviction.scenes import CLEAN_UP, REPAIR, UNREAD, assert_says, cases, scene
 from tests.policies.feasibility.places import labelled
 
 FOREIGN = {"pod": {"scheduler_name": "default-scheduler"}}

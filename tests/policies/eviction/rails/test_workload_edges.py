@@ -3,9 +3,7 @@
 from dataclasses import replace
 
 from policies.eviction.rails import surge, workload
-from policies.values.pods import (
-    Owner,
-)
+from policies.values.pods import Owner
 from policies.values.sightings import Sightings
 from policies.values.surges import Autoscaler, Strategy
 from tests.builders import NOW, make_cluster, make_pod

@@ -9,12 +9,7 @@ from policies.eviction.verdict.judging import judge, recheck
 from policies.scope import ENROLL
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
-from policies.values.evictions import (
-    PlacementGain,
-    Refusal,
-    Victim,
-    as_evidence,
-)
+from policies.values.evictions import PlacementGain, Refusal, Victim, as_evidence
 from tests.policies.eviction.scenes import (
     CLEAN_UP,
     OPTIONAL,

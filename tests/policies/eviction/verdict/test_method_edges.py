@@ -6,20 +6,11 @@ import pytest
 
 from policies.eviction.rails.order import RAIL_NAMED, Hold
 from policies.eviction.verdict.method import explain_no_surge, find_protections, release_for_plan, surge_or_evict
-from policies.values.evictions import (
-    Refusal,
-    Victim,
-)
+from policies.values.evictions import Refusal, Victim
 from tests.builders import HOUR, NOW, make_pod
 from tests.policies.drains.cases import SIBLING, WEB, make_pdb
 from tests.policies.eviction.rails.test_workload_edges import HPA
-from tests.policies.eviction.scenes import (
-    SURGES,
-    UNREAD,
-    WEBHOOK,
-    cases,
-    scene,
-)
+from tests.policies.eviction.scenes import SURGES, UNREAD, WEBHOOK, cases, scene
 
 SPARE = {"others": [SIBLING, make_pod("web-2")]}
 QUOTA = {"context": {"surge_obstacle": lambda _: "quota"}}

@@ -8,21 +8,12 @@ from policies.eviction.forecast import forecast_cluster
 from policies.eviction.verdict.destinations import Destination, promising_destinations
 from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.nodes import allowed_nodes, closed_nodes
-from policies.values.evictions import (
-    Landing,
-)
+from policies.values.evictions import Landing
 from policies.values.pods import Constraints, PodTerm
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import SIBLING
 from tests.policies.eviction.rules.repairs import evenly
-from tests.policies.eviction.scenes import (
-    REFUSED,
-    RESTARTED,
-    assert_says,
-    cases,
-    scene,
-    victim,
-)
+from tests.policies.eviction.scenes import REFUSED, RESTARTED, assert_says, cases, scene, victim
 from tests.policies.eviction.test_choosing_in_vain import RETURNED, SHAPE
 from tests.policies.feasibility.places import HOST, labelled
 from tests.policies.situations import make_record, make_standings

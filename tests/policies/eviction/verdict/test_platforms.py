@@ -6,7 +6,7 @@ import pytest
 
 from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.judging import judge
-from policies.eviction.verdict.platforms import shares_platform
+from policies.eviction.verdict.platforms import other_platforms
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Landing, RecordState, Victim
@@ -102,7 +102,9 @@ def test_a_working_pod_stays_if_kube_scheduler_may_choose_another_platform(kind,
     ("labels", "shared"), [(USUAL, True), ({}, True), ({ARCH: "arm64"}, False), ({OS: "x"}, False)]
 )
 def test_nodes_share_a_platform_unless_a_label_differs(labels, shared):
-    assert shares_platform(make_node("a", labels=labels), [make_node("b", labels=USUAL)]) is shared
+    nodes = {"a": make_node("a", labels=labels), "b": make_node("b", labels=USUAL)}
+
+    assert other_platforms(["a", "b", "gone"], nodes, checked=["b", "gone"]) == ([] if shared else ["a"])
 
 
 EVICTED = {"surge": None, "state": RecordState.ACCEPTED}
