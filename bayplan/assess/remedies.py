@@ -15,7 +15,7 @@ from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import typical_candidate
 from policies.plans.consolidation.last_pods import release_volumes
-from policies.plans.consolidation.remedies import condition_to_move
+from policies.plans.consolidation.remedies import condition_to_move, opted_in
 from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.pods import MOVE_FOR_LOAD, Pod, has_lasting_volume
 
@@ -48,6 +48,8 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
 
 
 def _remedy_for_gap(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
+    if pod.data_store and _would_surge(pod, context):  # its annotation also lets it surge
+        return _remedy(replace(refusal, rail=state.DATA_STORE), pod, context)
     enabled = context.policy.eviction.surge.enabled
     enable = [] if enabled else ["set eviction.surge.enabled: true"]
     if not enabled and _would_surge(pod, with_surge(context, enabled=True)):
@@ -61,7 +63,7 @@ def _remedy_for_gap(refusal: Refusal, pod: Pod, context: EvictionContext) -> str
 
 
 def _would_surge(pod: Pod, context: EvictionContext) -> bool:
-    return rails_with(Trait.LIFTED_BY_SURGE).isdisjoint(one.rail for one in lasting_refusals(pod, context))
+    return rails_with(Trait.LIFTED_BY_SURGE).isdisjoint(one.rail for one in lasting_refusals(opted_in(pod), context))
 
 
 def with_surge(context: EvictionContext, **settings: bool) -> EvictionContext:

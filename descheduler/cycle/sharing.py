@@ -7,7 +7,7 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements
 from descheduler.ledger.keeper import Ledger
-from descheduler.plans.measurements import LoadMeasurements
+from descheduler.plans.measurements import LoadMeasurements, LoadMeter
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.plans.purposes.registry import enabled_purposes
@@ -33,13 +33,14 @@ class SharedSignals:
         if solves and (state.compared or not all(purpose.expires for purpose in enabled_purposes(state.policy))):
             measured = collect_measurements(state, pods={}, workloads=workloads)
             load = replace(load, expected=measured)
-        self.deps.tell_plans(replace(measured, meter=_Meter(self, state, loaded, load)), at=at)
+        meter: LoadMeter = _Meter(self, state, loaded, load)
+        self.deps.tell_plans(replace(measured, meter=meter), at=at)
         return state, workloads
 
 
 @dataclass(slots=True)
 class _Meter:
-    """A `LoadMeter`. Pods are measured at the time of the state, like its nodes, so one answer serves many steps."""
+    """Pods are measured at the time of the state, like its nodes, so one answer serves many steps."""
 
     shared: SharedSignals
     state: CycleState

@@ -188,7 +188,7 @@ class CycleSignals:
         """Return the newest samples, which are read on demand; None if the source has none behind its values."""
         if state.analysis is None:
             return None
-        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes))
+        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=self._index(state.cluster)[1]))
         return NewestSamples(state.analysis, reader, at) if isinstance(reader, NewestSampleReader) else None
 
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:

@@ -15,7 +15,7 @@ from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.eviction.arrivals import load_to_come
-from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.context import EvictionContext, SurgeLookups, live_context
 from policies.eviction.known_load import KnownLoad, Samples
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rules import analysis, departures, objectives
@@ -28,10 +28,10 @@ from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
 from policies.scoring.resource_scores import Anchors, coverage
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
-from policies.values.pods import live_pods
+from policies.values.pods import Pod, live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
@@ -41,6 +41,16 @@ _UNTRACED: Final = "skipped because recent pod usage could not be read; the load
 SEVERAL_CLUSTERS: Final = "several-clusters"
 Landed: TypeAlias = tuple[tuple[EvictionRecord, Verification], ...]
 _RELIEF_TRIES: Final = 3  # arbitrary; each try is a separate solve
+
+
+class _NoLookups:
+    """For a state without an API server. `Mover.prepare` looks for itself before any surge starts."""
+
+    def obstacle(self, _pod: Pod, /) -> None:
+        return None
+
+    def find_autoscaler(self, _ref: WorkloadRef, /) -> None:
+        return None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +76,7 @@ class CycleState:
     controls: Controls = field(default_factory=Controls)
     top_users: tuple[Mapping[str, Any], ...] = ()
     samples: Samples = field(default_factory=Samples)
+    lookups: SurgeLookups = field(default_factory=_NoLookups)
 
     @property
     def observing(self) -> bool:
@@ -102,7 +113,7 @@ class CycleState:
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:
-        """Return the context that the rails check candidates against. Surges need `Mover.inform` too."""
+        """Return the context that the rails check candidates against."""
         return live_context(
             self.cluster,
             self.policy,
@@ -111,7 +122,7 @@ class CycleState:
             controls=self.controls,
             records=self.ledger.records,
             load=self.load,
-            lookups=None,
+            lookups=self.lookups,
         )
 
     @property

@@ -213,7 +213,7 @@ class Cycle:
                 deps.controls.probe_webhook(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
         state = self._signals.evaluate(cluster, known, loaded, age=deps.clock.monotonic() - taken)
-        return replace(state, controls=controls)
+        return replace(state, controls=controls, lookups=self.moves.mover)
 
     def _decide(
         self, state: CycleState, loaded: LoadedPolicy
@@ -228,8 +228,6 @@ class Cycle:
             view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
             sightings = self._sightings.note(proposals, context) if _has_waits(state.policy) else None
             context = replace(context, view=view, sightings=sightings)
-            if state.policy.eviction.surge.enabled:
-                context = self.moves.mover.inform(context)
             return state, *self._choose(proposals, state, context, loaded)
 
     def _choose(
@@ -240,7 +238,7 @@ class Cycle:
         proposals = self._signals.with_own_use(sorted(proposals, key=lambda one: urgency(one.rule)), state, loaded)
         claims = self._plan_claims(context) if proposals else None
         context = context if claims is None else replace(context, beside_plan=claims.usable)
-        newest = self._signals.newest(state, loaded, at=state.cluster.now)
+        newest = self._signals.newest(state, loaded, at=state.cluster.now) if proposals else None
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
         while newest and (lasting := newest.call_off(proposals, outcomes)):
             proposals, outcomes = lasting, choosing.choose(lasting, context, state.standings, state.troubled)

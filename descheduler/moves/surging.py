@@ -16,7 +16,7 @@ from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.drains.deadlines import deadline_of
 from policies.eviction import surge_steps
-from policies.eviction.context import EvictionContext, live_context
+from policies.eviction.context import live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
@@ -78,10 +78,6 @@ class Mover(Undoer):
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
         return self._obstacles.find_autoscaler(ref)
-
-    def inform(self, context: EvictionContext) -> EvictionContext:
-        """Return a context that can ask the API for what a snapshot does not show about a surge."""
-        return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self.find_autoscaler)
 
     def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
         """Return the eviction record for a new surge, or a refusal if the surge must not start."""

@@ -4,6 +4,7 @@
 
 import importlib
 import warnings
+from dataclasses import replace
 from types import ModuleType
 from typing import Any
 
@@ -12,9 +13,16 @@ def add_retired_methods(module: ModuleType) -> None:
     """Adapt the classes of a module that has just been loaded."""
     if module.__name__ == "policies.eviction.known_load":
         module.KnownLoad.context = _context
+    elif module.__name__ == "descheduler.moves.surging":
+        module.Mover.inform = _inform
 
 
 def _context(self: Any, cluster: Any, ledger: Any, policy: Any, *, own_namespace: str, observing: bool) -> Any:
     warnings.warn("KnownLoad.context is now policies.eviction.context.live_context", DeprecationWarning, stacklevel=2)
     build = importlib.import_module("policies.eviction.context").preview_context
     return build(cluster, policy, own_namespace=own_namespace, observing=observing, records=ledger.records, load=self)
+
+
+def _inform(self: Any, context: Any) -> Any:
+    warnings.warn("Mover.inform is now the argument `lookups` of live_context", DeprecationWarning, stacklevel=2)
+    return replace(context, surge_obstacle=self.obstacle, autoscaler_of=self.find_autoscaler)

@@ -231,11 +231,11 @@ class EvictionContext:
 class SurgeLookups(Protocol):
     """Asks the API server for what a snapshot does not show about a surge."""
 
-    def obstacle(self, pod: Pod) -> str | None:
+    def obstacle(self, pod: Pod, /) -> str | None:
         """Return why a pod cannot surge, or None if it can."""
         ...
 
-    def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
+    def find_autoscaler(self, ref: WorkloadRef, /) -> Autoscaler | None:
         """Return a workload's autoscaler, if it has one."""
         ...
 

@@ -21,6 +21,7 @@ from policies.values.resources import LabelSelector
 from policies.values.surges import SURGE, Strategy
 from policies.values.workload_kinds import HASH_LABELS, MARKS, ROLLOUT, kind_by_hash, traits_of
 
+_NO_REPLICA_SET: Final = "its ReplicaSet is not known"
 _Row: TypeAlias = Callable[[Pod, Workload, EvictionContext], str | None]
 
 
@@ -186,7 +187,7 @@ def _forbidding_strategy(_pod: Pod, workload: Workload, _context: EvictionContex
 
 
 def _no_template(pod: Pod, _workload: Workload, context: EvictionContext) -> str | None:
-    return None if pod.owner and pod.owner.uid in context.cluster.templates else "its ReplicaSet is not known"
+    return None if pod.owner and pod.owner.uid in context.cluster.templates else _NO_REPLICA_SET
 
 
 def _no_probe(pod: Pod, _workload: Workload, context: EvictionContext) -> str | None:
@@ -218,7 +219,7 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
         f"{workload.ref} is paused" if workload.strategy and workload.strategy.paused else None
     ),
     Copies.NO_HASH: lambda pod, workload, _: (
-        None if kind_by_hash(pod.labels) is traits_of(workload.ref) else f"{workload.ref} was not read"
+        None if kind_by_hash(pod.labels) is traits_of(workload.ref) else _NO_REPLICA_SET
     ),
     Copies.NO_TEMPLATE: _no_template,
     Copies.NO_PROBE: _no_probe,

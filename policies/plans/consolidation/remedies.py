@@ -37,6 +37,8 @@ class Remedies:
         drainable, grace = not IGNORED_BY_DRAINS.isdisjoint(pins), 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
             grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
+        if state.DATA_STORE in pins and self._would_surge(pod):  # its annotation also lets it surge
+            pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
         lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
         if by_drain := None in lines and drainable:
             lines, grace = [*self._for_drain(pod)], 0.0
@@ -101,7 +103,12 @@ class Remedies:
         policy = self._context.policy
         eviction = policy.eviction.model_copy(update={"surge": policy.eviction.surge.model_copy(update=settings)})
         finder = PinFinder(replace(self._context, policy=policy.model_copy(update={"eviction": eviction})), resting={})
-        return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in finder.pins_of_move(pod))
+        return not any(pin.lasting and _is_lifted_by_surge(pin) for pin in finder.pins_of_move(opted_in(pod)))
+
+
+def opted_in(pod: Pod) -> Pod:
+    """Return a data store's pod as it will be once its own remedy is applied, and any other pod as it is."""
+    return replace(pod, annotations={MOVE_FOR_LOAD: "true", **pod.annotations}) if pod.data_store else pod
 
 
 def condition_to_move(pod: Pod) -> str:

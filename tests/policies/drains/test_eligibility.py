@@ -70,7 +70,7 @@ NOT_HELD = {
     "Rollout": (ROLLOUT, "argoRollouts is false"),
     "enabled Rollout": (ROLLOUT | {"policy": {"eviction": {"surge": {"argoRollouts": True}}}}, None),
     "unread workload": (UNREAD, "was not read"),
-    "no template hash": ({"pod": {"labels": {}}}, "was not read"),
+    "no template hash": ({"pod": {"labels": {}}}, "ReplicaSet is not known"),
     "scaled to zero": ({"workload": {"wanted": 0}}, "scaled to zero"),
     "pod opts out": ({"pod": {"annotations": {SURGE: "false"}}}, "on the pod"),
     "Recreate": (RECREATE, "Recreate"),

@@ -3,6 +3,7 @@
 from dataclasses import replace
 
 from policies.eviction.rails import surge, workload
+from policies.eviction.verdict.copies import why_not_covered
 from policies.values.pods import Owner
 from policies.values.sightings import Sightings
 from policies.values.surges import Autoscaler, Strategy
@@ -112,7 +113,7 @@ def test_obstacle(given, expected):
 
 
 def test_no_setting_lets_a_stateful_set_surge():
-    assert surge.why_not_covered(*scene(STATEFUL)) == "StatefulSet default/web is not a Deployment"
+    assert why_not_covered(*scene(STATEFUL)) == "StatefulSet default/web is not a Deployment"
     assert surge.runs_alone(make_pod(owner=Owner("StatefulSet", "web", "uid")), WEB, make_cluster())
 
 
