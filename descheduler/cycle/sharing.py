@@ -50,7 +50,9 @@ class _Meter:
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         uids = {pod.uid for pod in pods}
-        if not self.state.coverage:  # its samples say whether to wait, and each intent whether it goes by requests
+        if (
+            not self.state.measured_resources
+        ):  # its samples say whether to wait, and each intent whether it goes by requests
             return self.load
         if (known := next((load for asked, load in self._answers if uids <= asked), None)) is None:
             with self.shared.signals.turn():

@@ -3,7 +3,6 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
-import math
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -87,7 +86,7 @@ class CycleSignals:
         self._open_reader = open_reader
         self._timed = timed
         self._pause = pause
-        self._measured_at = -math.inf
+        self._measured_at: dict[str, float] = {}
         self._lock = threading.RLock()
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
@@ -127,10 +126,11 @@ class CycleSignals:
 
     def _note_outage(self, state: CycleState) -> str | None:
         """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
-        if state.coverage:
-            self._measured_at = state.cluster.now
-        elif (lost_for := state.cluster.now - self._measured_at) < _SHORT_OUTAGE:
-            return f"no node has been measured for {format_duration(lost_for)}"
+        now = state.cluster.now
+        self._measured_at |= dict.fromkeys(state.measured_resources, now)
+        for name, at in self._measured_at.items():
+            if name in state.policy.signals.resources and 0 < now - at < _SHORT_OUTAGE:
+                return f"no node's {name} has been measured for {format_duration(now - at)}"
         return None
 
     def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
@@ -162,7 +162,9 @@ class CycleSignals:
             return state.samples
         reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
         grids = _additive_use(reader, state)
-        failures = (pod_use_failure(grid, reader.failures(), name) for name, grid in grids.items())
+        failures = (
+            pod_use_failure(grids[name], reader.failures(), name) for name in state.measured_resources if name in grids
+        )
         use = {name: use_by_uid(seen, name, grid) for name, grid in grids.items()}
         return replace(state.samples, use=use, failure=next(filter(None, failures), None))
 

@@ -89,6 +89,15 @@ class CycleState:
         return frozenset() if self.analysis is None else self.analysis.contention.troubled
 
     @property
+    def measured_resources(self) -> list[str]:
+        """The additive resources of which some node has a fresh score."""
+        if self.analysis is None:
+            return []
+        saturation, signals = self.analysis.saturation, self.policy.signals.resources
+        fresh = itertools.compress(saturation.resources, np.isfinite(saturation.scores[:, :, -1]).any(axis=1).tolist())
+        return [name for name in fresh if signals[name].additive]
+
+    @property
     def wanted(self) -> tuple[str, ...]:
         """The resources whose per-pod usage the rules need."""
         return () if self.analysis is None else tuple(sorted(analysis.resources_to_query(self.analysis)))

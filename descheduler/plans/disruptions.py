@@ -11,6 +11,7 @@ from descheduler.plans.context import ReadCluster
 from descheduler.plans.guard import EVICTION_REFUSED, YIELDED, AbortWatcher, PlanEvictions, PlanGuard, retry_transient
 from descheduler.plans.outcome import FAILED, PlanEnd, PlanStatusWriter, StopReason, aborted, overtaken
 from descheduler.plans.surges import PlanSurges
+from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
@@ -192,7 +193,7 @@ class DisruptionRunner:
         """
         if self._surges.open or self._watch.evicted_at:
             stop_reason = self._evict(step)
-            if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED}:
+            if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED, UNKNOWN_LOAD}:
                 return stop_reason
             if stop_reason.word in _SPOILED and self._watch.guard.purpose.indivisible:
                 return stop_reason

@@ -11,6 +11,7 @@ import numpy as np
 
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.verdict.headroom import load_moved_to
+from policies.scope import sick_nodes
 from policies.values.evictions import Candidate, EvictionRecord, Urgency
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
@@ -53,7 +54,8 @@ def overloading_surges(
 ) -> dict[str, str]:
     """Return, by the old pod's UID, why finishing a surge would be worse than undoing it.
 
-    That is so if its destination would both need relief and be clearly busier than its source is now.
+    That is so if the pod's load matters, and its destination would both need relief and be clearly busier than its
+    healthy source is now.
     """
     since, pods = _sampled_since(seen), seen.cluster.pods
     giving = {one.node for one in records if one.counts and one.left_by > since}  # their samples overstate
@@ -70,7 +72,9 @@ def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen:
     saturation, nodes, policy = seen.saturation, seen.cluster.nodes, seen.policy
     if new.node is None or not {new.node, record.node} <= saturation.row.keys():
         return None
-    source = np.nanmax(saturation.scores[:, saturation.row[record.node], -1], initial=0.0)
+    if sick_nodes({record.node: nodes[record.node]}, policy):
+        return None
+    source = np.fmax.reduce(saturation.scores[:, saturation.row[record.node], -1])  # NaN if it is not measured
     # A lack of CPU only slows a pod, whereas a lack of memory ends it.
     names = (MEMORY,) if policy.urgency_of(record.rule) is Urgency.MEMORY else own or saturation.resources
     for name, had in load_moved_to(nodes[new.node], record, nodes).items():
@@ -78,7 +82,7 @@ def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen:
             at, has = (saturation.resources.index(name), saturation.row[new.node], -1), own.get(name, 0.0)
             starting_up = has > had + _CLEARLY  # which may be what causes the pressure
             score = saturation.scores[at] - starting_up * saturation.pressure[at] - has + had
-            if score > max(1.0 - policy.buoyancy.deschedule_below, source + _CLEARLY):
+            if had > _CLEARLY and score > 1.0 - policy.buoyancy.deschedule_below and score > source + _CLEARLY:
                 return f"{new.node} would reach {score:.0%} of its {name} with the pod's load"
     return None
 

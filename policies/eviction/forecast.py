@@ -120,13 +120,20 @@ class ClusterForecast:
 
     @cached_property
     def scores(self) -> Mapping[str, Floats]:
-        """The nodes' scores by resource, with NaN for unmeasured nodes. `expect` updates them in place."""
-        if isinstance(table := self.standings, Standings) and self.whole.any():
+        """The nodes' scores by resource, with NaN where one is unknown. `expect` updates them in place.
+
+        A node that lacks one resource keeps the others: a move that may go there must still fit by what is known.
+        """
+        if isinstance(table := self.standings, Standings):
+            known = self.occupancy.rows.named(compress(table.nodes, (~np.isnan(table.filter_buoyancy)).tolist()))
+            if not known.any():
+                return {}
             rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
-            scores = np.where(self.whole, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
+            scores = np.where(known, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
             return dict(zip(table.resources, scores, strict=True))
-        names = {name for standing in self.measured.values() for name in standing.scores}
-        return {name: self._column(name) for name in sorted(names)}
+        found = [one.scores if one and one.refusable else {} for one in map(table.get, self.occupancy.rows.row)]
+        names = sorted({name for one in found for name in one})
+        return {name: np.array([one.get(name, np.nan) for one in found], np.float64) for name in names}
 
     @cached_property
     def additive(self) -> frozenset[str]:
@@ -149,7 +156,7 @@ class ClusterForecast:
         )
 
     def headroom_with(self, candidate: Candidate) -> Floats:
-        """Return each node's headroom with the candidate's load; NaN for a node that is not fully measured."""
+        """Return each node's headroom with the candidate's load; NaN for a node that is not measured."""
         if not self.scores:
             return np.full(len(self.whole), np.nan)
         return headroom_with(self.scores, self.load_of(candidate))
@@ -195,13 +202,6 @@ class ClusterForecast:
         self.occupancy.place(pod, node)
         self.shifted.append((pod, node, 1))
         self._load(node, self._load_of(pod, record.pod_scores, source=record.node))
-
-    def _column(self, resource: str) -> Floats:
-        scores = (
-            self.measured[name].scores.get(resource, np.nan) if name in self.measured else np.nan
-            for name in self.occupancy.rows.row
-        )
-        return np.fromiter(scores, np.float64, count=len(self.occupancy.rows.nodes))
 
     @cached_property
     def _capacities(self) -> Mapping[str, Floats]:

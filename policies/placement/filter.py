@@ -219,7 +219,7 @@ def _refusal_limit(field: CandidateNodes, view: PlacementView) -> int:
     return max(0, min(most, len(field.left) - 1))
 
 
-def check_platform(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
+def _check_platform(_pod: Pod, field: CandidateNodes, view: PlacementView) -> tuple[Reason, list[str]]:
     """Keep a replacement that misses its destination to the platforms checked for it, if such a node is left."""
     own = view.reserved.own
     if own is None or (own.node in field.left and own.node not in view.ratings.below):
@@ -318,7 +318,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_reservations,
     check_plan_anti_affinity,
     check_placeholders,
-    check_platform,
+    _check_platform,
     check_steering,
     check_surge,
     check_left_out,
@@ -328,7 +328,7 @@ CHECKS: Final[tuple[Check, ...]] = (
     check_checked_node,
     check_awaiting,
 )
-_USUAL_CHECKS: Final = tuple(one for one in CHECKS[:-2] if one is not check_platform)  # while nothing is reserved
+_USUAL_CHECKS: Final = tuple(one for one in CHECKS[:-2] if one is not _check_platform)  # while nothing is reserved
 _PLANNED_POD_CHECKS: Final = CHECKS[:1]
 
 

@@ -199,6 +199,18 @@ def test_a_plan_waits_out_a_short_outage_between_two_steps(kind, query, cores, f
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("kind", ["pending", "repair"])
+@pytest.mark.parametrize("cores", [1, 6])
+def test_cpu_still_counts_while_another_resource_is_missing(kind, cores, failing):
+    with Site(kind) as site:
+        failing.append("io.node")
+        site.uses("resident", cores)
+        site.start()
+
+        assert site.until(site.touched, begins_within(kind)) is (cores == 1)
+
+
+@pytest.mark.slow
 def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing):
     with Site("repair") as site:
         site.uses("resident", 6)
