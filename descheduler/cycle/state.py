@@ -94,8 +94,8 @@ class CycleState:
         if self.analysis is None:
             return []
         saturation, signals = self.analysis.saturation, self.policy.signals.resources
-        fresh = itertools.compress(saturation.resources, np.isfinite(saturation.scores[:, :, -1]).any(axis=1).tolist())
-        return [name for name in fresh if signals[name].additive]
+        newest = zip(saturation.resources, saturation.scores[:, :, -1], strict=True)
+        return [name for name, scores in newest if signals[name].additive and np.isfinite(scores).any()]
 
     @property
     def wanted(self) -> tuple[str, ...]:
