@@ -19,6 +19,7 @@ class Script:
     def __init__(self, pods="a"):
         self.at, self.objects = 0.0, {}
         self.changes, self.requests, self.calls, self.writes, self.samples = [], [], [], [], []
+        self.extender_down = []
         self.edit("Node", "n1", metadata={"namespace": ""}, status={"conditions": [READY]})
         size, owners = {"replicas": len(pods)}, [OWNER | {"kind": "Deployment", "name": "web"}]
         self.edit("Deployment", "web", spec=size)

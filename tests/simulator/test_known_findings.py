@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from controlplane.findings import Finding
-from controlplane.soak.headroom import overloading
+from controlplane.soak.headroom import UseSample, overloading
 from evaluation.crashes import __main__ as crashes
 from evaluation.crashes.runs import CrashRun
 from evaluation.known.causes import CAUSES, KnownFinding, triage
@@ -94,7 +94,16 @@ def memory_sends_back(caused):
     return script.detach("b", mark="move").start("c", node="n1").evict("b")
 
 
+def extender_dies(caused):
+    script = Script().detach("a", mark="move").start("b").evict("a")
+    nodes, use = {"t/a": "n1", "t/b": "n2"}, {name: {"t/a": full, "t/b": full} for name, full in HEADROOM.full.items()}
+    script.samples += [UseSample(script.at + offset, nodes, use) for offset in (-15, 15)]
+    script.extender_down.append((script.at - 60, script.at + 1 if caused else script.at - 30))
+    return script
+
+
 CASES = {
+    extender_dies: "extender-down",
     memory_sends_back: "back-for-memory",
     sibling_turns_unready: "undo-race",
     patch_is_held_up: "undo-race",
@@ -115,7 +124,9 @@ def traced(script):
     audit = script.audit_moves()
     findings = *audit.violations, *script.audit_holds().findings, *overloading(audit.moves, script.samples, HEADROOM)
     found = [replace(one, text="") for one in findings if one.seen]
-    new, known = triage(found, Evidence(script.changes, script.requests, script.writes, audit.moves))
+    new, known = triage(
+        found, Evidence(script.changes, script.requests, script.writes, audit.moves, script.extender_down)
+    )
     return {*(None for _ in new), *(one.cause for one in known)}
 
 

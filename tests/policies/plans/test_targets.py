@@ -13,7 +13,15 @@ from policies.values.surges import Surge, SurgePhase
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.plans.validity import BOTH, situation_of, two_moves
-from tests.policies.situations import make_candidate, make_record, make_situation, make_standings
+from tests.policies.situations import (
+    CPU,
+    make_candidate,
+    make_policy,
+    make_record,
+    make_situation,
+    make_standing,
+    make_standings,
+)
 
 PODS = {
     name: make_pod(name, workload=name, node=node, cpu=500)
@@ -121,3 +129,20 @@ def test_a_plan_that_has_begun_takes_the_steps_that_do_not_depend_on_a_refused_o
 
     assert validate_later_steps(plan, plan.disruptions[0], context).rail == "plan-doomed"
     assert validate_later_steps(plan, plan.disruptions[0], context.plus(earlier)) is None
+
+
+@pytest.mark.parametrize(("requests", "passes"), [(500, False), (3800, True)], ids=["beside it", "after it"])
+def test_memory_must_hold_an_evicted_pod_too_unless_its_requests_keep_the_replacement_waiting(requests, passes):
+    guest = make_pod("guest", workload="guest", node="n2", cpu=requests)
+    cluster = make_cluster(map(make_node, ("n1", "n2", "n3")), [PODS["web"], guest])
+    context = make_situation(
+        cluster,
+        policy=make_policy(resources={"memory": CPU}),
+        standings={"n2": make_standing("n2", 1, scores={"memory": 0.6})},
+        records=(taken("guest").noting(pod_scores={"memory": 0.6}),),
+        samples=Samples(use={"memory": {"uid-web": 0.6 * cluster.nodes["n1"].allocatable["memory"]}}),
+    )
+    targets = PlanTargets(make_plan(cluster, move=AFTER_GUEST), context, PENDING_PODS)
+
+    assert targets.first_refusal(targets.due) is None
+    assert (targets.check(targets.due[0], at_once=True) is None) is passes

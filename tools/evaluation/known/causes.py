@@ -23,6 +23,7 @@ CAUSES: Final[Mapping[str, Mapping[Violation, Callable[[ObjectRevision, Evidence
     "awaiting-adoption": {Violation.LET_THROUGH: drains.awaited_adoption},
     "missed-target": {Violation.SENT_BACK: landings.missed_plan_target},
     "back-for-memory": {Violation.SENT_BACK: landings.went_back_for_memory},
+    "extender-down": {Violation.OVERLOADED: landings.was_bound_without_extender},
 }
 
 

@@ -77,6 +77,7 @@ class Evidence:
     drains: Sequence[DrainRequest] = ()
     writes: Sequence[AuditedWrite] = ()
     moves: Sequence[AuditedMove] = ()
+    extender_down: Sequence[tuple[float, float]] = ()  # from when to when
 
     def of(self, kind: str, seen: ObjectRevision) -> Iterator[ObjectRevision]:
         """Yield the changes of one kind of object."""

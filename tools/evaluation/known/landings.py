@@ -16,6 +16,15 @@ def went_back_for_memory(seen: ObjectRevision, evidence: Evidence) -> bool:
     return _move(seen, evidence).rule == "memory"
 
 
+def was_bound_without_extender(seen: ObjectRevision, evidence: Evidence) -> bool:
+    """The replacement missed its destination, and was bound while the extender was down."""
+    move = _move(seen, evidence)
+    pods = (one for one in evidence.changes if one.kind == "Pod" and one.revision > seen.revision)
+    placed = (one for one in pods if one.body["spec"].get("nodeName") == move.target)
+    bound = next(one for one in placed if "{namespace}/{name}".format_map(one.body["metadata"]) == move.replacement)
+    return move.target != move.meant_for and any(since <= bound.at <= until for since, until in evidence.extender_down)
+
+
 def _move(seen: ObjectRevision, evidence: Evidence) -> AuditedMove:
     (move,) = (one for one in evidence.moves if one.seen.revision == seen.revision)
     return move

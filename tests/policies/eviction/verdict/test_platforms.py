@@ -42,6 +42,7 @@ def surge(*, cause=Cause.NOT_READY, owner=OWNER.name, **changes):
 KNOWN = {
     "nothing": ({}, False),
     "another system": ({"labels": USUAL | {OS: "freebsd"}}, False),
+    "no architecture, another system": ({"labels": {OS: "freebsd"}}, False),
     "no labels": ({"labels": {}}, True),
     "a sibling runs there": ({"pods": [make_pod("web-1", node="n2", ready_since=NOW - 300)]}, True),
     "it may be between crashes": ({"pods": [make_pod("web-1", node="n2", ready_since=NOW - 299)]}, False),
