@@ -166,7 +166,7 @@ class CycleSignals:
             pod_use_failure(grids[name], reader.failures(), name) for name in state.measured_resources if name in grids
         )
         use = {name: use_by_uid(seen, name, grid) for name, grid in grids.items()}
-        return replace(state.samples, use=use, failure=next(filter(None, failures), None))
+        return replace(state.samples, use=use, failure=next(filter(None, failures), state.samples.failure))
 
     def with_own_use(self, proposals: Sequence[Proposal], state: CycleState, loaded: LoadedPolicy) -> list[Proposal]:
         """Add their measured use to the first candidates of the rules that read no signals themselves."""

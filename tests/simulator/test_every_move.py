@@ -182,7 +182,10 @@ def test_no_plan_begins_while_its_pods_cannot_be_measured(kind, failing):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("kind", "query", "cores"), [("pending", "", 6), ("pending", "", 1), ("swap", ".pod", 1)])
+@pytest.mark.parametrize(
+    ("kind", "query", "cores"),
+    [("pending", "", 6), ("pending", "cpu.node", 6), ("pending", "", 1), ("swap", ".pod", 1)],
+)
 def test_a_plan_waits_out_a_short_outage_between_two_steps(kind, query, cores, failing):
     with Site(kind) as site:
         site.start()
