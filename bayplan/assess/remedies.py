@@ -9,8 +9,8 @@ from typing import Final
 from bayplan.assess.mobility import describe_hold
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
+from policies.eviction.rails import gateways, state, storage
 from policies.eviction.rails import pod as pod_rails
-from policies.eviction.rails import state, storage
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import typical_candidate
@@ -34,7 +34,7 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
     if ref is None or (workload := context.cluster.workloads.get(ref)) is None:
         return None
     match refusal.rail:
-        case storage.STATEFUL_SET | state.DATA_STORE:
+        case storage.STATEFUL_SET | state.DATA_STORE | gateways.GATEWAY:
             declined = MOVE_FOR_LOAD in {*pod.annotations, *workload.annotations}
             words = "kubectl", "-n", ref.namespace, "annotate", ref.kind.lower(), ref.name, f"{MOVE_FOR_LOAD}=true"
             return None if declined else f"{condition_to_move(pod)}, run `{shlex.join(words)}`"
@@ -48,7 +48,8 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
 
 
 def _remedy_for_gap(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
-    if pod.data_store and _would_surge(pod, context):  # its annotation also lets it surge
+    gateway = context.cluster.workloads[context.cluster.workload_of[pod.uid]].gateway
+    if (pod.data_store or gateway) and _would_surge(pod, context):  # its annotation also lets it surge
         return _remedy(replace(refusal, rail=state.DATA_STORE), pod, context)
     enabled = context.policy.eviction.surge.enabled
     enable = [] if enabled else ["set eviction.surge.enabled: true"]

@@ -160,7 +160,8 @@ class Workload:
     `wanted` is `spec.replicas` (None if the kind has none). `rollout` describes why the workload counts as being rolled
     out, and is None otherwise. `update_revision` is a StatefulSet's target revision, against which a pod's
     `controller-revision-hash` label is compared. Only a kind that surges has a `strategy`. `node_storage` has an
-    entry for each of its templates that selects nodes, and has a hostPath or a claim.
+    entry for each of its templates that selects nodes, and has a hostPath or a claim. `gateway` names the well-known
+    gateway that reads its count of ready replicas, if any.
     """
 
     ref: WorkloadRef
@@ -171,6 +172,7 @@ class Workload:
     annotations: Mapping[str, str] = field(default_factory=dict)
     strategy: Strategy | None = field(default=None, compare=False)
     node_storage: tuple[NodeStorage, ...] = ()
+    gateway: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -7,6 +7,7 @@ from typing import Final
 
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
+from policies.values.gateways import GATEWAYS
 from policies.values.pods import Owner, Phase, Pod
 from policies.values.surges import TEMPLATE_HASH, Strategy
 from policies.values.templates import PodTemplate
@@ -152,6 +153,8 @@ def _workload(workload: Workload) -> Raw:
     plural = traits_of(ref).resource if traits_of(ref).watched or workload.strategy else SCALABLE_KIND.plural
     generation = max(1, workload.strategy.generation) if workload.strategy else 1
     meta = {"uid": workload.uid, "generation": generation + rolling, "annotations": dict(workload.annotations)}
+    if gateway := GATEWAYS.get(workload.gateway):
+        meta["labels"] = {gateway.label: next(iter(gateway.values), "")}
     status = {
         "observedGeneration": generation,
         "replicas": wanted + rolling,

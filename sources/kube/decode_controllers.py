@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from policies.values.cluster import Workload, WorkloadRef
+from policies.values.gateways import gateway_of
 from policies.values.pods import DEFAULT_SCHEDULER, Owner, relevant_annotations
 from policies.values.resources import (
     ContainerRequests,
@@ -279,6 +280,8 @@ def _controller(kind: WorkloadKind, raw: _Raw, **known: Any) -> PodController:  
     metadata = raw["metadata"]
     ref = WorkloadRef(kind.name, intern_text(metadata["namespace"]), metadata["name"])
     annotations = relevant_annotations(metadata.get("annotations"))
+    if kind is DEPLOYMENT or kind is STATEFUL_SET:
+        known["gateway"] = gateway_of(metadata.get("labels") or _EMPTY, metadata.get("annotations") or _EMPTY)
     workload = Workload(
         ref=ref, uid=metadata["uid"], annotations=annotations, node_storage=_node_storage(kind, raw), **known
     )

@@ -29,6 +29,7 @@ from policies.values.data_stores import DATA_STORES
 from policies.values.drains import mark_of
 from policies.values.enrolment import ENROLL, ENROLLED
 from policies.values.evictions import REQUEST_PREFIX
+from policies.values.gateways import GATEWAYS
 from policies.values.handover import NODE_POOL, OWN_LABEL
 from policies.values.health import STANDARD_CONDITIONS
 from policies.values.node_sizes import ACCELERATOR_LABELS, is_accelerator
@@ -58,7 +59,7 @@ _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_RULE: Final = "forRule."
 _PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message", "postscript"})
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
-_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES}
+_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES, "gateway": GATEWAYS}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
 _WORDS: Final = frozenset(
     {

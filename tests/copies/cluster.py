@@ -152,6 +152,7 @@ PODS = {
     "spread": {"constraints": Constraints(spread=(BY_ZONE,))},
     "ported": {"constraints": Constraints(host_ports=(HostPort(53, "UDP", "192.0.2.1"),), node_features=(FEATURE,))},
     "preferring": {"constraints": Constraints(preferences=SOFT), "soft_spread": True},
+    "fronted": {},
 }
 NODE_STORAGE = NodeStorage(node_terms=(IN_ZONE,), host_path=True, claims=("own",))
 WORKLOADS = {
@@ -159,6 +160,7 @@ WORKLOADS = {
     "recreating": {"strategy": Strategy(recreate=True, max_surge=0, generation=1)},
     "rolling": {"rollout": "under way", "node_storage": (NODE_STORAGE,)},
     "vetoed": {"annotations": {marks.NO_EVICT: "true"}},
+    "fronted": {"gateway": "Sablier"},
 }
 TEMPLATES = {"unprobed": {"probed": False}, "edited": {"node": "n2"}}
 NODES = {

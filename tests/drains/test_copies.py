@@ -48,3 +48,17 @@ def test_a_program_that_is_known_to_be_ready_only_as_the_leader_is_not_waited_fo
 
     assert drain.took == 5
     assert "Ready only as the leader" in site.hold().message
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("label", "replicas", "surges"),
+    [("sablier.enable", 1, False), ("faas_function", 2, False), ("serving.knative.dev/revision", 1, True)],
+)
+def test_a_pod_is_not_held_if_its_gateway_would_stop_requests(new_site, label, replicas, surges):
+    site = new_site().add(replicas=replicas, patch={"metadata": {"labels": {label: "true"}}}).start()
+
+    drain = site.drain()
+    site.run(3)
+
+    assert (bool(site.detached()), drain.took is None) == (surges, surges)

@@ -21,6 +21,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails import (
     cluster,
     failed_starts,
+    gateways,
     history,
     limits,
     pod,
@@ -216,6 +217,14 @@ RAILS: Final[tuple[Rail, ...]] = (
         traits=_NO_CLEAN_UP,
         protects="being a data store's only replica",
         remedy='annotate those that may restart, such as caches, with `bayplan.dev/move-for-load: "true"`',
+    ),
+    Rail(
+        gateways.GATEWAY,
+        gateways.check_gateway,
+        reads=Reads.WORKLOAD,
+        traits=_NO_CLEAN_UP | _AT_START,
+        protects="gateways that count ready replicas",
+        remedy='annotate those that may be down while a pod starts with `bayplan.dev/move-for-load: "true"`',
     ),
     # The state of its node and workload.
     Rail(

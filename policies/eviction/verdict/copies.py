@@ -11,6 +11,7 @@ from functools import cache
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.gateways import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.rails.state import find_second_writer, why_store_runs_alone
 from policies.eviction.surge_history import why_grown, why_leader_only
 from policies.values.cluster import Pdb, Workload
@@ -45,6 +46,8 @@ class Copies(Flag):
     GROWN = auto()
     SECOND_WRITER = auto()
     DATA_STORE = auto()
+    GATEWAY_MISSES_ONE = auto()
+    GATEWAY_MISSES_ALL = auto()
     BUSY = auto()
 
 
@@ -231,6 +234,8 @@ _ROWS: Final[Mapping[Copies, _Row]] = {
     Copies.GROWN: lambda _, workload, context: why_grown(workload, context.view),
     Copies.SECOND_WRITER: _second_writer,
     Copies.DATA_STORE: lambda pod, workload, _: why_store_runs_alone(pod, workload),
+    Copies.GATEWAY_MISSES_ONE: lambda pod, workload, _: why_gateway_misses_one(pod, workload),
+    Copies.GATEWAY_MISSES_ALL: lambda pod, workload, _: why_gateway_misses_all(pod, workload),
     Copies.BUSY: _busy,
 }
 _KINDS: Final = {Copies.NO_PROBE: ObstacleKind.NO_PROBE, Copies.BUSY: ObstacleKind.BUSY}

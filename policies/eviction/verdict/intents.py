@@ -109,6 +109,7 @@ DRAIN: Final = Intent(
         | Copies.NO_PROBE  # a started replacement is better than none
         | Copies.BUDGET_SHORT  # a hold waits for that to pass
         | Copies.GROWN  # a replica too many is better than a gap
+        | Copies.GATEWAY_MISSES_ONE  # it would miss the evicted pod too
         | Copies.BUSY  # a drain takes several pods of a workload at once
     ),
 )

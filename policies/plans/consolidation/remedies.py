@@ -5,7 +5,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import order, state, storage
+from policies.eviction.rails import gateways, order, state, storage
 from policies.eviction.rails import pod as pod_rails
 from policies.plans.consolidation.daemons import TOLERATE, pin_by_pdb
 from policies.plans.consolidation.immovable import goes_with_node
@@ -37,7 +37,7 @@ class Remedies:
         drainable, grace = not IGNORED_BY_DRAINS.isdisjoint(pins), 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
             grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
-        if state.DATA_STORE in pins and self._would_surge(pod):  # its annotation also lets it surge
+        if pins.keys() & {state.DATA_STORE, gateways.GATEWAY} and self._would_surge(pod):  # opting in lets it surge
             pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
         lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
         if by_drain := None in lines and drainable:
@@ -72,7 +72,7 @@ class Remedies:
         match pin.rail:
             case pod_rails.SCOPE if self._lacks_label(pod):
                 return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"]
-            case storage.STATEFUL_SET | state.DATA_STORE if not declined:
+            case storage.STATEFUL_SET | state.DATA_STORE | gateways.GATEWAY if not declined:
                 command = f"kubectl -n {ref.namespace} annotate {ref.kind.lower()} {ref.name} {MOVE_FOR_LOAD}=true"
                 return [f"{command}  # {condition_to_move(pod)}"]
             case storage.LOCAL_STORAGE:
@@ -107,8 +107,8 @@ class Remedies:
 
 
 def opted_in(pod: Pod) -> Pod:
-    """Return a data store's pod as it will be once its own remedy is applied, and any other pod as it is."""
-    return replace(pod, annotations={MOVE_FOR_LOAD: "true", **pod.annotations}) if pod.data_store else pod
+    """Return a pod as it will be once it has opted in, which matters for a data store or behind a gateway."""
+    return replace(pod, annotations={MOVE_FOR_LOAD: "true", **pod.annotations})
 
 
 def condition_to_move(pod: Pod) -> str:
