@@ -7,6 +7,7 @@ from typing import Final
 from bayplan.doctor import services, surge
 from bayplan.doctor.findings import Finding, error, warning
 from bayplan.doctor.installation import WEBHOOK, InstallationReader
+from policies.drains.callers import is_listed, is_sign_of_impatience
 from policies.drains.deadlines import deadline_of
 from policies.values.drains import HOLDS, HoldPhase
 from sources.kube.api import Forbidden, NotFound
@@ -62,7 +63,7 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
 
 
 def check_holds(installation: InstallationReader) -> Iterator[Finding]:
-    """Report holds that still wait for a replacement after their deadline, and undos that do not end."""
+    """Report holds that wait beyond their deadline, undos that do not end, and callers that do not wait."""
     if not installation.serves_drains:
         return
     try:
@@ -80,4 +81,12 @@ def check_holds(installation: InstallationReader) -> Iterator[Finding]:
         yield warning(
             f"pods have waited for over a minute to return to their ReplicaSet: {first_and_count(stuck)}",
             "run `bayplan give-back`, which returns them or says what they wait for",
+        )
+    listed = (*settings.exempt_callers, *settings.patient_callers)
+    if callers := sorted(
+        {one.caller for one in holds if is_sign_of_impatience(one) and not is_listed(one.caller, listed)}
+    ):
+        yield warning(
+            f"callers did not wait for a replacement, so they are not held for eight days: {first_and_count(callers)}",
+            "add each to drains.exemptCallers if a refusal fails it, or to drains.patientCallers if it can wait",
         )

@@ -211,7 +211,8 @@ class HoldKeeper:
             lookups=self._obstacles,
         )
         replica_set = watch.get(REPLICA_SETS, f"{pod.namespace}/{pod.owner.name}") if pod and pod.owner else None
-        return HoldState(context=context, failure=None if replica_set is None else replica_set.failure)
+        failure = None if replica_set is None else replica_set.failure
+        return HoldState(context=context, failure=failure, is_growing=self._index.is_growing)
 
     def _read_records(self, hold: EvictionHold, cluster: Cluster) -> tuple[EvictionRecord, ...] | None:
         """Return the ledger if a single replica is yet to surge: it may be known to be Ready only as the leader."""

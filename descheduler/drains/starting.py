@@ -14,7 +14,7 @@ from policies.values.drains import Drainer, EvictionHold, mark_of
 from policies.values.pods import Pod
 from policies.values.surges import SURGE
 from sources.kube.api import ACCESS_PATH, ApiResponse, Conflict, Forbidden, KubeApi, NotFound, StatusError
-from sources.kube.decode import decode_node
+from sources.kube.decode import decode_cordoner, decode_node
 from sources.kube.decode_fields import decode_checked
 from sources.runtime import Clock
 
@@ -63,9 +63,9 @@ class SurgeStarter:
             raw = self._api.request("GET", f"/api/v1/nodes/{hold.node}").body
         except (NotFound, Forbidden):
             return Drainer.UNKNOWN
-        entries = raw["metadata"].get("managedFields") or ()
-        managers = (one["manager"] for one in entries if "f:unschedulable" in one.get("fieldsV1", {}).get("f:spec", ()))
-        return identify_drainer(hold.caller, decode_checked(decode_node, raw), settings, cordoned_by=next(managers, ""))
+        return identify_drainer(
+            hold.caller, decode_checked(decode_node, raw), settings, cordoned_by=decode_cordoner(raw)
+        )
 
     def detach(self, hold: EvictionHold, pod: Pod, *, has_pdb: bool) -> str | None:
         """Detach a hold's pod, or return why it cannot surge. A pod that has just changed is left to the next pass."""

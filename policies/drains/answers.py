@@ -1,11 +1,15 @@
 """The webhook's answer to an eviction, and what it notes for the leader."""
 
+import math
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.drains import eligibility
-from policies.drains.deadlines import deadline_of
-from policies.drains.holds import why_waiting
+from policies.drains import callers, eligibility
+from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
+from policies.drains.holds import hidden_siblings, why_waiting
+from policies.drains.new_nodes import why_no_node_comes
+from policies.drains.notices import is_draining, notice_of, shutdown_time, spare_time
+from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.copies import why_never_evicted
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, EvictionRequest, HoldPhase, PassCause
@@ -13,6 +17,7 @@ from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 from policies.values.status import State
 
+_UNDONE_WITHIN: Final = 20.0  # seconds past the deadline; then a drain goes on, even without a leader
 _MOST_ATTEMPTS: Final = 3  # or a script that starts a short drain again and again would never get the pod
 
 
@@ -26,15 +31,36 @@ class Answer:
     note: EvictionHold | None = None
 
 
-def answer_eviction(request: EvictionRequest, pod: Pod, hold: EvictionHold | None, context: EvictionContext) -> Answer:
+_UNDO_FIRST: Final = Answer("waiting", "the workload's other surges are being undone first; retry", held=True)
+_NO_TIME: Final = Answer("notice", "the node may be switched off soon, and the pod needs that time to shut down")
+
+
+def answer_eviction(
+    request: EvictionRequest,
+    pod: Pod,
+    hold: EvictionHold | None,
+    context: EvictionContext,
+    around: Surroundings | None = None,
+) -> Answer:
     """Answer a request to evict a pod, given the pod's latest hold. A dry run always passes, and notes nothing."""
-    answer = _answer(request, pod, hold, context)
+    answer = _answer(request, pod, hold, context, around or Surroundings(pod, context))
     if not request.dry_run:
         return answer
     return Answer("dry-run", f"would be held: {answer.message}" if answer.held else f"would pass: {answer.message}")
 
 
-def _answer(request: EvictionRequest, pod: Pod, hold: EvictionHold | None, context: EvictionContext) -> Answer:
+def _answer(
+    request: EvictionRequest, pod: Pod, hold: EvictionHold | None, context: EvictionContext, around: Surroundings
+) -> Answer:
+    if answer := _answer_without_hold(request, pod, context):
+        return answer
+    if hold is None or _is_over(hold, context):
+        return _find_needless(request, pod, context, around) or _answer_first(request, pod, hold, context, around)
+    note = _note_retry(request, pod, hold, context, around)
+    return replace(_answer_retry(request, pod, note or hold, context, around), note=note)
+
+
+def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionContext) -> Answer | None:
     if request.opts_out or request.caller.startswith(f"system:serviceaccount:{context.own_namespace}:bayplan-"):
         return Answer("own", "the eviction is Bayplan's own, or opts out")
     if context.cluster.unreadable:
@@ -45,10 +71,26 @@ def _answer(request: EvictionRequest, pod: Pod, hold: EvictionHold | None, conte
     halt = eligibility.find_drain_halt(context.policy, context.controls)
     if halt is not None and halt.state is not State.OBSERVING:
         return Answer("halted", halt.message)
-    if hold is None or _is_over(hold, context):
-        return _answer_first(request, pod, hold, context)
-    note = replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
-    return replace(_answer_retry(request, pod, hold, context), note=note)
+    why = callers.why_exempt(request.caller, context.policy.drains)
+    return Answer("exempt", why) if why else None
+
+
+def _note_retry(
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+) -> EvictionHold | None:
+    """Return what a retry adds to a hold, whatever the answer: a playbook's rerun may find the replacement Ready."""
+    if request.caller == hold.caller and not hold.observed and eligibility.is_evictable(pod, context):
+        alone = len(around.holds_on(hold.node)) == 1  # spares most retries a read
+        if alone and callers.has_stopped_at(hold, _identify(request, context, around), around, now=context.now):
+            return replace(hold, impatient=True)
+    return replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
+
+
+def _identify(request: EvictionRequest, context: EvictionContext, around: Surroundings) -> Drainer:
+    node, settings = around.node(), context.policy.drains
+    return (
+        identify_drainer(request.caller, node, settings, cordoned_by=around.cordoned_by()) if node else Drainer.UNKNOWN
+    )
 
 
 def _is_over(hold: EvictionHold, context: EvictionContext) -> bool:
@@ -57,13 +99,23 @@ def _is_over(hold: EvictionHold, context: EvictionContext) -> bool:
     return hold.ended or abandoned or (hold.observed and not context.observing)
 
 
-def _answer_first(request: EvictionRequest, pod: Pod, last: EvictionHold | None, context: EvictionContext) -> Answer:
+def _find_needless(request: EvictionRequest, pod: Pod, context: EvictionContext, around: Surroundings) -> Answer | None:
+    """Let a pod go if it cannot surge, is not being drained, or can be spared."""
+    settings = context.policy.drains
     if why := eligibility.why_not_held(pod, context):
         return Answer("not-held", why)
+    node = around.node()
+    if node is None or not (is_draining(node) or callers.is_listed(request.caller, settings.held_callers)):
+        return Answer("no-drain", f"node {pod.node} is neither cordoned nor marked for removal")
+    return _spare(pod, context, around)
+
+
+def _answer_first(
+    request: EvictionRequest, pod: Pod, last: EvictionHold | None, context: EvictionContext, around: Surroundings
+) -> Answer:
     if last is not None and (last.observed or last.cause is PassCause.HALTED or last.caller != request.caller):
         last = None
-    if last is not None and _never_waits(last, pod, context):
-        return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
+    drainer = _identify(request, context, around)
     hold = EvictionHold(
         pod_uid=pod.uid,
         pod=pod.name,
@@ -73,34 +125,117 @@ def _answer_first(request: EvictionRequest, pod: Pod, last: EvictionHold | None,
         caller=request.caller,
         requested_at=context.now,
         attempt=1 if last is None else last.attempt + 1,
+        release_by=_release_by(request, pod, drainer, around, now=context.now),
         observed=context.observing,
     )
+    # If a PDB refuses the pod anyway, a hold costs the caller nothing.
+    if eligibility.is_evictable(pod, context):
+        if last is not None and _never_waits(last):
+            return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
+        if harmful := _find_harm(hold, pod, drainer, context, around):
+            return harmful
     if context.observing:
         return Answer("observing", "eviction.mode is observe", note=hold)
-    return Answer("waiting", "a replacement starts first; retry until it is Ready", held=True, note=hold)
+    advice = callers.advice_for(request.caller, drainer)
+    return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
 
-def _never_waits(last: EvictionHold, pod: Pod, context: EvictionContext) -> bool:
-    """Return whether a caller would be refused in each of its runs. That costs it nothing if a PDB refuses it too."""
-    asked_once = last.drainer is Drainer.UNKNOWN and not last.retried_at
-    return (asked_once or last.attempt >= _MOST_ATTEMPTS) and eligibility.is_evictable(pod, context)
+def _spare(pod: Pod, context: EvictionContext, around: Surroundings) -> Answer | None:
+    """Let a pod go if there is no gap to prevent. A detached pod's sibling may be its own new replacement."""
+    if context.policy.drains.full_capacity or not eligibility.is_evictable(pod, context):
+        return None
+    sibling = around.rely_on_sibling(ready_for=context.policy.eviction.ready_for if pod.detached else 0.0)
+    return None if sibling is None else Answer("not-needed", f"{sibling.name} keeps serving on {sibling.node}")
 
 
-def _answer_retry(request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext) -> Answer:
+def _release_by(request: EvictionRequest, pod: Pod, drainer: Drainer, around: Surroundings, *, now: float) -> float:
+    """Return until when a notice leaves time to refuse a pod, or 0 if none can be running."""
+    node = around.node()
+    notice = notice_of(node, drainer, request.caller)
+    if node is None or not is_draining(node) or math.isinf(notice):
+        return 0.0
+    # A node that has outlived the notice was closed for another reason.
+    began = around.closed_at() if now - around.closed_at() < notice else now
+    shutdown = shutdown_time(max(pod.grace_seconds, request.grace_seconds), around.neighbours(), node, drainer)
+    return min(began, now) + spare_time(node, drainer, request.caller, shutdown=shutdown)
+
+
+def _never_waits(last: EvictionHold) -> bool:
+    """Return whether a caller would be refused in each of its runs."""
+    return (last.drainer is Drainer.UNKNOWN and not last.retried_at) or last.attempt >= _MOST_ATTEMPTS
+
+
+def _find_harm(
+    new: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings
+) -> Answer | None:
+    """Let a pod go if its node or its caller will not wait, or if waiting cannot help."""
+    if 0 < new.release_by <= context.now:
+        return _NO_TIME
+    if why := callers.why_impatient(new, drainer, around, context.policy.drains):
+        return Answer("no-retries", why)
+    return _find_no_room(pod, drainer, context, around)
+
+
+def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings) -> Answer | None:
+    """Let a pod of the last node go. That drain also takes the leader, who would see the replacement stay Pending."""
+    settings = context.policy.drains
+    if not around.has_open_node() and (why := why_no_node_comes(pod, drainer, settings, growing=around.is_growing())):
+        return Answer("no-room", f"no other node takes pods, and {why}")
+    return None
+
+
+def _answer_retry(
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+) -> Answer:
     if context.observing:
         return Answer("observing", "eviction.mode is observe")
-    # Nothing is known about how long a second caller waits.
-    own = hold if request.caller == hold.caller else replace(hold, deadline=0.0)
-    left = deadline_of(own, context.policy.drains) - context.now
+    if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
+        return Answer("not-held", why)
+    own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)
+    if context.now >= (by_notice := min(end_by_notice(one, pod, context) for one in (hold, own))):
+        return _NO_TIME
+    left = min(deadline_of(own, context.policy.drains), by_notice) - context.now
+    hidden = hidden_siblings(hold, pod, context)
+    if released := _release(hold, left):
+        overdue = left <= -_UNDONE_WITHIN and is_draining(context.cluster.nodes[pod.node or ""])
+        return _UNDO_FIRST if hidden and not overdue else released
+    if (why := _why_held(pod, hold, context)) is None:
+        return Answer("replaced", "the replacement is Ready")
+    passed = None if hidden or hold.phase is HoldPhase.GIVING_BACK else _give_way(request, pod, hold, context, around)
+    return passed or Answer("waiting", f"{why}; retry, for at most {format_duration(max(left, 1.0))} more", held=True)
+
+
+def _as_joined_by(caller: str, hold: EvictionHold) -> EvictionHold:
+    """Return a hold as it applies to a second caller, of whose patience nothing is known."""
+    return replace(hold, caller=caller, drainer=Drainer.UNKNOWN, deadline=0.0, release_by=0.0)
+
+
+def _release(hold: EvictionHold, left: float) -> Answer | None:
     if left <= 0:
         return Answer("deadline", "the deadline has passed")
-    why = eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context)
-    if why or (hold.phase is HoldPhase.PASSING and hold.cause is not PassCause.HALTED):
-        return Answer("not-held", why or hold.message)
+    passing = hold.phase is HoldPhase.PASSING and hold.cause is not PassCause.HALTED
+    return Answer("not-held", hold.message) if passing else None
+
+
+def _why_held(pod: Pod, hold: EvictionHold, context: EvictionContext) -> str | None:
     if hold.phase is HoldPhase.GIVING_BACK:
-        why = "its surge is being undone"  # the replacement is about to go, and its PDB still counts it
-    elif pod.detached is None:
-        why = hold.message or "a replacement starts first"
-    elif (why := why_waiting(hold, pod, context)) is None:
-        return Answer("replaced", "the replacement is Ready")
-    return Answer("waiting", f"{why}; retry, for at most {format_duration(max(left, 1.0))} more", held=True)
+        return "its surge is being undone"  # the replacement is about to go, and its PDB still counts it
+    return why_waiting(hold, pod, context) if pod.detached else hold.message or "a replacement starts first"
+
+
+def _give_way(
+    request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
+) -> Answer | None:
+    """Let a held pod go if the wait has turned out to be needless, harmful or in vain."""
+    if not eligibility.is_evictable(pod, context):
+        return None
+    if request.caller == hold.caller:
+        impatient = hold.impatient
+    else:
+        impatient = around.is_known_impatient() and _identify(request, context, around) is Drainer.UNKNOWN
+    if impatient:
+        return Answer("no-retries", f"{request.caller} stops at a refusal")
+    new = context.cluster.pods.get(hold.replacement_uid or "")
+    if (spared := _spare(pod, context, around)) or (new and new.node) or around.has_open_node():
+        return spared
+    return _find_no_room(pod, _identify(request, context, around), context, around)

@@ -3,27 +3,20 @@
 An admission review names only the user, and a cloud may use one name for several drainers. So the node is asked too.
 """
 
-from fnmatch import fnmatchcase
+import math
 from typing import Final
 
+from policies.drains.callers import is_listed
+from policies.drains.eligibility import is_evictable
+from policies.drains.notices import is_draining, notice_of, spare_time
+from policies.eviction.context import EvictionContext
 from policies.model.drains import Drains
 from policies.values.cluster import Node
 from policies.values.drains import Drainer, EvictionHold
+from policies.values.pods import Pod
 
 _AUTOSCALER_TAINT: Final = "ToBeDeletedByClusterAutoscaler"
 _KARPENTER_TAINTS: Final = frozenset({"karpenter.sh/disrupted", "karpenter.sh/disruption"})
-_NOTICE_TAINTS: Final = frozenset(
-    {"aws-node-termination-handler/spot-itn", "cloud.google.com/impending-node-termination"}
-)
-# Karpenter leaves no sign of a notice, so every drain of such a node may be one.
-_SPOT_LABELS: Final = {
-    "karpenter.sh/capacity-type": "spot",
-    "eks.amazonaws.com/capacityType": "SPOT",
-    "cloud.google.com/gke-spot": "true",
-    "cloud.google.com/gke-preemptible": "true",
-    "kubernetes.azure.com/scalesetpriority": "spot",
-}
-VANISHING_SIGNS: Final = frozenset({*_NOTICE_TAINTS, *_SPOT_LABELS, *_SPOT_LABELS.values()})  # masking keeps them
 _PATIENT: Final = frozenset({Drainer.KUBECTL, Drainer.KARPENTER, Drainer.PATIENT})
 _PODS_PER_ROUND: Final = 100  # kubectl sends five requests a second
 _MOST_SLOWDOWN: Final = 5
@@ -36,7 +29,7 @@ def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: 
         return Drainer.CLUSTER_AUTOSCALER
     if taints & _KARPENTER_TAINTS:
         return Drainer.KARPENTER
-    if any(fnmatchcase(caller, pattern) for pattern in settings.patient_callers):
+    if is_listed(caller, settings.patient_callers):
         return Drainer.PATIENT
     by_hand = cordoned_by.startswith("kubectl") and not caller.startswith("system:serviceaccount:")
     return Drainer.KUBECTL if by_hand else Drainer.UNKNOWN
@@ -44,7 +37,7 @@ def identify_drainer(caller: str, node: Node, settings: Drains, *, cordoned_by: 
 
 def longest_hold(drainer: Drainer, node: Node | None, settings: Drains) -> float:
     """Return for how many seconds an eviction from a node may be held."""
-    patient = drainer in _PATIENT and node is not None and not _may_vanish(node)
+    patient = drainer in _PATIENT and node is not None and math.isinf(notice_of(node, drainer))
     return settings.longest if patient else settings.deadline
 
 
@@ -53,11 +46,20 @@ def deadline_of(hold: EvictionHold, settings: Drains) -> float:
     return min(hold.deadline or hold.requested_at + settings.deadline, hold.requested_at + settings.longest)
 
 
+def end_by_notice(hold: EvictionHold, pod: Pod, context: EvictionContext) -> float:
+    """Return when a pod must go to shut down before its node does. While a PDB refuses, a hold costs it no time."""
+    node = context.cluster.nodes.get(hold.node)
+    if not is_evictable(pod, context):
+        return math.inf
+    if hold.release_by or node is None or not is_draining(node):
+        return hold.release_by or math.inf
+    # The notice has come during the hold.
+    drainer = (
+        hold.drainer if hold.changed_at else identify_drainer(hold.caller, node, context.policy.drains, cordoned_by="")
+    )
+    return hold.requested_at + spare_time(node, drainer, hold.caller, shutdown=pod.grace_seconds)
+
+
 def slowdown_of(pods: int) -> int:
     """Return how many times longer than usual a caller may be silent about each of so many pods."""
     return min(1 + pods // _PODS_PER_ROUND, _MOST_SLOWDOWN)
-
-
-def _may_vanish(node: Node) -> bool:
-    noticed = any(taint.key in _NOTICE_TAINTS for taint in node.taints)
-    return noticed or any(node.labels.get(key) == value for key, value in _SPOT_LABELS.items())

@@ -7,6 +7,7 @@ from collections.abc import Container, Iterator
 from dataclasses import replace
 from typing import Final
 
+from policies.drains.notices import is_draining
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
 from policies.eviction.rails import surge
@@ -16,6 +17,7 @@ from policies.eviction.verdict.copies import check_copies, detached_labels, why_
 from policies.eviction.verdict.intents import DRAIN
 from policies.model.policy import Policy
 from policies.scope import PodScope
+from policies.values.cluster import Node
 from policies.values.controls import Controls
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
@@ -95,13 +97,31 @@ def why_not_held(pod: Pod, context: EvictionContext) -> str | None:
     return next(filter(None, (check(pod, context) for check in checks)), None)
 
 
+def would_have_gone(pod: Pod, context: EvictionContext, *, at: float) -> bool:
+    """Return whether a request at a past time would surely have evicted a pod, or left a hold."""
+    workload = context.workload(_candidate(pod))
+    # The allowance of several replicas comes and goes.
+    free = not context.view.pdbs_of(pod) or (
+        workload is not None and is_single(workload) and is_evictable(pod, context)
+    )
+    return (
+        free and (pod.created_at or 0.0) < at and not (why_out_of_scope(pod, context) or why_not_serving(pod, context))
+    )
+
+
+def keeps_serving(pod: Pod, node: Node | None, *, ready_for: float, now: float) -> bool:
+    """Return whether a pod has been Ready for so many seconds, and neither it nor its node is on its way out."""
+    steady = pod.ready and not pod.terminating and max(0.0, now - (pod.ready_since or now)) >= ready_for
+    return steady and pod.detached is None and node is not None and node.ready and not is_draining(node)
+
+
 def can_be_spared(pod: Pod, context: EvictionContext, *, leaving: Container[str]) -> bool:
     """Return whether another replica keeps serving, and the PDBs allow the eviction.
 
     `leaving` has the UIDs of all pods whose eviction is asked for.
     """
-    others = (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving and one.detached is None)
-    served = any(one.ready and not one.terminating and one.node not in context.view.unusable for one in others)
+    nodes, others = context.cluster.nodes, (one for one in context.siblings(_candidate(pod)) if one.uid not in leaving)
+    served = any(keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in others)
     return served and is_evictable(pod, context)
 
 

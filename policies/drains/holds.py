@@ -4,13 +4,15 @@
 returns the pod to its ReplicaSet. Only the caller evicts.
 """
 
-from collections.abc import Collection, Iterator, Sequence
+import math
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 from policies.drains import eligibility
 from policies.drains.autoscalers import end_of_veto, why_looping
-from policies.drains.deadlines import deadline_of, longest_hold, slowdown_of
+from policies.drains.deadlines import deadline_of, end_by_notice, longest_hold, slowdown_of
+from policies.drains.new_nodes import why_no_node_comes
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
@@ -29,6 +31,7 @@ NOT_READY: Final = "is not Ready"
 NOT_SCHEDULED: Final = "is not scheduled"
 _SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
+_FITS_NOWHERE_AFTER: Final = 3.0  # seconds; before kubectl's first retry
 _TRY_AGAIN_AFTER: Final = 10.0
 _CLOCKS_DIFFER: Final = 2.0  # seconds; the webhook and the leader each estimate the API server's time
 _KEEP_ENDED: Final = 8 * 86_400.0  # seconds; until after a weekly run of the same caller
@@ -42,7 +45,7 @@ class HoldState:
 
     The context's cluster contains only the workload and what its pods refer to. `others` are the workload's other
     holds. `surges` counts all pods that surge for drains, and `requested` the open holds of the same caller.
-    `failure` is why the ReplicaSet cannot create a pod.
+    `failure` is why the ReplicaSet cannot create a pod, and `is_growing` tells whether nodes may be added.
     """
 
     context: EvictionContext
@@ -50,6 +53,7 @@ class HoldState:
     surges: int = 0
     requested: int = 1
     failure: str | None = None
+    is_growing: Callable[[], bool] = lambda: True
 
 
 def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
@@ -59,9 +63,8 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     if pod is None or pod.terminating or pod.ended:
         return _after_leaving(hold, state)
     longest = longest_hold(hold.drainer, context.cluster.nodes.get(hold.node), context.policy.drains)
-    hold = replace(
-        hold, deadline=hold.requested_at + longest, slowdown=max(hold.slowdown, slowdown_of(state.requested))
-    )
+    deadline = min(hold.requested_at + longest, end_by_notice(hold, pod, context))
+    hold = replace(hold, deadline=deadline, slowdown=max(hold.slowdown, slowdown_of(state.requested)))
     hold = replace(hold, veto_until=end_of_veto(hold, context.now))
     if pod.detached is not None and hold.started_at:
         hold = _with_replacement(hold, state)
@@ -72,7 +75,10 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
         return in_phase(hold, HoldPhase.GIVING_BACK if ours else HoldPhase.CANCELLED, context.now, message, cause)
     if reason is None:
         return _while_held(hold, pod, state)
-    phase = HoldPhase.GIVING_BACK if ours and _is_undone(hold, reason[0], context.now) else HoldPhase.PASSING
+    # One of them keeps its replacement's head start.
+    makes_way = any(one.uid < pod.uid for one in hidden_siblings(hold, pod, context))
+    undone = ours and (makes_way or _is_undone(hold, reason[0], context.now))
+    phase = HoldPhase.GIVING_BACK if undone else HoldPhase.PASSING
     return in_phase(hold, phase, context.now, reason[1], reason[0])
 
 
@@ -89,10 +95,26 @@ def is_detached_for_drain(pod: Pod, namespace: str) -> bool:
     return pod.detached is not None and pod.detached.move == mark_of(pod.uid, namespace=namespace)
 
 
+def hidden_siblings(hold: EvictionHold, pod: Pod, context: EvictionContext) -> list[Pod]:
+    """Return the other detached pods that an unknown caller might take together with one that is not replaced.
+
+    A caller that limits itself for each ReplicaSet, as VPA does, counts them again only once they are given back.
+    """
+    new, namespace = context.cluster.pods.get(hold.replacement_uid or ""), context.own_namespace
+    if hold.drainer is not Drainer.UNKNOWN or not is_detached_for_drain(pod, namespace) or (new and new.ready):
+        return []
+    one_by_one = any((pdb.disruptions_allowed or 0) <= 1 for pdb in context.view.pdbs_of(pod))
+    if one_by_one or math.isfinite(end_by_notice(hold, pod, context)):
+        return []
+    others = (one for one in context.view.pods_in(hold.workload) if one.uid != pod.uid and not one.terminating)
+    return [one for one in others if is_detached_for_drain(one, namespace)]
+
+
 def steady_after(hold: EvictionHold, workload: Workload, context: EvictionContext) -> float:
     """Return for how many seconds a pod must have been Ready before a hold counts on it."""
     # An autoscaler that counts the old pod adds replicas until it is gone.
-    ready_for = 0.0 if 0 < hold.replicas < (workload.wanted or 0) else context.policy.eviction.ready_for
+    hurried = hold.release_by or 0 < hold.replicas < (workload.wanted or 0)
+    ready_for = 0.0 if hurried else context.policy.eviction.ready_for
     return max(ready_for, workload.strategy.min_ready_seconds if workload.strategy else 0.0)
 
 
@@ -143,7 +165,8 @@ def expired_holds(holds: Collection[EvictionHold], *, now: float) -> list[Evicti
     """Return the ended holds that are no longer kept. Those that remember an impatient caller go last."""
 
     def remembers(hold: EvictionHold) -> bool:
-        return hold.phase is HoldPhase.CANCELLED and hold.drainer is Drainer.UNKNOWN and not hold.observed
+        gave_up = hold.impatient or hold.phase is HoldPhase.CANCELLED
+        return gave_up and hold.drainer is Drainer.UNKNOWN and not hold.observed
 
     def kept_for(hold: EvictionHold) -> float:
         return _KEEP_ENDED if hold.phase is HoldPhase.DONE or hold.observed or remembers(hold) else _KEEP_CANCELLED
@@ -167,7 +190,9 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
     if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
         yield PassCause.HALTED, halt.message
     if context.now >= deadline_of(hold, context.policy.drains):
-        yield PassCause.DEADLINE, prefixed("timed out", hold.message or "no leader started a replacement")
+        noticed = context.now >= end_by_notice(hold, pod, context)
+        why = "timed out, to leave the pod its grace period on a spot node" if noticed else "timed out"
+        yield PassCause.DEADLINE, prefixed(why, hold.message or "no leader started a replacement")
     if pod.detached is not None:
         yield from ((PassCause.FAILED, why) for why in _failures(hold, pod, state))
     elif hold.phase is not HoldPhase.SURGING:
@@ -193,7 +218,7 @@ def _is_tried_again(hold: EvictionHold, pod: Pod, context: EvictionContext) -> b
 
 
 def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
-    """Yield why waiting for the replacement is in vain. Being Pending is no reason: a node may be bought for it."""
+    """Yield why waiting for the replacement is in vain."""
     context = state.context
     new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
     if new is None:
@@ -203,7 +228,11 @@ def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
         return
     if why := why_broken(new, context.now):
         yield why
-    stuck = new.node is None and context.now - (new.unschedulable_since or context.now) >= UNSCHEDULABLE_FOR
+    unfit_for = 0.0 if new.node else context.now - (new.unschedulable_since or context.now)
+    if unfit_for >= _FITS_NOWHERE_AFTER and not new.nominated_node and eligibility.is_evictable(pod, context):
+        why = why_no_node_comes(new, hold.drainer, context.policy.drains, growing=state.is_growing())
+        yield from [f"its replacement fits on no node, and {why}"] if why else ()
+    stuck = unfit_for >= UNSCHEDULABLE_FOR
     if stuck and len(context.view.ready_in(hold.workload)) > 0 and (why := eligibility.why_in_the_way(pod)):
         yield why
     if stuck and eligibility.needs_own_node(pod) and eligibility.can_be_spared(pod, context, leaving=_leaving(state)):
@@ -295,4 +324,19 @@ def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[Pas
         return PassCause.HALTED, halt.message
     if context.now + _CLOCKS_DIFFER >= deadline_of(hold, context.policy.drains):
         return PassCause.DEADLINE, f"timed out: {hold.message or 'no leader started a replacement'}"
-    return PassCause.FAILED, "the pod went early: it was unready or deleted, or the webhook did not answer"
+    return _cause_of_going_early(hold, context)
+
+
+def _cause_of_going_early(hold: EvictionHold, context: EvictionContext) -> _Reason:
+    if hold.impatient:
+        return (
+            PassCause.FAILED,
+            "the caller stopped at the first refusal; if it can wait, add it to drains.patientCallers",
+        )
+    nodes, pods = context.cluster.nodes, context.view.pods_in(hold.workload)
+    serving = (
+        eligibility.keeps_serving(one, nodes.get(one.node or ""), ready_for=0.0, now=context.now) for one in pods
+    )
+    if not context.policy.drains.full_capacity and any(serving):
+        return PassCause.NOT_NEEDED, "other replicas serve"
+    return PassCause.FAILED, "the pod went early: it was unready or deleted, or the webhook did not hold it"

@@ -7,10 +7,13 @@ from collections import Counter
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import partial
 from typing import Final
 
 from policies.drains import eligibility
 from policies.drains.deadlines import longest_hold
+from policies.drains.new_nodes import may_grow, why_no_node_comes
+from policies.drains.notices import spare_time
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
 from policies.eviction.verdict.copies import why_never_evicted
@@ -154,17 +157,31 @@ class DrainPreviewer:
 
     def _predict_surge(self, found: PodPreview) -> PodPreview:
         pod, settings = found.pod, self._context.policy.drains
-        longest = longest_hold(Drainer.KUBECTL, self._context.cluster.nodes.get(pod.node or ""), settings)
+        node = self._context.cluster.nodes.get(pod.node or "")
+        longest = longest_hold(Drainer.KUBECTL, node, settings)
+        if eligibility.is_evictable(pod, self._context):
+            longest = min(longest, spare_time(node, Drainer.KUBECTL, shutdown=pod.grace_seconds))
+        if not longest:
+            return found.without_surge("no surge: the pod needs a spot node's whole notice to shut down")
         start, deadline = self._estimate_start(pod), format_duration(longest)
         took = f"it took {format_duration(start)} to start"
         if start > longest:
             return found.without_surge(f"{took}, and the deadline is {deadline}")
         if not self._fits_elsewhere(pod, surging=True):
-            return found.without_surge(f"its replacement fits on no other node, unless one is added within {deadline}")
+            why = self._why_not_awaited(pod)
+            end = f"and {why}" if why else f"unless one is added within {deadline}"
+            return found.without_surge(f"its replacement fits on no other node, {end}")
         message = "its replacement starts first"
         if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
             message += f"; {took}, too long for the {format_duration(shortest)} that Cluster Autoscaler gets"
         return replace(found, held=Effect(Outcome.SURGES, message))
+
+    def _why_not_awaited(self, pod: Pod) -> str | None:
+        context, cluster = self._context, self._context.cluster
+        if not eligibility.is_evictable(pod, context):
+            return None
+        find = partial(may_grow, cluster.nodes.values(), cluster.workloads.values(), now=cluster.now)
+        return why_no_node_comes(pod, Drainer.KUBECTL, context.policy.drains, growing=context.view.memo(may_grow, find))
 
     def _leaves_in_turns(self, pod: Pod) -> bool:
         """Return whether a PDB keeps some of the node's replicas until the others are replaced."""

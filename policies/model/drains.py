@@ -7,7 +7,7 @@ from policies.model.scope import Selector
 
 
 class Drains(Section):
-    """Evictions by anyone else, such as `kubectl drain` or an autoscaler, wait for the pod's replacement."""
+    """The evictions of a drain, such as those of kubectl or an autoscaler, wait for the pod's replacement."""
 
     enabled: Flag = Field(
         default=False,
@@ -25,7 +25,7 @@ class Drains(Section):
         gt=0,
         le=3600,
         description="How long a drain's eviction is held at most, from its first refusal. Default 90s, because "
-        "Cluster Autoscaler gives up, and a spot node is gone, after two minutes.",
+        "Cluster Autoscaler gives up after two minutes.",
     )
     long_deadline: Seconds = Field(
         default=300.0,
@@ -39,6 +39,26 @@ class Drains(Section):
         default=("eks:node-manager", "aksService", "*@container-engine-robot.iam.gserviceaccount.com"),
         description="The user names of other drainers that wait for `longDeadline`; `*` matches any text. Default: "
         "the node upgrades of EKS, AKS and GKE.",
+    )
+    held_callers: tuple[str, ...] = Field(
+        default=(),
+        description="The user names whose evictions are also held on nodes that are neither cordoned nor marked for "
+        "removal; `*` matches any text. Default: none, since such callers often take the next pod instead of retrying.",
+    )
+    exempt_callers: tuple[str, ...] = Field(
+        default=(),
+        description="The user names whose evictions are never held, whatever the other lists say; `*` matches any "
+        "text. Default: none, since VPA, the descheduler of kubernetes-sigs and Ansible are recognised anyway.",
+    )
+    full_capacity: Flag = Field(
+        default=False,
+        description="Whether a pod is held even if another replica keeps serving and its PDB lets it go. Default: "
+        "false, since there is no gap to prevent.",
+    )
+    wait_for_nodes: Flag | None = Field(
+        default=None,
+        description="Whether a hold goes on while the replacement fits on no node, so that an autoscaler can add one. "
+        "Default: only on a cloud's nodes, beside Cluster Autoscaler or Karpenter, and while a node is joining.",
     )
     max_surges: int = Field(
         default=250,

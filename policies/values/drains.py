@@ -48,7 +48,7 @@ class PassCause(StrEnum):
     HALTED = "halted"
     DEADLINE = "deadline"
     CANNOT_SURGE = "cannot-surge"
-    NOT_NEEDED = "not-needed"  # other replicas serve, and a surge would have a lasting cost
+    NOT_NEEDED = "not-needed"  # other replicas serve
     FAILED = "failed"
 
 
@@ -66,6 +66,7 @@ class EvictionRequest:
     uid: str = ""
     dry_run: bool = False
     opts_out: bool = False
+    grace_seconds: float = 0.0  # if the caller sets a grace period
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -89,6 +90,8 @@ class EvictionHold:
     requested_at: float = 0.0
     retried_at: float = 0.0
     attempt: int = 1
+    release_by: float = 0.0  # for a spot node's notice to leave the pod its grace period; 0 without a notice
+    impatient: bool = False  # the caller has stopped at this refusal
     observed: bool = False
 
     phase: HoldPhase = HoldPhase.WAITING

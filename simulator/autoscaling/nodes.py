@@ -15,7 +15,7 @@ from policies.values.resources import CPU, MEMORY
 from simulator.autoscaling.fitting import FitSimulation, blocks_drain, is_daemon
 from simulator.controllers.daemons import DAEMON_SETS, DaemonSets
 from simulator.controllers.standard import NODES
-from simulator.kube.objects import Failure, Raw, seconds
+from simulator.kube.objects import Failure, Raw, merged, seconds
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, Writer, evict
@@ -25,6 +25,7 @@ from simulator.scheduling.scheduler import existing_objects
 
 TO_BE_DELETED: Final = "ToBeDeletedByClusterAutoscaler"
 _SCALE_DOWN_DISABLED: Final = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+_IN_GROUP: Final = {"metadata": {"labels": {"cluster-autoscaler/node-group": "simulated"}}}  # as a cloud would show
 _USER: Final = "system:serviceaccount:kube-system:cluster-autoscaler"
 _SCAN_INTERVAL: Final = 10.0
 _NEW_POD_AGE: Final = 2.0  # no node is added while all unschedulable pods are younger
@@ -88,6 +89,8 @@ class ClusterAutoscaler:
         self._draining: dict[str, float] = {}  # since when
         self._scale_down_at = 0.0
         with server.writing() as writer:
+            for raw in [*writer.store.listed(NODES)]:
+                writer.patch(NODES, key_of(raw), _IN_GROUP)
             for change in existing_objects(writer):
                 self.react(change, writer)
         self._last_number = len(self._cache.raw_nodes)
@@ -165,7 +168,7 @@ class ClusterAutoscaler:
     def _order(self, name: str) -> None:
         def register() -> None:
             self._booting.remove(name)
-            self._server.put(self.group.template(name))
+            self._server.put(merged(self.group.template(name), _IN_GROUP))
 
         self._last_number += 1
         self._booting.append(name)

@@ -50,7 +50,7 @@ from sources.kube.api import (
     status_error,
 )
 from sources.kube.library import Configuration
-from sources.kube.trimming import trimmed_list
+from sources.kube.trimming import is_one_cordoned_node, trimmed_list
 from sources.runtime import COLLECTOR
 
 _LOG = logging.getLogger(__name__)
@@ -237,7 +237,8 @@ def json_object(payload: bytes, *, trim: bool = False) -> dict[str, Any]:
         with COLLECTOR.paused():  # a page of a list is 3 MB
             if trim and (page := trimmed_list(payload)) is not None:
                 return page
-            body = _parse_list(payload) if _LONG_LIST.match(payload) else orjson.loads(payload)
+            long = _LONG_LIST.match(payload) and not is_one_cordoned_node(payload)
+            body = _parse_list(payload) if long else orjson.loads(payload)
     except orjson.JSONDecodeError:
         return {}
     return body if isinstance(body, dict) else {}

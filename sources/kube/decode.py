@@ -63,6 +63,13 @@ def decode_node(raw: _Raw) -> Node:
     )
 
 
+def decode_cordoner(raw: _Raw) -> str:
+    """Return the field manager of a node's `spec.unschedulable`, or ""."""
+    entries = raw["metadata"].get("managedFields") or ()
+    own = (one for one in entries if "f:unschedulable" in one.get("fieldsV1", {}).get("f:spec", ()))
+    return next((one.get("manager", "") for one in own), "")
+
+
 def _is_notable(condition: _Raw) -> bool:
     kind, status = condition.get("type"), condition.get("status")
     return bool(kind and status) and kind != "Ready" and not (status == "False" and kind in _KUBELET_CONDITIONS)

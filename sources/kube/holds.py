@@ -44,6 +44,8 @@ def _encode_spec(hold: EvictionHold) -> dict[str, Any]:
         "requestedAt": hold.requested_at,
         "retriedAt": hold.retried_at,
         "attempt": hold.attempt,
+        "releaseBy": hold.release_by or None,
+        "impatient": hold.impatient or None,
         "mode": "observe" if hold.observed else "enforce",
     }
 
@@ -83,6 +85,8 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         requested_at=float(spec["requestedAt"]),
         retried_at=float(spec.get("retriedAt") or 0),
         attempt=int(spec.get("attempt") or 1),
+        release_by=float(spec.get("releaseBy") or 0),
+        impatient=bool(spec.get("impatient")),
         observed=spec.get("mode") == "observe",
         phase=decode_enum(HoldPhase, status.get("phase"), HoldPhase.PASSING),
         changed_at=float(status.get("changedAt") or 0),
@@ -123,7 +127,8 @@ class HoldStore:
 
     def note_retry(self, hold: EvictionHold) -> EvictionHold:
         """Store that the caller has asked again, whatever else has changed."""
-        return self._send("PATCH", hold.pod_uid, body={"spec": {"retriedAt": hold.retried_at}}, content_type=_MERGE)
+        spec = {"retriedAt": hold.retried_at} | ({"impatient": True} if hold.impatient else {})
+        return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=_MERGE)
 
     def update(self, hold: EvictionHold) -> EvictionHold:
         """Store a hold's status. `Conflict` means that the hold has changed since it was read."""

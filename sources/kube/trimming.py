@@ -122,12 +122,18 @@ def trimmed_list(payload: bytes) -> dict[str, Any] | None:
     """
     head = _KIND.match(payload)
     kind = head[1].decode() if head else ""
-    if kind not in KEPT:
+    if kind not in KEPT or is_one_cordoned_node(payload):
         return None
     try:
         return _decoder(kind).decode(payload)
     except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
         return None
+
+
+def is_one_cordoned_node(payload: bytes) -> bool:
+    """Return whether a list must keep its `managedFields`: the webhook reads there who has cordoned a node."""
+    of_nodes = payload.startswith(b'{"kind":"NodeList"')
+    return of_nodes and b'"f:unschedulable"' in payload and payload.count(b'"managedFields":[') == 1
 
 
 @cache

@@ -2,10 +2,12 @@
 
 import math
 import threading
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, Final
 
+from policies.drains.new_nodes import may_grow
 from policies.values.cluster import CLAIMS, DEPLOYMENTS, NAMESPACES, NODES, PDBS, PODS, REPLICA_SETS, Cluster, Pdb
+from policies.values.drains import mark_of
 from policies.values.pods import Pod
 from policies.values.resources import Operator
 from policies.values.workload_kinds import HASH_LABELS, MARKS, REPLICA_SET, traits_of
@@ -19,6 +21,7 @@ INDEXED_KINDS: Final[tuple[listing.WatchedKind[Any], ...]] = (
 )  # fmt: skip
 _NAMES: Final = frozenset(kind.name for kind in INDEXED_KINDS)
 _CHANGED_BY_DETACHING: Final = frozenset({*HASH_LABELS, *MARKS})
+_GROWTH_KEPT_FOR: Final = 2.0  # seconds
 _Words = tuple[str, ...]
 
 
@@ -33,9 +36,11 @@ class WorkloadIndex:
     def __init__(self, watch: ClusterWatch) -> None:
         self._watch = watch
         self._lock = threading.RLock()
+        self._growing = -math.inf, True
         # No pod is kept here: a new list replaces equal pods unreported, so each would be in memory twice.
         self._named: dict[str, dict[str, str]] = {}  # UIDs, by namespace and name
         self._replicas: dict[tuple[str, str], dict[str, float]] = {}  # since when Ready, by workload and UID
+        self._moves: dict[tuple[str, str], dict[str, str]] = {}  # the marks of detached pods, likewise
         self._pdbs: dict[str, dict[str, Pdb]] = {}
         self._pdbs_by_labels: dict[str, dict[_Words, dict[_Words, dict[str, Pdb]]]] = {}  # namespace, keys, values
 
@@ -73,12 +78,41 @@ class WorkloadIndex:
             counts = pod.ready and not pod.terminating and pod.detached is None
             ready_since = (pod.ready_since or 0.0) if counts else math.inf
             _put(self._replicas, (pod.namespace, name), pod.uid, None if value is None else ready_since)
+            if pod.detached is not None:
+                _put(
+                    self._moves,
+                    (pod.namespace, name),
+                    pod.uid,
+                    None if value is None or pod.terminating else pod.detached.move,
+                )
 
     def find_pod(self, namespace: str, name: str) -> Pod | None:
         """Return the pod of a name, or None."""
         with self._lock:
             pod: Pod | None = self._watch.get(PODS, self._named.get(namespace, {}).get(name, ""))
         return pod
+
+    def siblings_of(self, pod: Pod) -> Iterator[Pod]:
+        """Return the other pods whose workload has the same name."""
+        with self._lock:
+            uids = list(self._replicas.get((pod.namespace, workload_name(pod)), ()))
+        return (one for uid in uids if uid != pod.uid and (one := self._watch.get(PODS, uid)) is not None)
+
+    def find_drained_sibling(self, pod: Pod, own_namespace: str) -> str | None:
+        """Return the UID of another pod of the workload that is detached for a drain, or None."""
+        with self._lock:
+            moves = self._moves.get((pod.namespace, workload_name(pod)), {}).items()
+            return next(
+                (uid for uid, move in moves if uid != pod.uid and move == mark_of(uid, namespace=own_namespace)), None
+            )
+
+    def is_growing(self) -> bool:
+        """Return whether the cluster may get more nodes. That may take a look at all, so it is kept for a moment."""
+        watch, now = self._watch, self._watch.server_time.now()
+        if abs(now - self._growing[0]) >= _GROWTH_KEPT_FOR:
+            workloads = (one.workload for one in watch.values(DEPLOYMENTS).values())
+            self._growing = now, may_grow(watch.values(NODES).values(), workloads, now=now)
+        return self._growing[1]
 
     def count_ready(self, namespace: str, workload: str, *, before: float) -> int:
         """Count the attached pods of a workload that have been Ready since before a time."""

@@ -15,7 +15,7 @@ from dataclasses import replace
 from functools import cache
 from typing import Any, Final
 
-from policies.drains.deadlines import VANISHING_SIGNS
+from policies.drains.notices import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.model.loading import load_preset

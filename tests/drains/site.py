@@ -14,6 +14,7 @@ from simulator.kube.rbac import rights_of
 from simulator.kube.writes import is_ready
 from simulator.services import OWN, SimulatedDescheduler, policy_file
 from simulator.webhooks import SimulatedWebhook
+from sources.kube.api import ApiError
 from sources.kube.holds import decode_hold
 from sources.kube.leases import encode_pause
 from tests.descheduler.surging import PROBE
@@ -111,6 +112,20 @@ class DrainSite:
         """Begin to drain a node."""
         return SimulatedDrain(server=self.server, node=name, **how)
 
+    def cordon(self, name="n1", *, by="tool"):
+        """Cordon a node as a field manager."""
+        entry = {"manager": by, "fieldsV1": {"f:spec": {"f:unschedulable": {}}}}
+        self.edit("nodes", name, {"metadata": {"managedFields": [entry]}, "spec": {"unschedulable": True}})
+
+    def refusal(self, name, user, namespace="default"):
+        """Ask once for a pod's eviction, and return why it was refused, or ""."""
+        path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
+        try:
+            self.server.connect(user).request("POST", path, body={"metadata": {"name": name}})
+        except ApiError as error:
+            return str(error)
+        return ""
+
     def edit(self, plural, name, patch):
         """Patch an object, or its status."""
         kind = kind_named(plural)
@@ -131,9 +146,9 @@ class DrainSite:
         """Return the pods that are not terminating."""
         return [pod for pod in self.server.peek("pods") if "deletionTimestamp" not in pod["metadata"]]
 
-    def names(self):
-        """Return their names."""
-        return sorted(pod["metadata"]["name"] for pod in self.pods())
+    def names(self, on=None):
+        """Return their names, or only those on one node."""
+        return sorted(pod["metadata"]["name"] for pod in self.pods() if on in {None, pod["spec"].get("nodeName")})
 
     def detached(self):
         """Return those that are detached."""

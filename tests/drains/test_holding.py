@@ -48,7 +48,7 @@ def test_a_small_pod_does_not_take_the_only_room_for_a_large_one(new_site):
 
 @pytest.mark.slow
 def test_a_pod_that_goes_just_before_the_deadline_by_the_leaders_clock_has_timed_out(new_site):
-    site = new_site(drains={"deadline": "20s", "longDeadline": "20s"}).add().start(spare=())
+    site = new_site(drains={"deadline": "20s", "longDeadline": "20s", "waitForNodes": True}).add().start(spare=())
     site.drain()
     site.run(19)
     site.server.remove("pods", site.hold().pod, "default")
@@ -70,7 +70,7 @@ def test_pods_beyond_the_cap_wait_for_their_turn(new_site):
 
 @pytest.mark.slow
 def test_a_pending_replacement_is_awaited_until_a_node_is_bought(new_site):
-    site = new_site().add().start(spare=())
+    site = new_site(drains={"waitForNodes": True}).add().start(spare=())
     drain = site.drain()
     site.run(120)  # long enough for the stop `unusable-nodes`
     assert "is not scheduled" in drain.refusals[-1]
@@ -186,7 +186,7 @@ def test_max_unavailable_0_stays_a_veto(new_site, added_after):
 @pytest.mark.slow
 @pytest.mark.parametrize(("drained", "outcomes"), [(["n1"], ["not-needed"]), (["n1", "n0"], ["replaced"] * 2)])
 def test_a_hard_spread_is_risked_only_if_no_other_replica_stays(new_site, drained, outcomes):
-    site = new_site()
+    site = new_site(drains={"fullCapacity": True})
     site.server.put(node("n0"))
     site.add(replicas=2, pod=spread_over_nodes("web")).start(spare=("n2", "n3"))
     drains = [site.drain(name) for name in drained]

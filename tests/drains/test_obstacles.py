@@ -65,7 +65,7 @@ def test_a_surge_is_tried_again_while_a_pdb_keeps_the_pod_anyway(new_site):
 def test_a_replica_for_each_node_does_not_cost_the_whole_deadline(new_site):
     term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "web"}}}
     apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
-    site = new_site()
+    site = new_site(drains={"fullCapacity": True, "waitForNodes": True})
     site.server.put(node("n2"))
     site.add(replicas=2, pod=apart, pdb={"maxUnavailable": 1}).start(spare=())
     drain = site.drain()

@@ -82,7 +82,7 @@ def test_a_spot_node_has_the_short_deadline_also_when_masked(new_site):
 
     (found,) = preview(mask(Snapshot(cluster=list_cluster(site.server)), salt="s").cluster)
 
-    assert (found.held.outcome, "the deadline is 90 s" in found.held.message) == ("gap", True)
+    assert (found.held.outcome, "the deadline is 75 s" in found.held.message) == ("gap", True)
 
 
 @pytest.mark.parametrize(

@@ -96,7 +96,7 @@ def test_the_pod_whose_replacement_is_stuck_is_shown_first(new_site, desk_at):
     site = new_site().add("a").add("z", pod=PINNED).start()
     run, (_, stuck) = desk_at(site), site.names()
     site.drain()
-    site.run(4)
+    site.run(3)
 
     assert f"{stuck} and 1 more" in run("status")
     assert f"{stuck} gap gap" in run("explain node n1")
@@ -217,7 +217,7 @@ def test_unreadable_holds_are_unknown_and_harmless(new_site, desk_at, failure, e
 
 @pytest.mark.slow
 def test_pause_says_what_becomes_of_the_held_pods(new_site, desk_at):
-    site = new_site().add().add("pay", pdb={"minAvailable": 1}).start(spare=())
+    site = new_site(drains={"waitForNodes": True}).add().add("pay", pdb={"minAvailable": 1}).start(spare=())
     run, drain = desk_at(site), site.drain()
     site.run(3)
 

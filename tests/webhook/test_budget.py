@@ -1,4 +1,4 @@
-"""The shipped PDB keeps the last replica for a deadline at most."""
+"""The shipped PDB keeps the last replica only while it holds something, and for a deadline at most."""
 
 from contextlib import closing
 
@@ -11,31 +11,36 @@ from webhook.drains.budget import OwnBudget
 
 (PDB,) = documents(DEPLOY / "components/drains/budget.yaml")
 LABELLED = {"spec": {"template": {"metadata": {"labels": PDB["spec"]["selector"]["matchLabels"]}}}}
+WAITING = {"drains": {"waitForNodes": True, "deadline": "30s"}}
 
 
 @pytest.mark.parametrize(
-    ("replicas", "spare", "evicting", "expected"),
+    ("policy", "replicas", "spare", "evicted", "expected"),
     [
-        pytest.param(2, (), True, True, id="no other node"),
-        pytest.param(2, ("n2",), True, False, id="the other replica starts"),
-        pytest.param(2, (), False, False, id="only cordoned"),
-        pytest.param(1, (), False, False, id="a single replica"),
+        pytest.param(WAITING, 2, (), 3, [False, False, True], id="a pod is held"),
+        pytest.param(WAITING, 2, (), 2, [False, True, True], id="a pod may yet be asked for"),
+        pytest.param({}, 2, (), 3, [True] * 3, id="nothing is held"),
+        pytest.param(WAITING | {"eviction": {"mode": "observe"}}, 2, (), 2, [True] * 3, id="observing"),
+        pytest.param(WAITING, 2, ("n2",), 3, [False] * 3, id="the other replica starts"),
+        pytest.param({}, 2, (), 0, [False] * 3, id="only cordoned"),
+        pytest.param({}, 1, (), 0, [False] * 3, id="a single replica"),
     ],
 )
-def test_a_replica_steps_down_only_if_it_would_block_a_drain(replicas, spare, evicting, expected):
-    site = DrainSite().add("bayplan-webhook", namespace=OWN, replicas=replicas, patch=LABELLED)
+def test_a_replica_steps_down_if_it_delays_a_drain_in_vain(policy, replicas, spare, evicted, expected):
+    site = DrainSite(**policy).add("bayplan-webhook", namespace=OWN, replicas=replicas, patch=LABELLED).add()
     with closing(site.cluster):
         site.server.put(PDB)
-        site.start(spare=spare, leader=False)
-        budgets = [OwnBudget(site.cluster.admission[0].reviewer.caches, name) for name in site.names()]
-        site.edit("nodes", "n1", {"spec": {"unschedulable": True}})
-        if evicting:
-            site.drain()
+        names = site.start(spare=spare, leader=False).names()
+        budgets = [OwnBudget(site.cluster.admission[0].reviewer.caches, name) for name in names[:replicas]]
+        site.cordon(by="kubectl")
+        site.run(1)
+        for name in names[:evicted]:
+            site.refusal(name, "admin", "default" if name.startswith("web") else OWN)
 
         def steps_down_after(seconds):
             site.run(seconds)
             return any(list(map(OwnBudget.why_stepping_down, budgets)))
 
-        assert [steps_down_after(seconds) for seconds in (5, 85, 10)] == [False, False, expected]
+        assert [steps_down_after(seconds) for seconds in (1, 26, 5)] == expected
         site.edit("nodes", "n1", {"spec": {"unschedulable": False}})
         assert not steps_down_after(1)

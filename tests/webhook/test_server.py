@@ -21,6 +21,7 @@ from controlplane import waiting
 from controlplane.processes import RunSandbox
 from launching.services import AdminClient, Launch
 from policies.model.loading import load
+from simulator.cluster import node
 from simulator.services import OWN
 from sources.policy_file import PolicyFile
 from tests.drains.site import POLICY, DrainSite
@@ -71,6 +72,8 @@ class Served:
         run, self.site = stack.enter_context(RunSandbox()), DrainSite().add()
         self.server = stack.enter_context(closing(self.site.cluster)).server
         self.site.run(15)
+        self.server.put(node("n2"))
+        self.site.cordon()
         self.server.put(*shipped(EMPTY_SECRET, NO_BUNDLE))
         self.port, admin = run.port("tls"), run.port("admin")
         self.admin = stack.enter_context(closing(AdminClient(f"http://127.0.0.1:{admin}")))

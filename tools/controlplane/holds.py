@@ -51,6 +51,7 @@ class HoldRules:
     deadline: float
     long_deadline: float
     longest_stall: float
+    full_capacity: bool = False
 
 
 @dataclass(slots=True, kw_only=True)
@@ -104,7 +105,7 @@ class HoldAudit:
         wait.asked_at = request.at
         if request.answer != "granted":
             self._judge_delay(request, wait)
-        elif why := self._why_free(request) or self._why_let_through(request, wait):
+        elif why := self._why_free(request) or self._why_let_through(request, wait) or self._why_not_held(request):
             self.counts[f"drained pods that left {why}"] += 1
         else:
             text = f"was let through with {len(self._serving(request.pod))} Ready pods left, expected a replacement"
@@ -136,7 +137,7 @@ class HoldAudit:
             return "as their workload kept growing"
         unplaced = status["cause"] == "failed" and any(not one["spec"].get("nodeName") for one in self._siblings(pod))
         spared = (status["cause"] == "not-needed" or unplaced) and self._serving(pod)
-        return "as other replicas served" if spared else ""
+        return "as other replicas served" if spared else "as no replacement fitted" if unplaced else ""
 
     def _why_free(self, request: DrainRequest) -> str:
         """Return why a pod leaves no gap that a hold could have prevented, or nothing."""
@@ -166,6 +167,27 @@ class HoldAudit:
         if request.at + _ROUNDING >= hold["spec"]["requestedAt"] + longest:
             return "at the deadline"
         return self._excuses.get(request.uid, "")
+
+    def _why_not_held(self, request: DrainRequest) -> str:
+        """Return why a hold would have been needless, in vain or harmful, or nothing."""
+        name = request.pod["spec"]["nodeName"]
+        opened = {
+            one["metadata"]["name"]
+            for one in self._state.of("Node", "")
+            if not one.get("spec", {}).get("unschedulable")
+        }
+        if name in opened:
+            return ""
+        if not self.rules.full_capacity and any(
+            one["spec"]["nodeName"] in opened for one in self._serving(request.pod)
+        ):
+            return "as other replicas served"
+        if not opened:
+            return "as no replacement fitted"
+        node = self._state.find("Node", "", name) or {"metadata": {}}
+        by_hand = any(one["manager"] == "kubectl" for one in node["metadata"].get("managedFields") or ())
+        gave_up = any(_shows_impatience(one, name, by_hand=by_hand) for one in self._holds.values())
+        return "as their drainer never waited" if gave_up else ""
 
     def _judge_delay(self, request: DrainRequest, wait: _Wait) -> None:
         if request.answer == "held":
@@ -221,6 +243,12 @@ def _blocks_pods(kind: str, body: Object) -> bool:
 def _never_waited(hold: Object) -> bool:
     asked_once = hold["status"].get("drainer") == "unknown" and not hold["spec"].get("retriedAt")
     return bool(asked_once or hold["spec"].get("attempt", 1) >= _MOST_ATTEMPTS)
+
+
+def _shows_impatience(hold: Object, node: str, *, by_hand: bool) -> bool:
+    """Return whether a hold was never retried. For kubectl, that counts only on the same node."""
+    counts = hold["spec"].get("node") == node if by_hand else hold["status"].get("drainer") == "unknown"
+    return bool(counts and hold["status"]["phase"] == "Cancelled" and not hold["spec"].get("retriedAt"))
 
 
 def held_pods(requests: Sequence[DrainRequest]) -> frozenset[str]:

@@ -1,12 +1,20 @@
-"""Keeps the webhook's own PDB from making a drain hang.
+"""Keeps the webhook's own PDB from delaying a drain in vain.
 
 The PDB keeps the last Ready replica until another has started, which may be never. It lets an unready one go.
 """
 
-from policies.drains.eligibility import is_evictable
+from typing import Final
+
+from policies.drains.deadlines import deadline_of
+from policies.drains.eligibility import is_evictable, why_not_held
+from policies.drains.notices import is_draining
 from policies.eviction.context import EvictionContext
+from policies.values.cluster import PODS
+from policies.values.drains import HOLDS
 from policies.values.pods import Pod
 from webhook.drains.caches import Caches
+
+_ASKED_WITHIN: Final = 25.0  # seconds in which kubectl asks for the 110 pods of a full node
 
 
 class OwnBudget:
@@ -16,21 +24,40 @@ class OwnBudget:
         self._caches = caches
         self._pod_name = pod_name
         self._kept_since: float | None = None
+        self._stepped_down = False
 
     def why_stepping_down(self) -> str | None:
-        """Return a reason once the PDB has kept this replica on a draining node for `drains.deadline`, or None."""
+        """Return a reason if the PDB keeps this replica on a draining node in vain, or has for `drains.deadline`."""
         pod = self._caches.index.find_pod(self._caches.namespace, self._pod_name)
         context = None if pod is None else self._caches.context_with(pod, None)
         if pod is None or context is None or not _is_last_on_draining_node(pod, context):
-            self._kept_since = None
+            self._kept_since, self._stepped_down = None, False
             return None
-        if self._kept_since is not None and context.now - self._kept_since >= context.policy.drains.deadline:
-            return f"no other replica is Ready, and the PDB would keep this one on {pod.node}, which is being drained"
         kept = pod.ready and not is_evictable(pod, context)
-        self._kept_since = (self._kept_since or context.now) if kept else None
-        return None
+        if not self._stepped_down:
+            self._kept_since = (self._kept_since or context.now) if kept else None
+            overdue = context.now - (self._kept_since or context.now) >= context.policy.drains.deadline
+            self._stepped_down = kept and (overdue or not self._is_needed(pod, context))
+        if not self._stepped_down:
+            return None
+        return f"no other replica is Ready, and the PDB would keep this one on {pod.node}, which is being drained"
+
+    def _is_needed(self, own: Pod, context: EvictionContext) -> bool:
+        """Return whether an eviction is held, or the drain has yet to ask for a pod that may be."""
+        caches = self._caches
+        if caches.why_idle():
+            return False
+        holds = filter(None, (caches.watch.get(HOLDS, uid) for uid in caches.drains.holding()))
+        held = (one.pod_uid for one in holds if context.now < deadline_of(one, context.policy.drains))
+        if any((pod := caches.watch.get(PODS, uid)) and not pod.terminating for uid in held):
+            return True
+        if context.now - (self._kept_since or context.now) >= _ASKED_WITHIN:
+            return False
+        unasked = (one for one in caches.pods_on(own.node or "") if caches.watch.get(HOLDS, one.uid) is None)
+        return any(why_not_held(one, caches.context_with(one, ())) is None for one in unasked)
 
 
 def _is_last_on_draining_node(pod: Pod, context: EvictionContext) -> bool:
     others = (one for one in context.cluster.pods.values() if one.uid != pod.uid and not one.terminating)
-    return pod.node in context.view.unusable and not any(one.ready for one in others)
+    node = context.cluster.nodes.get(pod.node or "")
+    return node is not None and (is_draining(node) or not node.ready) and not any(one.ready for one in others)

@@ -1,7 +1,7 @@
 """What a replica of the webhook knows without asking: the policy, the pause and the watched objects."""
 
 import math
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
@@ -21,6 +21,7 @@ from sources.kube.leases import PAUSE, decode_pause, leases_path
 from sources.kube.listing import WatchedKind, by_name
 from sources.kube.workload_index import INDEXED_KINDS, WorkloadIndex, workload_name
 from sources.runtime import Clock, Health
+from webhook.drains.index import DrainIndex
 from webhook.reviewer import CurrentPolicy
 
 _ROUNDING: Final = 0.001
@@ -39,13 +40,19 @@ class Caches:
         self.policy = policy
         self.watch = ClusterWatch(api, settings=settings, on_change=self._heard)
         self.index = WorkloadIndex(self.watch)
+        self.drains = DrainIndex(self.watch.server_time.now)
+
+    def pods_on(self, node: str) -> Iterator[Pod]:
+        """Return the pods of a node."""
+        return (pod for uid in self.drains.pods_on(node) if (pod := self.watch.get(PODS, uid)) is not None)
 
     def context_of(self, pod: Pod, hold: EvictionHold | None) -> EvictionContext:
-        """Return a context whose cluster has only a pod, its workload and its replacement.
+        """Return a context whose cluster has only a pod, its workload, its replacement and one other detached pod.
 
         The other replicas may be thousands, so they are added only if they may make the replacement needless.
         """
-        context = self.context_with(pod, [hold.replacement_uid] if hold and hold.replacement_uid else [])
+        uids = (hold.replacement_uid, self.index.find_drained_sibling(pod, self.namespace)) if hold else ()
+        context = self.context_with(pod, filter(None, uids))
         workload = context.cluster.workloads.get(hold.workload) if hold and hold.workload else None
         if hold is None or workload is None or pod.detached is None or why_waiting(hold, pod, context) is None:
             return context
@@ -81,3 +88,4 @@ class Caches:
 
     def _heard(self, change: ObjectChange) -> None:
         self.index.heard(change)
+        self.drains.heard(change)

@@ -1,7 +1,8 @@
 """Reviews calls of `pods/eviction`: it decodes the request, asks `policies/drains/answers.py` and notes the result."""
 
 import logging
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from contextlib import suppress
 from functools import partial
 from http import HTTPStatus
 from typing import Any, Final
@@ -11,11 +12,14 @@ from prometheus_client import Counter
 from policies.drains.answers import Answer, answer_eviction
 from policies.values.drains import HOLD, HOLDS, PROBE_ANSWER, PROBE_POD, EvictionRequest
 from policies.values.messages import IdleCause, cause_of, with_cause
+from sources.kube.api import ApiError
+from sources.kube.decode_fields import MalformedObject
 from sources.kube.holds import HoldStore
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
-from webhook.reviewer import ReviewerDependencies, Task
+from webhook.drains.surroundings import ReadNeeded, Replica, WatchedSurroundings
+from webhook.reviewer import Response, ReviewerDependencies, Task
 
 _LOG: Final = logging.getLogger("webhook.evictions")
 _WRITERS: Final = 4  # 100 notes a second, if a write takes 40 ms
@@ -28,6 +32,7 @@ class EvictionReviewer:
         self.caches = Caches(deps.api, deps.policy, namespace=deps.namespace, clock=deps.clock, health=deps.health)
         self.watch = self.caches.watch
         self._notes = HoldNotes(HoldStore(deps.api, deps.namespace), partial(self.watch.get, HOLDS), deps.clock)
+        self._replica = Replica(deps.api, self.caches, self._notes, deps.clock)
         self._budget = OwnBudget(self.caches, deps.pod_name)
         self._answers = Counter(
             "bayplan_webhook_evictions",
@@ -41,14 +46,27 @@ class EvictionReviewer:
         """How many notes could not be written."""
         return self._notes.failed_writes
 
-    def review(self, raw: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the response, without its `uid`.
+    def review(self, raw: Mapping[str, Any]) -> Response | Callable[[], Response]:
+        """Return the response, without its `uid`, or a function that returns it after asking the API.
 
         Raises:
             KeyError, TypeError, AttributeError: the request is malformed.
         """
         request = decode_request(raw)
-        answer = self._answer(request)
+        try:
+            return self._respond(request, self._answer(request, may_read=False))
+        except ReadNeeded:
+            return lambda: self._respond(request, self._answer_reading(request))
+
+    def _answer_reading(self, request: EvictionRequest) -> Answer:
+        try:
+            return self._answer(request, may_read=True)
+        except (ApiError, MalformedObject) as error:
+            with suppress(ReadNeeded):  # the watch may have caught up meanwhile
+                return self._answer(request, may_read=False)
+            return Answer("blind", f"the API could not be read: {error}")
+
+    def _respond(self, request: EvictionRequest, answer: Answer) -> Response:
         self._answers.labels("held" if answer.held else "passed", answer.reason).inc()
         _LOG.debug("eviction of %s/%s by %s: %s", request.namespace, request.pod, request.caller, answer.message)
         if answer.note is not None:
@@ -84,7 +102,7 @@ class EvictionReviewer:
         """Return nothing: a note that is lost lets its eviction pass."""
         return ()
 
-    def _answer(self, request: EvictionRequest) -> Answer:
+    def _answer(self, request: EvictionRequest, *, may_read: bool) -> Answer:
         if request.dry_run and request.pod == PROBE_POD:
             state = self.caches.why_idle() or with_cause("evictions are held", IdleCause.NOT_IDLE)
             return Answer("probe", state, held=True)
@@ -95,7 +113,9 @@ class EvictionReviewer:
             return Answer("blind", "its EvictionHold could not be written")
         hold = self._notes.find(pod.uid)
         context = self.caches.context_of(pod, hold)
-        return answer_eviction(request, context.cluster.pods[pod.uid], hold, context)
+        pod = context.cluster.pods[pod.uid]
+        around = WatchedSurroundings(self._replica, request, pod, context, may_read=may_read)
+        return answer_eviction(request, pod, hold, context, around)
 
 
 def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:
@@ -109,4 +129,5 @@ def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:
         uid=(options.get("preconditions") or {}).get("uid") or "",
         dry_run=bool(raw.get("dryRun") or options.get("dryRun")),
         opts_out=((eviction.get("metadata") or {}).get("annotations") or {}).get(HOLD) == "false",
+        grace_seconds=float(options.get("gracePeriodSeconds") or 0),
     )

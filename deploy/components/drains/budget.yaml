@@ -1,5 +1,5 @@
 # A drain takes one replica at a time, so that the other serves it. An unready replica, or the only one, may always go.
-# If no other replica starts, the last one reports not ready after drains.deadline, so that no drain hangs on it.
+# The last one reports not ready once it has nothing to hold, or after drains.deadline, so that no drain hangs on it.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

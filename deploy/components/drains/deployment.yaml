@@ -52,7 +52,8 @@ spec:
           failureThreshold: 6
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
-          periodSeconds: 5
+          periodSeconds: 2  # a replica that steps down is then let go at the drainer's next retry
+          failureThreshold: 1
           timeoutSeconds: 5
         resources:
           requests: {cpu: 100m, memory: 128Mi}

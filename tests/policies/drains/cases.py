@@ -37,7 +37,7 @@ def make_context(given):
     given = {key: value for key, value in given.items() if key not in {"hold", "request", "state"}}
     pod = given.pop("pod", {})
     cluster = make_cluster(
-        [make_node("n1", **given.pop("node", {})), make_node("n2")],
+        [make_node("n1", **{"cordoned": True} | given.pop("node", {})), make_node("n2")],
         [*([] if pod is None else [replace(POD, **pod)]), *given.pop("others", ())],
         [replace(WEB, **given.pop("workload", {}))],
         pdbs=tuple(given.pop("pdbs", ())),

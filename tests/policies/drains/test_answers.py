@@ -33,7 +33,7 @@ RETRY = "waiting: a replacement starts first; retry, for at most"
 
 HELD = {
     "first request": ({}, FIRST),
-    "namesake in another namespace": ({"request": {"caller": "system:serviceaccount:x:bayplan-descheduler"}}, FIRST),
+    "namesake in another namespace": ({"request": {"caller": "system:serviceaccount:x:bayplan-give-back"}}, FIRST),
     "other account in own namespace": ({"request": {"caller": "system:serviceaccount:bayplan-system:x"}}, FIRST),
     "retry": ({"hold": {}}, f"{RETRY} 50 s more"),
     "just before the deadline": ({"hold": {"age": 89.5}}, f"{RETRY} 1 s more"),

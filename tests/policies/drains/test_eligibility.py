@@ -40,7 +40,10 @@ def claiming(mode, *, owners=(), **pod):
 
 def on_host(*tolerated, host_path=True):
     constraints = Constraints(tolerations=tuple(Toleration(key=key, operator="Exists") for key in tolerated))
-    return {"pod": {"node_volumes": (NodeVolume(name="data", host_path=host_path),), "constraints": constraints}}
+    return {
+        "node": {"cordoned": False},
+        "pod": {"node_volumes": (NodeVolume(name="data", host_path=host_path),), "constraints": constraints},
+    }
 
 
 def spread(selector):

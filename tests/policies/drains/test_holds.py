@@ -36,7 +36,7 @@ DAY = 86_400
 KUBECTL, KARPENTER = {"drainer": Drainer.KUBECTL}, {"drainer": Drainer.KARPENTER}
 GONE = {"pod": None}
 DELETED = {"cluster": {"workloads": {}}}
-ON_HOST = {"pod": {"node_volumes": (NodeVolume(name="data", host_path=True),)}}
+ON_HOST = {"node": {"cordoned": False}, "pod": {"node_volumes": (NodeVolume(name="data", host_path=True),)}}
 BY_A_RULE = {"pod": {"detached": Detachment(template_hash="abc", move="bayplan-system/uid-web-0")}}
 NO_QUOTA = {"state": {"failure": "no quota"}}
 CRASHING = PodHealth(containers=(ContainerHealth(state="CrashLoopBackOff"),))
@@ -154,7 +154,11 @@ FROM_PASSING = {
 AFTER_LEAVING = {
     "replaced": (surging(replacement(1)) | GONE | {"workload": {"wanted": 2}}, "Done: *was Ready first"),
     "whole": (surging(SIBLING) | GONE, "Done: *was Ready first"),
-    "whole, but never surged": (GONE | {"others": [SIBLING]}, "Done failed: *went early*"),
+    "whole, but never surged": (GONE | {"others": [SIBLING]}, "Done not-needed: other replicas serve"),
+    "not to be spared": (
+        GONE | {"others": [SIBLING], "policy": {"drains": {"fullCapacity": True}}},
+        "Done failed: *went early*",
+    ),
     "terminating": ({"pod": {"terminating": True}}, "Evicted failed: *went early*"),
     "ended": ({"pod": {"phase": Phase.FAILED, "ready": False}}, "Evicted failed: *"),
     "observed": (GONE | {"hold": {"observed": True}}, "Evicted observing: *"),

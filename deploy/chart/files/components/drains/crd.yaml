@@ -61,6 +61,8 @@ spec:
               requestedAt: {type: number, description: "The first refusal, from which the deadline runs."}
               retriedAt: {type: number, description: "The latest retry, noted at most every 10 s."}
               attempt: {type: integer, description: How many drains in a row have asked for the pod.}
+              releaseBy: {type: number, description: "When the pod must be let go, if a spot node's notice is running."}
+              impatient: {type: boolean, description: Whether the caller has stopped at this refusal.}
               mode:
                 type: string
                 enum: [observe, enforce]

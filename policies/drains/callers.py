@@ -1,0 +1,100 @@
+"""Tells which callers of the Eviction API a refusal would harm, by their names and by what they have done."""
+
+import json
+from collections.abc import Iterable
+from fnmatch import fnmatchcase
+from typing import Final
+
+from policies.drains.surroundings import Surroundings
+from policies.model.drains import Drains
+from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause
+
+# They pick pods by limits of their own, and take a refusal as a reason to try the next.
+_NO_DRAINERS: Final = (
+    "system:serviceaccount:*:*vpa*updater*",
+    "system:*vertical-pod-autoscaler*",
+    "system:vpa-*",
+    "system:serviceaccount:*:*descheduler*",
+)
+_PYTHON_CLIENT: Final = "OpenAPI-Generator"  # its field manager, and so that of Ansible's `k8s_drain`
+_ROUND: Final = 2.0  # seconds; requests that are closer together may have been sent at once
+_KUBECTL_RETRIED_BY: Final = 2 * NOTE_EVERY
+
+
+def is_listed(caller: str, patterns: Iterable[str]) -> bool:
+    """Return whether a user name matches one of the patterns."""
+    return any(fnmatchcase(caller, pattern) for pattern in patterns)
+
+
+def why_exempt(caller: str, settings: Drains) -> str | None:
+    """Return why a caller is never held, or None."""
+    if is_listed(caller, settings.exempt_callers):
+        return f"{caller} is in drains.exemptCallers"
+    if is_listed(caller, _NO_DRAINERS) and not is_listed(caller, (*settings.held_callers, *settings.patient_callers)):
+        return f"{caller} drains no nodes"
+    return None
+
+
+def advice_for(caller: str, drainer: Drainer) -> str:
+    """Return the end of a refusal for a caller that may not retry. Another tool may follow kubectl's cordon."""
+    if drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL}:
+        return ""
+    return f" (if you cannot, set drains.exemptCallers: {json.dumps([caller])} in Bayplan's policy)"
+
+
+def is_sign_of_impatience(hold: EvictionHold) -> bool:
+    """Return whether a hold shows that an unknown caller stops at a refusal, or does not retry."""
+    asked_once = hold.phase is HoldPhase.CANCELLED and not hold.retried_at and hold.cause is not PassCause.HALTED
+    return hold.drainer is Drainer.UNKNOWN and not hold.observed and (hold.impatient or asked_once)
+
+
+def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *, now: float) -> bool:
+    """Return whether a caller has left the node's other pods alone since one was refused.
+
+    It has then failed, or it waits for one pod after another, so that the holds would add up.
+    """
+    suspect = now - hold.requested_at >= _ROUND if drainer is Drainer.UNKNOWN else _is_not_kubectl(hold, drainer, now)
+    return suspect and len(around.holds_on(hold.node)) == 1 and around.has_unasked_pod(hold)
+
+
+def why_impatient(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
+    """Return why a caller cannot be expected to wait for a new hold, or None."""
+    caller = new.caller
+    if drainer in {Drainer.KARPENTER, Drainer.CLUSTER_AUTOSCALER}:
+        return None
+    if drainer is Drainer.UNKNOWN:
+        if not is_listed(caller, settings.held_callers) and around.cordoned_by().startswith(_PYTHON_CLIENT):
+            return "Ansible or another Python client has cordoned the node, and may fail at a refusal"
+        if around.is_known_impatient() or _has_failed_elsewhere(new, around):
+            return f"{caller} did not wait for an earlier replacement"
+    return _why_in_turns(new, drainer, around, settings)
+
+
+def _why_in_turns(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
+    """Describe a caller that asks for a pod only after a held one has left."""
+    caller, now = new.caller, new.requested_at
+    earlier = sorted(around.holds_on(new.node), key=lambda one: one.requested_at)
+    if not earlier:
+        return None
+    first = earlier[0]
+    if drainer is Drainer.KUBECTL:
+        stopped = has_stopped_at(first, drainer, around, now=now)
+        failed = stopped and (first.pod_uid == new.pod_uid or around.has_left(first, fresh=True))
+        return f"{caller} stopped at the first refusal" if failed else None
+    patience = settings.longest if drainer is Drainer.PATIENT else _ROUND
+    running = now - first.requested_at >= patience and not all(one.is_silent(now) for one in earlier)
+    if running and any(around.has_left(one, fresh=one is first) for one in reversed(earlier)):
+        return f"{caller} evicts the node's pods in turns, so further holds would add up"
+    return None
+
+
+def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:
+    """Return whether the caller has gone on to this node after a refusal, as a playbook does with its next host."""
+    last = around.only_open_hold()
+    if last is None or last.node == new.node or last.retried_at:
+        return False
+    return has_stopped_at(last, last.drainer, around, now=new.requested_at)
+
+
+def _is_not_kubectl(hold: EvictionHold, drainer: Drainer, now: float) -> bool:
+    return drainer is Drainer.KUBECTL and not hold.retried_at and now - hold.requested_at >= _KUBECTL_RETRIED_BY

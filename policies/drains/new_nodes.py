@@ -1,0 +1,54 @@
+"""Tells whether a replacement that fits on no node may still get a new one."""
+
+from collections.abc import Iterable
+from typing import Final
+
+from policies.model.drains import Drains
+from policies.values.cluster import Node, Workload
+from policies.values.drains import Drainer
+from policies.values.pods import Pod
+
+_AUTOSCALERS: Final = ("cluster-autoscaler", "karpenter")
+# In the keys of a node's labels. A managed autoscaler is out of sight, so every cloud's node counts.
+_GROUP_SIGNS: Final = (*_AUTOSCALERS, "eks.amazonaws.com/", "cloud.google.com/", "kubernetes.azure.com/")
+_INSTANCE_TYPE: Final = "node.kubernetes.io/instance-type"
+_NO_CLOUD: Final = frozenset({"", "k3s", "rke2"})
+_NODE_NAMES: Final = frozenset({"kubernetes.io/hostname", "metadata.name"})
+_JOINS_WITHIN: Final = 300.0  # seconds; arbitrary
+
+
+def may_grow(nodes: Iterable[Node], workloads: Iterable[Workload], *, now: float) -> bool:
+    """Return whether a cluster shows a sign of an autoscaler, or has a node that is just joining."""
+    scaled = (name in one.ref.name for one in workloads if one.wanted for name in _AUTOSCALERS)
+    return any(_is_in_group(one) or _is_joining(one, now) for one in nodes) or any(scaled)
+
+
+def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, growing: bool) -> str | None:
+    """Return why no node will be added for a pod's replacement, or None. `growing` is what `may_grow` says."""
+    if _names_its_nodes(pod):
+        return "it may only run on the nodes that it names"
+    if settings.wait_for_nodes is not None:
+        return None if settings.wait_for_nodes else "drains.waitForNodes is false"
+    if growing or drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL}:
+        return None
+    return "no node autoscaler was found; if one runs, set drains.waitForNodes: true"
+
+
+def _is_in_group(node: Node) -> bool:
+    signed = any(sign in key for key in node.labels for sign in _GROUP_SIGNS)
+    return signed or node.labels.get(_INSTANCE_TYPE, "") not in _NO_CLOUD
+
+
+def _is_joining(node: Node, now: float) -> bool:
+    starting = not node.ready or any(one.key.endswith(("not-ready", "uninitialized")) for one in node.taints)
+    return starting and now - node.created_at < _JOINS_WITHIN
+
+
+def _names_its_nodes(pod: Pod) -> bool:
+    def has_name(labels: Iterable[tuple[str, str]]) -> bool:
+        return any(key in _NODE_NAMES for key, _ in labels)
+
+    terms = pod.constraints.node_terms
+    return has_name(pod.constraints.node_selector) or (
+        terms is not None and all(has_name(one.listed()) for one in terms)
+    )

@@ -1,0 +1,70 @@
+"""What an answer to an eviction may ask beyond the pod's own workload."""
+
+from collections.abc import Iterable, Sequence
+
+from policies.drains.eligibility import keeps_serving
+from policies.eviction.context import EvictionContext
+from policies.values.cluster import Node
+from policies.values.drains import EvictionHold
+from policies.values.pods import Pod
+
+
+class Surroundings:
+    """Answers from a context alone. The webhook's subclass knows the whole cluster, and reads what may have changed."""
+
+    def __init__(self, pod: Pod, context: EvictionContext) -> None:
+        self._pod = pod
+        self._context = context
+
+    def node(self) -> Node | None:
+        """Return the pod's node, with any cordon that was set before the request."""
+        return self._context.cluster.nodes.get(self._pod.node or "")
+
+    def cordoned_by(self) -> str:
+        """Return the field manager of the node's cordon, or ""."""
+        return ""
+
+    def closed_at(self) -> float:
+        """Return when the node was cordoned or marked for removal."""
+        return self._context.now
+
+    def has_open_node(self) -> bool:
+        """Return whether any node may take pods."""
+        return True
+
+    def is_growing(self) -> bool:
+        """Return whether the cluster may get more nodes."""
+        return True
+
+    def neighbours(self) -> Iterable[Pod]:
+        """Return the other pods of the node."""
+        return [one for one in self._context.view.pods_on.get(self._pod.node or "", ()) if one is not self._pod]
+
+    def rely_on_sibling(self, *, ready_for: float) -> Pod | None:
+        """Return a replica that keeps serving. If there is one, no other answer may count on the pod itself."""
+        cluster = self._context.cluster
+        for one in self._context.view.pods_in(cluster.workload_of.get(self._pod.uid)):
+            node = cluster.nodes.get(one.node or "")
+            if one is not self._pod and keeps_serving(one, node, ready_for=ready_for, now=cluster.now):
+                return one
+        return None
+
+    def holds_on(self, _node: str, /) -> Sequence[EvictionHold]:
+        """Return the caller's holds on a node since that was closed."""
+        return ()
+
+    def only_open_hold(self) -> EvictionHold | None:
+        """Return the caller's open hold, if it has just one in the cluster."""
+        return None
+
+    def is_known_impatient(self) -> bool:
+        """Return whether the caller's stored holds show that it does not wait."""
+        return False
+
+    def has_left(self, _hold: EvictionHold, /, *, fresh: bool) -> bool:  # noqa: ARG002  # no hold is known here
+        """Return whether a hold's pod is gone or terminating; with `fresh`, even if that has only just happened."""
+        return False
+
+    def has_unasked_pod(self, _hold: EvictionHold, /) -> bool:
+        """Return whether a hold's node has a pod that would be gone or held, had anybody asked for it."""
+        return False

@@ -1,0 +1,126 @@
+"""Callers that a refusal would harm: those that are no drain, limit themselves, or do not retry."""
+
+from collections import defaultdict
+
+import pytest
+
+from simulator.cluster import node
+from simulator.kube.writes import is_ready
+
+VPA = "system:serviceaccount:kube-system:vpa-updater"
+
+
+@pytest.mark.parametrize(
+    ("user", "cordoned_by", "drains", "held"),
+    [
+        ("tool", None, {}, False),
+        ("tool", None, {"heldCallers": ["to*"]}, True),
+        ("tool", "tool", {}, True),
+        ("tool", "tool", {"heldCallers": ["*"], "exemptCallers": ["tool"]}, False),
+        (VPA, "kubectl", {}, False),
+        ("admin", "OpenAPI-Generator", {}, False),
+        ("admin", "OpenAPI-Generator", {"patientCallers": ["admin"]}, True),
+    ],
+)
+def test_who_is_held_before_the_watch_shows_the_cordon(new_site, user, cordoned_by, drains, held):
+    site = new_site(drains=drains).add().start(leader=False)
+    if cordoned_by:
+        site.cordon(by=cordoned_by)
+    assert bool(site.refusal(site.names()[0], user)) == held
+
+
+def run_playbook(site, on):
+    """Evict a node's pods in turn, and return the first refusal."""
+    return next(filter(None, (site.refusal(name, "admin") for name in site.names(on=on))), "")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("manager", "apart"), [("tool", 5), ("tool", 60), ("tool", 120), ("kubectl", 25), ("kubectl", 120)]
+)
+def test_a_drainer_that_stops_at_a_refusal_fails_once(new_site, manager, apart):
+    site = new_site().add("a").add("b").add("c").add("d").start()
+    site.cordon(by=manager)
+    assert 'set drains.exemptCallers: ["admin"]' in run_playbook(site, "n1")
+    site.run(apart)
+    assert not run_playbook(site, "n1")
+    site.server.put(node("n3"))
+    site.run(15)
+    site.cordon("n2", by=manager)
+    assert bool(run_playbook(site, "n2")) == (manager == "kubectl")  # whose user may next run the real kubectl
+
+
+def test_a_playbook_that_goes_on_to_its_next_host_fails_once(new_site):
+    site = new_site()
+    site.server.put(node("n0"))
+    site.add("a").add("b").add("c").add("d").start(leader=False)
+    site.cordon("n0")
+    assert run_playbook(site, "n0")
+    site.run(3)
+    site.cordon()
+    assert site.names(on="n1")
+    assert not run_playbook(site, "n1")
+
+
+@pytest.mark.slow
+def test_an_unknown_drainer_that_asks_for_all_pods_has_no_gap(new_site):
+    site = new_site().add("a").add("b").add("c", replicas=2).start()
+    site.cordon()
+    for name in site.names():  # slowly, as under a rate limit
+        assert site.refusal(name, "admin")
+        site.run(3)
+    drain = site.drain(manager="tool")
+    site.run(50)
+    assert drain.took
+    assert not site.gaps
+
+
+@pytest.mark.slow
+def test_the_holds_of_a_drainer_with_two_workers_do_not_add_up(new_site):
+    site = new_site().add("a").add("b").add("c").add("d").add("e").start()
+    site.cordon()
+    for _ in range(12):
+        for name in site.names(on="n1")[:2]:
+            site.refusal(name, "tool")
+        site.run(5)
+    assert not site.names(on="n1")
+    assert set(site.gaps) == {"c", "d", "e"}
+
+
+def resize(site, old):
+    """Evict as VPA does: it keeps half of a ReplicaSet, and takes the size of another controller for 0."""
+    groups = defaultdict(list)
+    for pod in site.pods():
+        groups[next(one["kind"] for one in pod["metadata"]["ownerReferences"] if one.get("controller"))].append(pod)
+    for kind, pods in groups.items():
+        spare = sum(map(is_ready, pods)) - 2 * (kind == "ReplicaSet")
+        for name in (pod["metadata"]["name"] for pod in pods):
+            spare -= spare > 0 and name in old and not site.refusal(name, VPA)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("leader_dies", "left"), [(False, 2), (True, 4)])
+def test_a_deadline_releases_no_more_than_the_caller_would_have_taken(new_site, leader_dies, left):
+    site = new_site(start_after=900, drains={"heldCallers": ["*"], "fullCapacity": True, "deadline": "20s"})
+    old = site.add(replicas=4).start().names()
+    resize(site, old)
+    site.run(10)
+    assert len(site.detached()) == 4
+    if leader_dies:
+        site.kill_leader()
+    for _ in range(8):
+        resize(site, old)
+        site.run(10)
+    assert sum(map(is_ready, site.pods())) == left
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("leader_dies", "took"), [(False, 30), (True, 40)])
+def test_an_unknown_drainer_gets_all_replicas_soon_after_the_deadline(new_site, leader_dies, took):
+    site = new_site(start_after=900, drains={"deadline": "20s"}).add(replicas=3).start()
+    drain = site.drain(manager="tool")
+    site.run(5)
+    if leader_dies:
+        site.kill_leader()
+    site.run(40)
+    assert 20 < drain.took <= took

@@ -1,0 +1,98 @@
+"""Indexes what the webhook watches by node and by caller."""
+
+import threading
+from collections.abc import Callable, Iterator
+from collections.abc import Set as AbstractSet
+from dataclasses import dataclass
+
+from policies.drains.callers import is_sign_of_impatience
+from policies.drains.notices import is_draining
+from policies.values.cluster import NODES, PODS, Node
+from policies.values.drains import HOLDS, EvictionHold
+from sources.kube.informers import ObjectChange
+
+
+@dataclass(slots=True)
+class _Closure:
+    """A node's current drain: when the watch first showed it, and who has cordoned the node, once that was read."""
+
+    at: float
+    cordoned_by: str | None = None
+
+
+class DrainIndex:
+    """The changes of a watch must be passed to `heard`. Any thread may read. Pods and holds are given as UIDs."""
+
+    def __init__(self, now: Callable[[], float]) -> None:
+        self.closures: dict[str, _Closure] = {}
+        self._now = now
+        self._lock = threading.Lock()
+        self._groups: dict[tuple[str, ...], dict[str, None]] = {}
+
+    def heard(self, change: ObjectChange) -> None:
+        """Take a change of the watch."""
+        if change.kind == NODES:
+            self._heard_node((change.after or change.before).name, change.before, change.after)
+        elif change.kind == PODS:
+            before, after = ({(PODS, one.node)} if one and one.node else set() for one in (change.before, change.after))
+            self._move((change.after or change.before).uid, before, after)
+        elif change.kind == HOLDS:
+            uid = (change.after or change.before).pod_uid
+            self._move(uid, set(_groups_of(change.before)), set(_groups_of(change.after)))
+
+    def pods_on(self, node: str) -> list[str]:
+        """Return the pods of a node."""
+        return self._members(PODS, node)
+
+    def holds_on(self, node: str) -> list[str]:
+        """Return the holds on a node."""
+        return self._members(HOLDS, node)
+
+    def open_holds_of(self, caller: str) -> list[str]:
+        """Return the holds of a caller that have not ended."""
+        return self._members("open", caller)
+
+    def is_impatient(self, caller: str) -> bool:
+        """Return whether one of a caller's holds shows that it does not wait."""
+        return ("impatient", caller) in self._groups
+
+    def has_open_node(self) -> bool:
+        """Return whether any node is Ready and not being drained."""
+        return (NODES,) in self._groups
+
+    def holding(self) -> list[str]:
+        """Return the holds whose eviction depends on a replacement."""
+        return self._members("holding")
+
+    def _members(self, *group: str) -> list[str]:
+        with self._lock:
+            return list(self._groups.get(group, ()))
+
+    def _move(self, uid: str, before: AbstractSet[tuple[str, ...]], after: AbstractSet[tuple[str, ...]]) -> None:
+        with self._lock:
+            for group in before - after:
+                self._groups.get(group, {}).pop(uid, None)
+                if not self._groups.get(group):
+                    self._groups.pop(group, None)
+            for group in after - before:
+                self._groups.setdefault(group, {})[uid] = None
+
+    def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
+        if after is not None and is_draining(after):
+            self.closures.setdefault(name, _Closure(self._now()))
+        else:
+            self.closures.pop(name, None)
+        was, now = ({(NODES,)} if one and one.ready and not is_draining(one) else set() for one in (before, after))
+        self._move(name, was, now)
+
+
+def _groups_of(hold: EvictionHold | None) -> Iterator[tuple[str, ...]]:
+    if hold is None or hold.observed:
+        return
+    yield HOLDS, hold.node
+    if not hold.ended:
+        yield "open", hold.caller
+    if hold.holding:
+        yield ("holding",)
+    if is_sign_of_impatience(hold):
+        yield "impatient", hold.caller
