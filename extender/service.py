@@ -15,6 +15,7 @@ from flask import Flask
 
 from extender.admin import AdminServer, Readiness, create_admin_app
 from extender.app import create_app
+from extender.budget import is_kept_in_vain
 from extender.decisions import ExtenderHandler, HandlerState, explain
 from extender.gauges import Gauges
 from extender.lease import PlanAcknowledgement
@@ -384,6 +385,9 @@ class ExtenderService:
                 "own Lease is renewed": lambda: self._only_shows() or self._lease.fresh,
                 "TLS files can be used": lambda: not self._around.tls_trouble(),
                 "not stopping": lambda: not self._draining.is_set(),
+                "own PDB blocks no drain": lambda: (
+                    not is_kept_in_vain(self.memory.cache, namespace=self._around.namespace, name=self._around.identity)
+                ),
             },
             remarks=lambda: dict.fromkeys(self._remarks()),
             plan=lambda: self.memory.plans.active_plan.version,

@@ -18,6 +18,7 @@ spec:
       template:
         metadata:
           labels: {app.kubernetes.io/component: descheduler}
+          annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "true"}  # its emptyDir is scratch space
         spec:
           serviceAccountName: bayplan-descheduler
           enableServiceLinks: false  # a Service named `bayplan` would set BAYPLAN_PORT, which Bayplan reads

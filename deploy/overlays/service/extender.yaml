@@ -69,7 +69,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
           initialDelaySeconds: 10  # longer than preStop, so that kube-scheduler reconnects to the replica that has signals
-          periodSeconds: 5
+          periodSeconds: 2  # the drain of the last node waits for three failures
           timeoutSeconds: 5
         lifecycle:
           preStop:
@@ -100,5 +100,6 @@ metadata:
   namespace: bayplan-system
 spec:
   minAvailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow  # the last replica reports not ready if the other fits on no node
   selector:
     matchLabels: {app.kubernetes.io/component: extender}

@@ -88,7 +88,7 @@ spec:
           failureThreshold: 6
         readinessProbe:
           httpGet: {path: /readyz, port: admin}
-          periodSeconds: 5
+          periodSeconds: 2  # the drain of the last node waits for three failures
           timeoutSeconds: 5
         lifecycle:
           preStop:
@@ -115,5 +115,6 @@ metadata:
   namespace: bayplan-system
 spec:
   minAvailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow  # the last replica reports not ready if the other fits on no node
   selector:
     matchLabels: {app.kubernetes.io/component: scheduler}
