@@ -9,11 +9,12 @@ from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
 from http import HTTPStatus
-from typing import Final
+from typing import Final, cast
 
 from aiohttp import web
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
+from webhook.connections import Connection, IdleCloser
 from webhook.pauses import keep_pauses_short
 from webhook.service import WebhookService
 
@@ -47,34 +48,54 @@ async def serve_until_signalled(service: WebhookService, listeners: Listeners) -
 
 async def serve(service: WebhookService, listeners: Listeners, stop: asyncio.Event) -> None:
     """Run the service until `stop` is set and the Service's endpoints have had time to drop this replica."""
-    review = partial(_review, service, listeners)
+    closer = IdleCloser(service.why_unready)
+    review = partial(_answer, service, listeners, closer)
     async with (
         _listening(partial(_report, service), listeners, listeners.admin_port, None),
-        _listening(review, listeners, listeners.port, service.tls.context),
+        _listening(review, listeners, listeners.port, service.tls.context) as server,
     ):
         service.start()
+        closer.watch(server)
         _LOG.info("listening on port %d of %s", listeners.port, listeners.host)
         await stop.wait()
         service.leaving = True
         await asyncio.sleep(listeners.linger)
+        closer.stop()
     service.close()
 
 
 @asynccontextmanager
 async def _listening(
     handler: _Handler, listeners: Listeners, port: int, tls: ssl.SSLContext | None
-) -> AsyncIterator[None]:
-    server = web.Server(handler, access_log=None, keepalive_timeout=_IDLE_FOR, auto_decompress=False)
+) -> AsyncIterator[web.Server]:
+    server, loop = web.Server(handler), asyncio.get_running_loop()
+    connect = partial(
+        Connection, server, loop=loop, access_log=None, keepalive_timeout=_IDLE_FOR, auto_decompress=False
+    )
     handshake = None if tls is None else listeners.read_within
-    listener = await asyncio.get_running_loop().create_server(
-        server, listeners.host, port, ssl=tls, backlog=1024, ssl_handshake_timeout=handshake
+    listener = await loop.create_server(
+        connect, listeners.host, port, ssl=tls, backlog=1024, ssl_handshake_timeout=handshake
     )
     try:
-        yield
+        yield server
     finally:
         listener.close()
         server.pre_shutdown()
         await server.shutdown(_FINISH_WITHIN)
+
+
+async def _answer(
+    service: WebhookService, listeners: Listeners, closer: IdleCloser, request: web.BaseRequest
+) -> web.Response:
+    """Answer a call, and then close its connection if the replica is unready."""
+    try:
+        response = await _review(service, listeners, request)
+    finally:
+        cast("Connection", request.protocol).calling = False
+    # The full check is repeated only while it fails, so that a replica that has recovered keeps its connections.
+    if service.why_unready() if closer.unready else service.why_unable():
+        response.force_close()
+    return response
 
 
 async def _review(service: WebhookService, listeners: Listeners, request: web.BaseRequest) -> web.Response:
@@ -88,10 +109,7 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
             body = await request.read()  # 413 above 1 MiB
     except OSError:  # too slow, or gone
         raise web.HTTPRequestTimeout from None
-    response = web.Response(body=await service.endpoint.answer(body), content_type=_JSON)
-    if service.leaving:  # the API server would keep using its connection, whatever the endpoints say
-        response.force_close()
-    return response
+    return web.Response(body=await service.endpoint.answer(body), content_type=_JSON)
 
 
 async def _report(service: WebhookService, request: web.BaseRequest) -> web.Response:

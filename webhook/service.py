@@ -86,6 +86,10 @@ class WebhookService:
 
     def why_unready(self) -> str | None:
         """Return why the Service should not send calls here, or None."""
+        return self.why_unable() or self._reviewer.why_unready()
+
+    def why_unable(self) -> str | None:
+        """Return those reasons of `why_unready` that are cheap enough to look for in every call."""
         watch = self._reviewer.watch
         if self.leaving:
             return "shutting down"
@@ -96,7 +100,7 @@ class WebhookService:
         if not self._certificates.trusted:
             return "the certificate's CA is not in the caBundle"
         # A blind replica would let requests pass that the other one would act on.
-        return "the caches are not synced" if watch.troubles() else self._reviewer.why_unready()
+        return "the caches are not synced" if watch.troubles() else None
 
     def troubles(self) -> list[str]:
         """Return everything that is wrong, whether or not it makes the replica unready."""

@@ -23,6 +23,7 @@ from launching.services import AdminClient, Launch
 from policies.model.loading import load
 from simulator.cluster import node
 from simulator.services import OWN
+from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
 from tests.drains.site import POLICY, DrainSite
 from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
@@ -242,3 +243,29 @@ def test_ports_must_differ():
     result = CliRunner().invoke(cli.main, ["webhook", "serve", "--port=8080"])
 
     assert (result.exit_code, "must differ" in result.output) == (2, True)
+
+
+def test_blind_replica_answers_and_closes_the_connection_at_once(served, monkeypatch):
+    with served.connect() as connection:
+        ask(connection, review())
+        assert connection.sock is not None
+        monkeypatch.setattr(ClusterWatch, "troubles", lambda _: {"pods": "stale"})
+
+        assert ask(connection, review("web"))["allowed"]
+        assert connection.sock is None
+
+
+@pytest.mark.slow
+def test_unready_replica_closes_idle_connections_and_finishes_a_call_that_has_begun(monkeypatch):
+    body = review()
+    with serving() as served, served.connect() as idle, served.connect() as unused, served.connect() as calling:
+        ask(idle, body)
+        calling.send(b"POST /evictions HTTP/1.1\r\nHost: webhook\r\n")
+        monkeypatch.setattr(EvictionReviewer, "why_unready", lambda _: "stepping down")
+
+        assert (idle.sock.recv(1), unused.sock.recv(1)) == (b"", b"")
+
+        calling.send(f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        answer = b"".join(iter(lambda: calling.sock.recv(4096), b""))
+        assert b"probe answered" in answer
+        assert b"Connection: close" in answer
