@@ -4,6 +4,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
+from policies.values.steering import CONFIGURATION
 from webhook.drains.evictions import EvictionReviewer
 from webhook.reviewer import Reviewer, ReviewerDependencies
 from webhook.steering.pods import PodReviewer
@@ -35,7 +36,7 @@ DRAINS: Final = Route(
 STEERING: Final = Route(
     path="/pods",
     kinds=("Pod", "Event"),
-    configuration=f"{_REGISTRATIONS}/mutatingwebhookconfigurations/bayplan-steering",
+    configuration=f"{_REGISTRATIONS}/mutatingwebhookconfigurations/{CONFIGURATION}",
     certificates="bayplan-steering-tls",
     reviewer=PodReviewer,
 )

@@ -28,6 +28,7 @@ from bayplan.doctor.installation import (
 )
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
+from policies.values.steering import CONFIGURATION
 from sources.kube.fence import FENCE
 from sources.kube.leases import PAUSE
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
@@ -148,7 +149,7 @@ def _steering_rights(container: InstalledContainer, policy: Policy, own: str) ->
     yield NeededRight("get", "pods", own)
     if not container.option("--tls-dir"):
         yield from _rights("get patch", "secrets", namespace=own, name="bayplan-steering-tls")
-        yield from _rights("get patch", f"mutatingwebhookconfigurations.{_ADMISSION}", name="bayplan-steering")
+        yield from _rights("get patch", f"mutatingwebhookconfigurations.{_ADMISSION}", name=CONFIGURATION)
     if policy.steering.gates:
         yield from _rights("list watch", "pods")
         for namespace in policy.scope.namespaces.include or ("",):

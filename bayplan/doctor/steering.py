@@ -1,6 +1,6 @@
 """Checks the steering webhook: that it suits the policy, runs, is fenced, and is called by the API server."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from time import monotonic
 from typing import Final
 
@@ -19,7 +19,7 @@ from bayplan.doctor.installation import (
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from policies.scope import excluded_namespaces
 from policies.values.enrolment import ENROLL
-from policies.values.steering import PROBE_ANSWERED, PROBE_EVENT
+from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
 from sources.kube.decode_fields import label_selector
 from sources.kube.enrolment import PROBED_NAMESPACES, labels_after_admission
@@ -28,7 +28,7 @@ from sources.signals.reader import first_and_count
 
 _NAME: Final = "bayplan-steering"
 _ENTRY: Final = "pods.bayplan.dev"
-_CONFIGURATION_PATH: Final = f"/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/{_NAME}"
+CONFIGURATIONS: Final = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 _INSTALL: Final = "set `layout=webhook` with Helm, or use deploy/overlays/webhook with Kustomize"
 
 
@@ -90,21 +90,18 @@ def check_fences(installation: InstallationReader) -> Iterator[Finding]:
 
 def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     """Check the webhook's configuration against the labelled namespaces, and send the probe in one of them."""
-    entries = (installation.find(_CONFIGURATION_PATH) or {}).get("webhooks") or ()
+    entries = (installation.find(f"{CONFIGURATIONS}/{CONFIGURATION}") or {}).get("webhooks") or ()
     entry = next((one for one in entries if one["name"] == _ENTRY), None)
     if entry is None:
-        yield error(f"the MutatingWebhookConfiguration {_NAME} is missing, or has no {_ENTRY}", _INSTALL)
+        yield error(f"the MutatingWebhookConfiguration {CONFIGURATION} is missing, or has no {_ENTRY}", _INSTALL)
         return
     if entry.get("failurePolicy") != "Ignore":
         yield error(f"{_ENTRY} blocks new pods while it is down: its failurePolicy is not Ignore", REAPPLY)
-    if not any({"pods", "*"} & {*rule["resources"]} for rule in entry.get("rules") or ()):  # the probe is no pod
+    if not is_called_for_pods(entry):  # the probe is no pod
         yield error(f"{_ENTRY} is not called for pods: its rules leave them out", REAPPLY)
 
-    policy, labels = installation.policy, read_namespaces(installation)
-    labelled = {
-        name for name, its in labels.items() if its.get(ENROLL) == "true" and policy.scope.namespaces.cover(name)
-    }
-    served = sorted(labelled.difference(excluded_namespaces(policy, installation.namespace)))
+    labels = read_namespaces(installation)
+    served = served_namespaces(installation, labels)
     selector = label_selector(entry.get("namespaceSelector") or {})
     selected = [name for name in served if selector is not None and selector.matches(labels[name])]
     if missed := sorted({*served} - {*selected}):
@@ -119,6 +116,20 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
             f"no namespace in scope has the label {ENROLL}=true, so the webhook is neither used nor tested",
             f"kubectl label namespace NAME {ENROLL}=true",
         )
+
+
+def is_called_for_pods(entry: Raw) -> bool:
+    """Return whether a webhook's rules name pods."""
+    return any({"pods", "*", "*/*"} & {*rule["resources"]} for rule in entry.get("rules") or ())
+
+
+def served_namespaces(installation: InstallationReader, labels: Mapping[str, Mapping[str, str]]) -> list[str]:
+    """Return the namespaces in which replacements should be steered, given the labels of each."""
+    policy = installation.policy
+    labelled = {
+        name for name, its in labels.items() if its.get(ENROLL) == "true" and policy.scope.namespaces.cover(name)
+    }
+    return sorted(labelled.difference(excluded_namespaces(policy, installation.namespace)))
 
 
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:

@@ -24,6 +24,7 @@ from policies.plans.purposes.registry import enabled_purposes
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import SETTLES_AFTER, Action, EvictionRecord, Landing, RecordState, Refusal, Verification
 from policies.values.index import ClusterIndex
+from policies.values.surges import Cause
 from sources.kube import api, custom_resources, listing
 from sources.kube.api import KubeApi
 from sources.kube.decode_fields import ListDecoder, MalformedObject
@@ -138,7 +139,8 @@ def deletable_records(
 
 def _remembered(view: ClusterIndex) -> Iterator[str]:
     for record in view.ledger:
-        if record.workload and record.surge and (record.surge.stood_by or record.surge.added):
+        surge = record.surge
+        if record.workload and surge and (surge.stood_by or surge.added or surge.cause is Cause.LOST_CONSTRAINT):
             workload = view.cluster.workloads.get(record.workload)
             if not can_judge(record, view) or (workload and record in remembered_records(workload, view)):
                 yield record.name

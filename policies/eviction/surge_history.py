@@ -1,17 +1,21 @@
 """What earlier surges have shown about a workload. It is read from the ledger, so it outlasts restarts."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import takewhile
 from typing import Final
 
-from policies.values.cluster import Workload
+from policies.eviction.lost_constraints import find_lost_constraint
+from policies.values.cluster import Workload, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.formatting import format_count, format_duration
 from policies.values.index import ClusterIndex
-from policies.values.surges import SURGE, Cause
+from policies.values.pods import UNCONSTRAINED, Pod
+from policies.values.surges import SURGE, Cause, Surge, SurgePhase
 
 # Seconds until the next attempt. They grow, because a new pod that cannot reach its database looks the same.
 _STANDBY_WAITS: Final = (3600.0, 86_400.0, 7 * 86_400.0)
+_LOSS_WAITS: Final = _STANDBY_WAITS  # a policy engine that was down for a moment looks the same, too
 _INTERRUPTIONS: Final = frozenset({Cause.WORKLOAD_CHANGED, Cause.REFUSED})
 _MOST_INTERRUPTIONS: Final = 2  # one rollout in the middle of a surge is chance
 
@@ -39,6 +43,19 @@ def why_grown(workload: Workload, view: ClusterIndex) -> str | None:
     )
 
 
+def why_constraint_is_at_risk(pod: Pod, view: ClusterIndex, *, surging: bool) -> str | None:
+    """Return a message if a pod's replacement is expected to lack one of its hard constraints."""
+    losses = _losses(view.cluster.workload_of.get(pod.uid), view)
+    if not losses:
+        return None
+    record, surge = losses[0]
+    left = record.at + _LOSS_WAITS[len(losses) - 1] - view.cluster.now
+    if not _may_lose(pod, record, view) or (surging and left <= 0):
+        return None
+    then = f"the next attempt is in {format_duration(left)}" if surging else "a plain eviction could not be undone"
+    return f"the surge of {record.pod} was undone: {surge.message}; {then}"
+
+
 def is_known_standby(workload: Workload, view: ClusterIndex) -> bool:
     """Return whether a workload's failed surges are its own trait. For an hour, the first may also be an outage."""
     standbys = _standbys(workload, view)
@@ -55,12 +72,33 @@ def why_never_finished(workload: Workload, view: ClusterIndex) -> str | None:
 
 
 def remembered_records(workload: Workload, view: ClusterIndex) -> Iterator[EvictionRecord]:
-    """Yield the records that `why_leader_only` and `why_grown` read, which outlast the ledger's usual retention."""
+    """Yield the records that keep a workload from surging again, which outlast the ledger's usual retention."""
     standbys = _standbys(workload, view)
     if standbys and view.cluster.now < standbys[0].at + 2 * _STANDBY_WAITS[-1]:
         yield from standbys
     if (record := _last_growth(workload, view)) is not None:
         yield record
+    losses = [one for one, _ in _losses(workload.ref, view)]
+    if losses and any(_may_lose(pod, losses[0], view) for pod in view.pods_in(workload.ref)):
+        yield from losses
+
+
+def _losses(ref: WorkloadRef | None, view: ClusterIndex) -> Sequence[tuple[EvictionRecord, Surge]]:
+    """Return the surges that lost a constraint since one last succeeded, newest first."""
+    if not (records := view.workload_records(ref)):
+        return ()
+    since = takewhile(lambda one: one.surge is None or one.surge.phase is not SurgePhase.DONE, reversed(records))
+    found = [(one, one.surge) for one in since if one.surge and one.surge.cause is Cause.LOST_CONSTRAINT]
+    return found[: len(_LOSS_WAITS)]
+
+
+def _may_lose(pod: Pod, record: EvictionRecord, view: ClusterIndex) -> bool:
+    """Return whether a pod is of a record's controller, and has a hard constraint from admission."""
+    if pod.owner is None or record.controller is None or pod.owner.name != record.controller.name:
+        return False
+    template = view.cluster.templates.get(pod.owner.uid)
+    bare = replace(pod, constraints=UNCONSTRAINED if template is None else template.constraints)
+    return find_lost_constraint(pod, bare) is not None
 
 
 def _standbys(workload: Workload, view: ClusterIndex) -> Sequence[EvictionRecord]:

@@ -11,6 +11,7 @@ from typing import Any, Final, TypeAlias
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import find_halt
 from policies.eviction.known_load import UNKNOWN_LOAD
+from policies.eviction.lost_constraints import find_lost_constraint
 from policies.eviction.optional_history import landed_badly
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
@@ -258,6 +259,7 @@ def _while_detached(record: EvictionRecord, pod: Pod, state: MoveState) -> Evict
         next(_halts(context), None)
         or _rule_is_off(record, state)
         or next(_objections(record, candidate, workload, context), None)
+        or _lost_constraint(pod, new)
         or _bad_landing(record, new, state)
     )
     record = _with_traits(_with_replacement(record, new), pod, new, workload)
@@ -353,6 +355,11 @@ def _stands_by(pod: Pod) -> bool:
     first_status = (pod.started_at or pod.created_at) + _FIRST_STATUS_WITHIN
     readiness = (one for one in pod.health.conditions if one.type in {"Ready", "ContainersReady"})
     return all(one.status != "True" and (one.since or 0.0) <= first_status for one in readiness)
+
+
+def _lost_constraint(old: Pod, new: Pod | None) -> _Reason | None:
+    lost = None if new is None else find_lost_constraint(old, new)
+    return None if lost is None else (Cause.LOST_CONSTRAINT, f"the replacement lacks the {lost} of its predecessor")
 
 
 def _bad_landing(record: EvictionRecord, new: Pod | None, state: MoveState) -> _Reason | None:

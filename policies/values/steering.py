@@ -6,6 +6,7 @@ from typing import Final, NamedTuple
 
 STEERED_TO: Final = "bayplan.dev/steered-to"  # an annotation that names the checked node
 GATE: Final = "bayplan.dev/steering"
+CONFIGURATION: Final = "zzz-bayplan-steering"  # the API server calls mutating webhooks in the order of these names
 PROBE_EVENT: Final = "bayplan-steering-probe"
 PROBE_ANSWERED: Final = "bayplan.dev/probe-answered"  # a label
 NOMINATED_WITHIN: Final = 3.0  # seconds; a gated pod that has waited longer goes with its preference alone

@@ -52,6 +52,7 @@ class Cause(StrEnum):
     UNSCHEDULABLE = "unschedulable"
     NOT_READY = "not-ready"
     BAD_NODE = "bad-node"
+    LOST_CONSTRAINT = "lost-constraint"
     REFUSED = "refused"
     HALTED = "halted"
     DRAIN = "drain"
@@ -63,7 +64,7 @@ class Cause(StrEnum):
 # The workload cannot start pods, wherever they land.
 NOT_STARTING: Final = frozenset({Cause.NOT_CREATED, Cause.NOT_READY})
 # Another attempt would probably end the same way.
-FAILURES: Final = NOT_STARTING | {Cause.UNSCHEDULABLE, Cause.BAD_NODE, Cause.REFUSED}
+FAILURES: Final = NOT_STARTING | {Cause.UNSCHEDULABLE, Cause.BAD_NODE, Cause.LOST_CONSTRAINT, Cause.REFUSED}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

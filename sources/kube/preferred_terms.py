@@ -3,12 +3,21 @@
 from collections.abc import Mapping
 from typing import Any, Final
 
-from policies.values.steering import NodeTerm, Preference
+from policies.values.steering import GATE, STEERED_TO, NodeTerm, Preference
 
 _Raw = Mapping[str, Any]
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 # True of every node. A term has no name, and a pod's affinity cannot be edited afterwards.
 _SIGNATURE: Final = {"key": "metadata.name", "operator": "NotIn", "values": ["added-by.bayplan.dev"]}
+
+
+def steered_fields(pod: _Raw, preference: Preference) -> dict[str, dict[str, Any]]:
+    """Return the fields of `metadata` and `spec` that steering sets on a pod, with their whole new values."""
+    gates = {"schedulingGates": [{"name": GATE}]} if preference.gated else {}
+    return {
+        "metadata": {"annotations": {**(pod["metadata"].get("annotations") or {}), STEERED_TO: preference.node}},
+        "spec": {"affinity": with_preference(pod["spec"].get("affinity"), preference), **gates},
+    }
 
 
 def with_preference(affinity: _Raw | None, preference: Preference) -> dict[str, Any]:

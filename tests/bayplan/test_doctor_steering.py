@@ -18,13 +18,13 @@ from sources.kube.extender_proxy import AdminPage
 from tests.bayplan.test_assess_layout import workload
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import NAMESPACE, rendered
+from tests.manifests import NAMESPACE, find, rendered
 from tests.policies.eviction.rules.worlds import make_record
 from tests.raw import raw_lease, raw_namespace, raw_node, raw_pod
 from tests.steering.site import GATES, SHIPPED
 from tests.steering.test_views import service_pod
 
-CONFIGURATION = ("MutatingWebhookConfiguration", "bayplan-steering")
+CONFIGURATION = ("MutatingWebhookConfiguration", "zzz-bayplan-steering")
 POLICY = SHIPPED | {"signals": {"source": "kubelet"}}
 
 
@@ -34,6 +34,7 @@ class Steered(FakeInstallation):
     def __init__(self, *, without=None, more=(), objects=(), entry=(), probe=PROBE_ANSWERED, **policy):
         super().__init__("overlays/webhook", **merged(POLICY, policy))
         self.probe, self.fresh = probe, 1
+        self.admit, self.may_create = lambda pod: pod, True
         found = [
             *rendered("overlays/webhook", *more),
             *(raw for raw in self.objects if raw is not self.pod),
@@ -60,6 +61,11 @@ class Steered(FakeInstallation):
             if isinstance(self.probe, Exception):
                 raise self.probe
             return ApiResponse(201, {"metadata": {"labels": {self.probe: "true"}}})
+        if method == "POST" and path.endswith("/pods"):
+            assert options["query"] == {"dryRun": "All"}
+            return ApiResponse(201, self.admit(options["body"]))
+        if path.endswith("/selfsubjectaccessreviews"):
+            return ApiResponse(201, {"status": {"allowed": self.may_create}})
         return super().request(method, path.replace("policies", "policys"), **options)
 
     def _allowed(self, review):
@@ -153,3 +159,45 @@ def test_karpenter_that_ignores_steered_pods_is_reported(version, fails):
     )
 
     assert (f"Karpenter {version} buys no node" in Steered(objects=[raw]).report("steering")) == fails
+
+
+@pytest.mark.parametrize(
+    ("refused", "steering", "expected"),
+    [
+        ("matchFields", {}, "warning [steering] admission in default refuses a steered pod"),
+        (STEERED_TO, {}, "admission in empty refuses a steered pod"),
+        ("schedulingGates", GATES, "admission in default refuses a steered pod"),
+        ("schedulingGates", {}, "No problems found"),
+        ("containers", {}, "note [steering] whether default admits steered pods was not tested"),
+    ],
+)
+def test_dry_run_finds_a_namespace_that_refuses_what_is_added(refused, steering, expected):
+    def admit(pod):
+        if refused in json.dumps(pod):
+            raise Forbidden(403, message="denied by policy")
+        return pod
+
+    fake = Steered(steering=steering, objects=[raw_namespace("empty", {ENROLL: "true"})])
+    fake.admit = admit
+
+    assert expected in fake.report("steering")
+
+
+def test_reader_is_told_that_no_pod_was_tried():
+    fake = Steered()
+    fake.may_create = False
+
+    assert "was not tested: you may not create pods" in fake.report("steering")
+
+
+@pytest.mark.parametrize(
+    ("name", "expected"),
+    [
+        ("bayplan-steering", "error [steering] the MutatingWebhookConfiguration bayplan-steering still steers"),
+        ("zzzz-policies", "note [steering] zzzz-policies may change pods after"),
+    ],
+)
+def test_configuration_that_keeps_the_webhook_from_being_last_is_named(name, expected):
+    other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": name}})
+
+    assert expected in Steered(objects=[other]).report("steering")

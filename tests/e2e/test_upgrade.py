@@ -31,7 +31,10 @@ def with_flags(*flags):
 
 @pytest.mark.parametrize("name", VALUES)
 def test_released_values_gain_no_right(name):
-    now = rights_of(CHART, VALUES[name])
+    rights = rights_of(CHART, VALUES[name])
+    # The right to the webhook's own configuration follows its name, and must not cover both.
+    now = {line.replace(" zzz-bayplan-steering", " bayplan-steering") for line in rights}
+    assert len(now) == len(rights)
 
     gained = {
         release: now - {*rights["always"], *rights["with"][name]}

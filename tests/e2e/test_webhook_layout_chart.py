@@ -14,7 +14,7 @@ from tests.released.promise.rights import rights_of
 
 ON = {"enabled": True}
 POLICY = ("ConfigMap", NAMESPACE, "bayplan-policy")
-CONFIGURATION = ("MutatingWebhookConfiguration", None, "bayplan-steering")
+CONFIGURATION = ("MutatingWebhookConfiguration", None, "zzz-bayplan-steering")
 EVERYTHING = {
     "steering": {"gates": True, "certManager": True},
     "drains": ON | {"certManager": True},

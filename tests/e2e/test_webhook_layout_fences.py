@@ -12,7 +12,7 @@ from tests.manifests import DEPLOY, NAMESPACE
 pytestmark = pytest.mark.together
 
 PODS = "/api/v1/namespaces/default/pods"
-CONFIGURATION = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/bayplan-steering"
+CONFIGURATION = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/zzz-bayplan-steering"
 OURS, THEIRS = {"name": GATE}, {"name": "example.org/queue"}
 CONTAINER = {"name": "app", "image": "app", "resources": {"requests": {"cpu": "100m"}}}
 LIFT = {"spec": {"schedulingGates": [THEIRS]}}

@@ -81,3 +81,13 @@
   old: 'null'
   new: Pending
   why: Only 7c76374b left it out of Observed records, which broke programs that were written for earlier releases.
+
+- item: manifests > overlays/webhook > MutatingWebhookConfiguration bayplan-steering > pods.bayplan.dev
+  old: service name bayplan-steering namespace bayplan-system port 443 path /pods failurePolicy Ignore
+  new: nothing
+  why: It is in zzz-bayplan-steering. Under this name it ran before policy engines, which then skipped the pod.
+
+- item: manifests > overlays/webhook > ClusterRole bayplan-steering-certificates > rules > mutatingwebhookconfigurations.admissionregistration.k8s.io bayplan-steering
+  old: '["get", "patch"]'
+  new: nothing
+  why: The right has moved to zzz-bayplan-steering with the webhook's entry.

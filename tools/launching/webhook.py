@@ -22,7 +22,7 @@ from launching.services import Kind, Launch, Policy, ServiceProcess
 HOLDS: Final = f"/apis/bayplan.dev/v1alpha1/namespaces/{OWN}/evictionholds"
 _REGISTRATIONS: Final = "/apis/admissionregistration.k8s.io/v1"
 CONFIGURATION: Final = f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains"
-STEERING_CONFIGURATION: Final = f"{_REGISTRATIONS}/mutatingwebhookconfigurations/bayplan-steering"
+STEERING_CONFIGURATION: Final = f"{_REGISTRATIONS}/mutatingwebhookconfigurations/zzz-bayplan-steering"
 SECRET: Final = f"/api/v1/namespaces/{OWN}/secrets/bayplan-webhook-tls"
 _RIGHTS: Final = ("rbac", "certificates-fence", "certificates-rbac")
 _NUMBERS: Final = itertools.count(1)

@@ -12,13 +12,12 @@ from prometheus_client import Counter
 from policies.eviction.reservations import Reservation
 from policies.placement.admission import awaiting, preference_for
 from policies.values.pods import Pod
-from policies.values.steering import GATE, PROBE_ANSWERED, PROBE_EVENT, STEERED_TO, Preference
-from policies.values.workload_kinds import traits_of
+from policies.values.steering import PROBE_ANSWERED, PROBE_EVENT, Preference
 from sources.kube.api import ApiError, TimedApi
 from sources.kube.decode_pods import controller_of
 from sources.kube.gates import may_lift_gates
 from sources.kube.heartbeats import Replica, ReplicaLease
-from sources.kube.preferred_terms import with_preference
+from sources.kube.preferred_terms import steered_fields
 from webhook.reviewer import Response, ReviewerDependencies, Task
 from webhook.steering.claims import Claims
 from webhook.steering.gates import GateKeeper
@@ -59,8 +58,7 @@ class PodReviewer:
         found = [] if raw.get("dryRun") else self._claims.unclaimed(awaiting(pod, self._moves.reservations()))
         if not found:
             return self._pass("unchanged")
-        if traits_of(pod.owner).ordered:  # only one pod can have that name, so it needs no claim
-            return self._steer(raw["object"], pod, found[0], can_lift=False)
+        # Even a StatefulSet's pod claims: if a later admission step refuses our patch, the next try passes unchanged.
         return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
 
     def tasks(self) -> Mapping[str, Task]:
@@ -100,7 +98,7 @@ class PodReviewer:
             return self._pass("failed")
         if own is None:
             return self._pass("unchanged")
-        return self._steer(raw, pod, own, can_lift=self._can_lift(pod, until))
+        return self._steer(raw, pod, own, can_lift=own.record.surging and self._can_lift(pod, until))
 
     def _can_lift(self, pod: Pod, until: float) -> bool:
         """Ask each time: when gates are turned off, the policy's file and the watch outlast the rights."""
@@ -135,11 +133,8 @@ def _decode_new_pod(request: _Raw, *, now: float) -> Pod:
 
 
 def _changes(raw: _Raw, preference: Preference) -> dict[str, object]:
-    changes: dict[str, object] = {
-        "/metadata/annotations": {**(raw["metadata"].get("annotations") or {}), STEERED_TO: preference.node},
-        "/spec/affinity": with_preference(raw["spec"].get("affinity"), preference),
-    }
-    return changes | {"/spec/schedulingGates": [{"name": GATE}]} if preference.gated else changes
+    parts = steered_fields(raw, preference).items()
+    return {f"/{part}/{name}": value for part, fields in parts for name, value in fields.items()}
 
 
 def _patched(changes: Mapping[str, object]) -> Response:

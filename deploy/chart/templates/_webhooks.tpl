@@ -4,7 +4,7 @@ because --reuse-values from an earlier chart brings none.
 */}}
 {{- define "bayplan.webhookValues" -}}
   {{- $values := dict -}}
-  {{- with get (dict "bayplan-webhook" "drains" "bayplan-drains" "drains" "bayplan-steering" "steering") .object.metadata.name -}}
+  {{- with get (dict "bayplan-webhook" "drains" "bayplan-drains" "drains" "bayplan-steering" "steering" "zzz-bayplan-steering" "steering") .object.metadata.name -}}
     {{- $values = dict "section" . "replicas" 2 "port" 10250 -}}
     {{- range $key, $value := get $.root.Values . | default dict }}{{ $_ := set $values $key $value }}{{ end -}}
   {{- end -}}

@@ -61,7 +61,7 @@
       {{- if has $object.kind (list "Deployment" "DaemonSet" "CronJob") -}}
         {{- include "bayplan.workload" $context -}}
         {{- if $ofWebhook }}{{ include "bayplan.webhookDeployment" $context }}{{ end -}}
-      {{- else if hasSuffix "WebhookConfiguration" $object.kind -}}
+      {{- else if $object.webhooks -}}
         {{- include "bayplan.webhookConfiguration" $context -}}
       {{- else if eq $object.kind "ClusterRole" -}}
         {{- include "bayplan.clusterRole" $context -}}

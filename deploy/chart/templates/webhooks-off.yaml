@@ -8,6 +8,7 @@ all else. `helm uninstall` begins with these kinds anyway.
 {{- end -}}
 {{- if and (ne .Values.layout "webhook") (include "bayplan.steeringInstalled" .) -}}
   {{- $_ := set $removed "bayplan-steering" "MutatingWebhookConfiguration" -}}
+  {{- $_ := set $removed "zzz-bayplan-steering" "MutatingWebhookConfiguration" -}}
 {{- end -}}
 {{- range $name, $kind := $removed -}}
   {{- $hook := dict "helm.sh/hook" "pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" -}}

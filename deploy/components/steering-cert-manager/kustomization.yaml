@@ -19,7 +19,7 @@ patches:
     apiVersion: v1
     kind: Secret
     metadata: {name: bayplan-steering-tls}
-- target: {kind: MutatingWebhookConfiguration, name: bayplan-steering}
+- target: {kind: MutatingWebhookConfiguration, name: zzz-bayplan-steering}
   patch: |-
     - {op: add, path: /metadata/annotations/cert-manager.io~1inject-ca-from, value: bayplan-system/bayplan-steering}
 - target: {kind: Deployment, name: bayplan-steering}

@@ -26,7 +26,7 @@ metadata:
 rules:
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations]
-  resourceNames: [bayplan-steering]
+  resourceNames: [zzz-bayplan-steering]
   verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -3,7 +3,7 @@
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:
-  name: bayplan-steering
+  name: zzz-bayplan-steering  # webhooks are called in the order of these names, and others add affinity only where there is none
   annotations: {admissions.enforcer/disabled: "true"}  # or AKS rewrites the selector, and the next apply conflicts
 webhooks:
 - name: pods.bayplan.dev
@@ -31,3 +31,5 @@ webhooks:
     expression: >-
       request.kind.kind != 'Pod' || !has(object.spec.nodeName)
       && object.metadata.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false) && owner.kind != 'DaemonSet')
+  - name: not-steered-yet  # after a rollback that leaves this object behind, the former configuration is called first
+    expression: "!('bayplan.dev/steered-to' in object.metadata.?annotations.orValue({}))"

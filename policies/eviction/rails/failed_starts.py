@@ -10,7 +10,7 @@ from typing import Final
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import cool_down_seconds
-from policies.eviction.surge_history import is_known_standby
+from policies.eviction.surge_history import is_known_standby, why_constraint_is_at_risk
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import WorkloadRef
@@ -370,7 +370,13 @@ def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusa
     """A workload is left alone for `eviction.coolDown` after a surge failed; the time grows with each failure in a row.
 
     A surge has failed if its replacement did not start or landed on an unsuitable node, or if the eviction was refused.
+
+    If the replacement lacked a hard constraint of its predecessor, pods that have one from admission are neither
+    evicted outright nor moved by plans. A rule's next surges wait an hour, a day and then a week. A rollout or a surge
+    that succeeds ends that.
     """
+    if why := why_constraint_is_at_risk(candidate.pod, context.view, surging=candidate.surge):
+        return Refusal(FAILED_SURGE, why)
     rest = find_rest(context.ref(candidate), context)
     if rest is None:
         return None

@@ -1,0 +1,119 @@
+"""Checks the steering webhook against the cluster's other admission steps. It creates pods only in dry runs."""
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from bayplan.doctor.findings import Finding, error, note, warning
+from bayplan.doctor.installation import InstallationReader, Raw
+from bayplan.doctor.steering import CONFIGURATIONS, is_called_for_pods, served_namespaces
+from bayplan.doctor.webhook_calls import read_namespaces
+from policies.values.enrolment import ENROLL
+from policies.values.pods import Pod, live_pods
+from policies.values.steering import CONFIGURATION, STEERED_TO, Preference
+from sources.kube.api import Conflict, ServerError, StatusError, TooManyRequests, may
+from sources.kube.listing import list_raw
+from sources.kube.preferred_terms import steered_fields, without_preference
+from sources.signals.reader import first_and_count
+
+_FORMER: Final = "bayplan-steering"
+_MOST_SAMPLES: Final = 3  # workloads of a namespace that are tried until admission accepts one
+_SET_LATER: Final = frozenset({"nodeName", "ephemeralContainers", "priority", "preemptionPolicy", "overhead"})
+_RESTRICTED: Final = {
+    "runAsNonRoot": True,
+    "allowPrivilegeEscalation": False,
+    "capabilities": {"drop": ["ALL"]},
+    "seccompProfile": {"type": "RuntimeDefault"},
+}
+_MADE_UP: Final[Raw] = {
+    "metadata": {},
+    "spec": {"containers": [{"name": "probe", "image": "bayplan-probe:0", "securityContext": _RESTRICTED}]},
+}
+
+
+def check_order(installation: InstallationReader) -> Iterator[Finding]:
+    """Report what keeps the steering webhook from being the last to change a pod."""
+    listed = list_raw(installation.api, CONFIGURATIONS).items
+    names = sorted(raw["metadata"]["name"] for raw in listed if any(map(is_called_for_pods, raw.get("webhooks") or ())))
+    if CONFIGURATION not in names:
+        return
+    if _FORMER in names:
+        yield error(
+            f"the MutatingWebhookConfiguration {_FORMER} still steers pods before other webhooks have seen them",
+            f"kubectl delete mutatingwebhookconfiguration {_FORMER}; your own patches belong to {CONFIGURATION}",
+        )
+    if later := [name for name in names if name > CONFIGURATION]:
+        yield note(
+            f"{first_and_count(later)} may change pods after the steering webhook",
+            f"if it sets affinity, give its configuration a name that sorts before {CONFIGURATION}",
+        )
+
+
+def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
+    """Report the namespaces that admit a pod, but not with what the webhook would add."""
+    pods: dict[str, list[Pod]] = {name: [] for name in served_namespaces(installation, read_namespaces(installation))}
+    for pod in live_pods(installation.cluster().pods.values()):
+        if pod.namespace in pods and pod.owner and pod.owner.kind != "DaemonSet" and pod.labels.get(ENROLL) != "false":
+            pods[pod.namespace].append(pod)
+    untested: dict[str, str] = {}
+    for namespace, its in pods.items():
+        plain = _admit_sample(installation, namespace, its)
+        if isinstance(plain, str):
+            if its:
+                untested[namespace] = plain
+        elif isinstance(refusal := _admit(installation, namespace, _steered(installation, plain)), str):
+            yield warning(
+                f"admission in {namespace} refuses a steered pod, so replacements there are not steered: {refusal}",
+                f"let that policy admit what the webhook adds (docs/steering.md#what-a-replacement-gets), or run: "
+                f"kubectl label namespace {namespace} {ENROLL}-",
+            )
+    if untested:
+        yield note(
+            f"whether {first_and_count([*untested])} admits steered pods was not tested: {untested[min(untested)]}",
+            "run as a user who may get and create pods there; the test is a dry run",
+        )
+
+
+def _admit_sample(installation: InstallationReader, namespace: str, pods: Sequence[Pod]) -> Raw | str:
+    """Return a pod as the webhook would get it, or why none is admitted. A real one meets the namespace's policies."""
+    for verb in ("create", "get"):
+        if may(installation.api, namespace=namespace, verb=verb, group="", resource="pods") is False:
+            return f"you may not {verb} pods"
+    for pod in [*{pod.owner: pod for pod in pods}.values()][:_MOST_SAMPLES]:
+        raw = installation.find(f"/api/v1/namespaces/{namespace}/pods/{pod.name}")
+        if raw is not None and not isinstance(admitted := _admit(installation, namespace, _as_new(raw)), str):
+            return admitted
+    return _admit(installation, namespace, _as_new(_MADE_UP))
+
+
+def _admit(installation: InstallationReader, namespace: str, pod: Raw) -> Raw | str:
+    """Return a pod with the affinity that a dry run gives it, or the refusal."""
+    path = f"/api/v1/namespaces/{namespace}/pods"
+    try:
+        admitted = installation.api.request("POST", path, query={"dryRun": "All"}, body=pod).body
+    except (Conflict, ServerError, TooManyRequests):  # these say nothing about the pod
+        raise
+    except StatusError as refusal:
+        return str(refusal)
+    return {**pod, "spec": {**pod["spec"], "affinity": admitted["spec"].get("affinity")}}
+
+
+def _as_new(raw: Raw) -> Raw:
+    spec = {key: value for key, value in raw["spec"].items() if key not in _SET_LATER}
+    annotations = dict(raw["metadata"].get("annotations") or {})
+    if annotations.pop(STEERED_TO, None):
+        own = without_preference(spec.get("affinity"))
+        spec["affinity"] = {kind: terms for kind, terms in own.items() if any(terms.values())} or None
+    metadata = {
+        "generateName": "bayplan-probe-",
+        "labels": raw["metadata"].get("labels") or {},
+        "annotations": annotations,
+        # Blocking an owner's deletion may need a further right.
+        "ownerReferences": [one | {"blockOwnerDeletion": False} for one in raw["metadata"].get("ownerReferences", ())],
+    }
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+
+
+def _steered(installation: InstallationReader, pod: Raw) -> Raw:
+    node, steering = next(iter(installation.cluster().nodes), "node"), installation.policy.steering
+    preference = Preference(node=node, avoided=node if steering.avoid_source else None, gated=steering.gates)
+    return {**pod, **{part: {**pod[part], **fields} for part, fields in steered_fields(pod, preference).items()}}
