@@ -1,7 +1,8 @@
 """`python -m tests.retrying PYTEST_ARGUMENTS`: run pytest, and retry once the tests in which only a wait timed out.
 
 Real processes on a shared machine can be late. Any other failure, in any phase of any test, ends the run without a
-retry. The module is also the pytest plugin that tells the two apart; it reports through a file.
+retry, unless it only says that the late test is unfinished. The module is also the pytest plugin that tells these
+apart; it reports through a file.
 """
 
 import json
@@ -13,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from controlplane.waiting import WaitTimeoutError
+from controlplane.waiting import UnfinishedError, WaitTimeoutError
 
 
 @dataclass
@@ -62,6 +63,7 @@ def pytest_runtest_makereport(call):
     report = yield
     if call.excinfo and is_timeout(call.excinfo.value):
         report.timed_out = str(call.excinfo.value).partition("; last seen")[0]
+    report.unfinished = bool(call.excinfo and call.excinfo.errisinstance(UnfinishedError))
     return report
 
 
@@ -73,7 +75,8 @@ class _Recorder:
         if report.failed and hasattr(report, "timed_out"):
             self._outcomes.timed_out.setdefault(report.nodeid, report.timed_out)
         elif report.failed:
-            self._outcomes.failed.append(report.nodeid)
+            if not (getattr(report, "unfinished", False) and report.nodeid in self._outcomes.timed_out):
+                self._outcomes.failed.append(report.nodeid)
         elif report.skipped:
             self._outcomes.skipped[report.nodeid] = getattr(report, "wasxfail", None) or report.longrepr[-1]
         elif report.when == "call":

@@ -14,7 +14,7 @@ ROOT = Path(__file__).parents[1]
 LATE = Outcomes(passed=["b"], timed_out={"a": "waited 60 s for a pod"})
 SUITE = """
 import pytest
-from controlplane.waiting import never, wait_until
+from controlplane.waiting import UnfinishedError, never, wait_until
 
 def time_out():
     wait_until(lambda: False, "a pod", timeout=-1)
@@ -29,6 +29,13 @@ def slow_end():
     yield
     time_out()
 
+@pytest.fixture
+def pending():
+    yield
+    raise UnfinishedError
+
+def test_unfinished(pending): pass
+def test_late_and_unfinished(pending): time_out()
 def test_passes(): pass
 def test_late(): time_out()
 def test_late_in_teardown(slow_end): pass
@@ -75,11 +82,12 @@ def test_only_a_wait_counts_as_timed_out(tmp_path):
 
     found = Outcomes.read(tmp_path / "found.json")
 
-    assert names(found.timed_out) - names(found.failed) == {"late", "late_in_teardown"}
+    assert names(found.timed_out) - names(found.failed) == {"late", "late_in_teardown", "late_and_unfinished"}
     assert names(found.failed) == {
         "late_and_audited",
         "late_and_audited_in_teardown",
         "asserts",
+        "unfinished",
         "forbidden_event",
         "asserts_then_late",
     }

@@ -11,10 +11,11 @@ from pathlib import Path
 from typing import Any
 
 from controlplane import objects
+from controlplane.findings import Violation
 from controlplane.judge import AuditResult, AuditRules, EvictionAuditor
 from controlplane.objects import NodeShape, Object, PodShape
 from controlplane.observer import Observer
-from controlplane.waiting import wait_until
+from controlplane.waiting import UnfinishedError, wait_until
 from launching.cluster_objects import OWN, PLANS
 from launching.services import ServiceProcess
 from tests.e2e.interrupted import INTERRUPTED
@@ -211,7 +212,10 @@ class Planning(PlanSights):
     def judge(self) -> AuditResult:
         """Fail if the witness finds fault; workloads get a while to come back."""
         judgement = self.witness.settle(self.rules)
-        assert judgement.findings == (), "\n".join([*judgement.findings, *self.told()])
+        if kinds := {one.kind for one in judgement.violations}:
+            # A pod that waits for a plan stays Pending if the test was cut short.
+            unfinished = kinds == {Violation.NOT_READY} and not judgement.evictions
+            raise (UnfinishedError if unfinished else AssertionError)("\n".join([*judgement.findings, *self.told()]))
         return judgement
 
     def close(self) -> AuditResult:

@@ -18,6 +18,8 @@ from tests.e2e.scenes import node_of
 from tests.e2e.services import Extender
 from tests.e2e.stopping import wait_stopped
 
+# Beside other tests, so many new nodes can slow the API server beyond the 2 s that a plan allows before an eviction.
+pytestmark = pytest.mark.alone
 # kube-scheduler never stops at fewer than a hundred.
 OTHERS = 110
 LEAVING = {"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}

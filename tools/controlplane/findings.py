@@ -20,6 +20,7 @@ class Violation(Enum):
     HELD_TOO_LONG = auto()
     STALLED_DRAIN = auto()
     LEFT_BEHIND = auto()
+    NOT_READY = auto()
     OTHER = auto()
 
 

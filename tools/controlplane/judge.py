@@ -14,7 +14,7 @@ from typing import Any, Self
 
 from controlplane.bystanders import BystanderReplay
 from controlplane.cluster import ControlPlane
-from controlplane.findings import Finding, left_behind
+from controlplane.findings import Finding, Violation, left_behind
 from controlplane.objects import Object
 from controlplane.observer import (
     REPLICATED,
@@ -347,7 +347,7 @@ def _under_floor(evictions: Sequence[AuditedEviction], rules: AuditRules) -> Ite
             yield f"{eviction.pod} was evicted with {left}; the floor is {rules.floor}"
 
 
-def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[Finding | str]:
+def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[Finding]:
     for (kind, _, name), body in list(state.objects.items()):
         if kind not in REPLICATED or controller(body) is not None:
             continue
@@ -358,7 +358,7 @@ def _missing_replicas(state: ReplayedState, rules: AuditRules) -> Iterator[Findi
             only = members[0] if len(members) == 1 else None
             yield left_behind(f"{kind} {name} has {len(members)} pods, expected {wanted}", only)
         elif healthy != wanted and name not in rules.pending:
-            yield f"{kind} {name} has {healthy} Ready pods, expected {wanted}"
+            yield Finding(f"{kind} {name} has {healthy} Ready pods, expected {wanted}", Violation.NOT_READY)
 
 
 class EvictionAuditor:

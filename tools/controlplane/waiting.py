@@ -19,6 +19,10 @@ class WaitTimeoutError(NotInTimeError):
     """What was awaited did not happen in time. This is the only failure that CI retries."""
 
 
+class UnfinishedError(AssertionError):
+    """A test has not reached its end state. After a wait that timed out, that is no second failure."""
+
+
 def wait_until(
     condition: Callable[[], T],
     what: str,
