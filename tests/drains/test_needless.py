@@ -4,6 +4,8 @@ import pytest
 
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import node
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure
 
 AWS = {"eks.amazonaws.com/capacityType": "SPOT"}
 AZURE = {"kubernetes.azure.com/priority": "spot"}
@@ -121,3 +123,9 @@ def test_the_last_node_is_drained_without_a_leader(new_site, seen_for, took):
     drain = site.drain()
     site.run(6)
     assert drain.took == took
+
+
+def test_a_pod_passes_if_its_cordon_can_neither_be_seen_nor_read(new_site):
+    site = new_site().add().start(leader=False)
+    site.server.faults.add(Fail(Failure(500, "InternalError", "etcd is down")), path="/api/v1/nodes")
+    assert site.drain().took == 0

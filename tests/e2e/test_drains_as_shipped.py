@@ -91,9 +91,9 @@ def test_helm_turns_drains_off_during_a_hold(installation):
 
 def test_the_last_replica_does_not_block_a_drain_of_every_node(installation):
     kubectl, every_node = installation.cluster.plane.kubectl, "--selector=kubernetes.io/hostname"
-    installation.checkout.run(f"{ENFORCE} --set policy.drains.deadline=10s,policy.eviction.readyFor=1s")
+    installation.checkout.run(f"{ENFORCE} --set policy.eviction.readyFor=1s")
     try:
-        kubectl("drain", every_node, f"--pod-selector={WEBHOOKS}", "--timeout=90s")
+        kubectl("drain", every_node, f"--pod-selector={WEBHOOKS}", "--timeout=60s")
 
         pods = installation.api.items(f"/api/v1/namespaces/{NAMESPACE}/pods", labelSelector=WEBHOOKS)
         assert {pod["spec"].get("nodeName") for pod in pods} == {None}
@@ -253,9 +253,12 @@ def check_drain(installation):
 def removing_during_hold(installation):
     """Start a hold. The block must delete the configuration before the rest, and leave the pod as it was."""
     api, cluster = installation.api, installation.cluster
-    (old,) = (pod["metadata"] for pod in cluster.pods(SHOP, "encoder"))
+    ((old, node),) = ((pod["metadata"], pod["spec"]["nodeName"]) for pod in cluster.pods(SHOP, "encoder"))
     wait_for_probe(installation, "evictions are held")
+    # As an unknown drainer, whose hold outlasts 90 s without a retry.
+    cluster.plane.kubectl("patch", "node", node, "--field-manager=drainer", '--patch={"spec":{"unschedulable":true}}')
     assert "a replacement starts first" in evict(api, old["name"])
+    cluster.plane.kubectl("uncordon", node)
     installation.wait(lambda: sum(map(is_ready, cluster.pods(SHOP, "encoder"))) == 2, "the replacement")
     others = (f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments", "/apis/rbac.authorization.k8s.io/v1/clusterroles")
     versions = {path: api.get(path)["metadata"]["resourceVersion"] for path in (CONFIGURATIONS, *others)}

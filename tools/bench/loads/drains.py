@@ -32,6 +32,12 @@ _QUIET_FOR: Final = 30.0
 class DrainedCluster(StubCluster):
     """A busy cluster in which some pods are surging."""
 
+    def node(self, number: int) -> Object:
+        """Return a node that Karpenter removes."""
+        return population.node(number) | {
+            "spec": {"taints": [{"key": "karpenter.sh/disrupted", "effect": "NoSchedule"}]}
+        }
+
     def running(self, number: int) -> Object:
         """Return a pod of the initial population."""
         sizes = replace(SIZES, workloads=1) if number in LARGE else SIZES

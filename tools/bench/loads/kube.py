@@ -68,9 +68,13 @@ class StubCluster:
         slot["spec"]["renewal"] = number
         return _event("MODIFIED", slot)
 
+    def node(self, number: int) -> Object:
+        """Return a node."""
+        return population.node(number)
+
     def node_event(self, number: int) -> Object:
         """Return a node status update."""
-        return _event("MODIFIED", population.node(number % self.population.nodes))
+        return _event("MODIFIED", self.node(number % self.population.nodes))
 
 
 def _event(kind: str, body: Object) -> Object:
@@ -105,7 +109,7 @@ class KubeHandler(Handler):
         sizes = self.world.population
         made: dict[str, tuple[Make, Make, int, float]] = {
             "/api/v1/pods": (self.world.running, self.world.pod_event, sizes.pods, self.world.rate),
-            "/api/v1/nodes": (population.node, self.world.node_event, sizes.nodes, sizes.nodes / _NODE_REPORTS_EVERY),
+            "/api/v1/nodes": (self.world.node, self.world.node_event, sizes.nodes, sizes.nodes / _NODE_REPORTS_EVERY),
         }
         kind = self.place.rpartition("/")[2]
         plans = self.world.plans(kind)

@@ -23,7 +23,7 @@ apiVersion: bayplan.dev/v1alpha1
 kind: Policy
 preset: standalone
 eviction: {mode: enforce}
-drains: {enabled: true, deadline: 5m}
+drains: {enabled: true, deadline: 5m, fullCapacity: true}
 """
 _ANSWERS: Final = {
     _FIRST: b"a replacement starts first",
