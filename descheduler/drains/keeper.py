@@ -78,7 +78,7 @@ class HoldKeeper:
         self._index: WorkloadIndex | None = None
         self._nudged = threading.Event()
         self._looks_at = self._tidies_at = self._reads_ledger_at = 0.0
-        self._undoes_at: dict[WorkloadRef | None, float] = {}
+        self._undoes_at: dict[str, float] = {}
         self._written: dict[str, tuple[set[str], EvictionHold]] = {}  # with the versions that it has replaced
 
     def watch(self, stop: threading.Event) -> None:
@@ -245,15 +245,14 @@ class HoldKeeper:
             detaching.shorten_veto(self._deps.api, pod, veto)
 
     def _give_back(self, hold: EvictionHold) -> None:
-        """Give back one pod of a workload at a time, so that its ReplicaSet's choice can be predicted."""
+        """Give back a hold's pod, unless that has just been tried."""
         at = self._deps.clock.monotonic()
         self._undoes_at = {key: due for key, due in self._undoes_at.items() if due > at}
-        own = WorkloadRef("Pod", hold.namespace, hold.pod)
-        if hold.workload in self._undoes_at or own in self._undoes_at:
+        if hold.pod_uid in self._undoes_at:
             return
-        self._undoes_at |= {hold.workload: at + _LOOK_EVERY, own: at + _RETRY_UNDO}
+        self._undoes_at[hold.pod_uid] = at + _RETRY_UNDO
         if self._store.find(hold.pod_uid) != hold:  # the caller is back, or another leader has taken over
-            del self._undoes_at[own]
+            del self._undoes_at[hold.pod_uid]
         elif obstacle := self._reattach(hold):
             message = f"the pod stays detached: {obstacle}"
             if self._deps.events.tell([about_pod(_pod_of(hold), reason="UndoWaiting", message=message)]):

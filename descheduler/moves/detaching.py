@@ -92,11 +92,12 @@ def detach(  # noqa: PLR0913  # the marks
     stand_in: Reference | None = None,
     dry_run: bool = False,
     uncounting: Mapping[str, str] | None = None,
-) -> None:
+) -> float | None:
     """Detach a pod from its ReplicaSet, and mark it with the surge's name and deadline.
 
     The ReplicaSet remains the pod's owner but is no longer its controller. `stand_in` becomes that, if it is given.
     `uncounting` are annotations for an autoscaler. They are left out if the pod already has one of them.
+    Return the server's time of the patch, in whole seconds, if it says that.
 
     Raises:
         ApiError: the patch failed or got no response.
@@ -111,7 +112,7 @@ def detach(  # noqa: PLR0913  # the marks
         "annotations": {MOVE: move, MOVE_DEADLINE: rfc3339(deadline), **added},
         "ownerReferences": [*owners, stand_in] if stand_in else owners,
     }
-    _patch(api, raw, changes, dry_run=dry_run)
+    return _patch(api, raw, changes, dry_run=dry_run)
 
 
 def shorten_veto(api: KubeApi, pod: Pod, veto: str) -> None:
@@ -159,15 +160,15 @@ def _annotate(api: KubeApi, pod: Pod, annotations: Mapping[str, str]) -> None:
     api.request("PATCH", pod_path(pod), body=body, content_type=_MERGE, timeout=CALL_SECONDS)
 
 
-def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bool = False) -> None:
+def _patch(api: KubeApi, raw: RawPod, changes: Mapping[str, Any], *, dry_run: bool = False) -> float | None:
     metadata = raw["metadata"]
     # A dry run asks about rights and admission only, and must not fail because the pod's status has changed.
     conditions = {name: metadata[name] for name in (("uid",) if dry_run else ("uid", "resourceVersion"))}
-    api.request(
+    return api.request(
         "PATCH",
         f"/api/v1/namespaces/{metadata['namespace']}/pods/{metadata['name']}",
         query={"dryRun": "All"} if dry_run else None,
         body={"metadata": {**conditions, **changes}},
         content_type=_MERGE,
         timeout=CALL_SECONDS,
-    )
+    ).date

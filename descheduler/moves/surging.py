@@ -15,16 +15,18 @@ from descheduler.moves.obstacles import ObstacleFinder
 from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.drains.deadlines import deadline_of
+from policies.drains.eligibility import find_drain_halt
 from policies.eviction import surge_steps
 from policies.eviction.context import live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.surge_steps import EVICTION_API, MoveState, surge_of
+from policies.eviction.verdict.copies import why_unavailable
 from policies.model.loading import LoadedPolicy
 from policies.values.cluster import WorkloadRef
 from policies.values.drains import mark_of
-from policies.values.evictions import Candidate, EvictionRecord, RecordState, Refusal
+from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Autoscaler, Cause, SurgePhase
 from sources.kube.api import ApiError, Conflict, KubeApi, StatusError
@@ -89,7 +91,7 @@ class Mover(Undoer):
             return Refusal(READABLE, f"{kind} could not be read: {cause}")
         workload = context.workload(candidate)
         # The generation that is stored must be one that the rails have seen at rest.
-        if workload is None or workload.rollout is not None:
+        if workload is None or workload.rollout is not None or why_unavailable(workload, context.view):
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
         return replace(draft, surge=surge_steps.begin(candidate, context, plan=plan))
 
@@ -105,7 +107,7 @@ class Mover(Undoer):
             answer = EvictionAnswer(AnswerKind.NOT_CALLED, text)
             return self._keeper.conclude(record, answer), answer
         try:
-            why, cause = self._detach(record, candidate, barred), Cause.NOT_DETACHED
+            why, cause = self._detach(record, candidate, barred)
         except ApiError as error:
             refused = isinstance(error, StatusError) and error.status < 500  # noqa: PLR2004  # HTTP's own line
             why, cause = f"the patch failed: {error}", Cause.NOT_DETACHED if refused else Cause.HALTED
@@ -116,8 +118,10 @@ class Mover(Undoer):
             why = "another leader ended the move"
         return self.give_back(record, cause, why), EvictionAnswer(AnswerKind.NOT_CALLED, why)
 
-    def _detach(self, record: EvictionRecord, candidate: Candidate, barred: Callable[[], Refusal | None]) -> str | None:
-        """Detach the pod from its ReplicaSet, or return why it was not detached.
+    def _detach(
+        self, record: EvictionRecord, candidate: Candidate, barred: Callable[[], Refusal | None]
+    ) -> tuple[str | None, Cause]:
+        """Detach the pod from its ReplicaSet. Return why the surge must end, if it must, and the cause to record.
 
         Raises:
             ApiError: a request failed.
@@ -127,17 +131,26 @@ class Mover(Undoer):
             halt = self._controls.check(candidate, self._policy().policy)
             raw = detaching.read_pod(self._api, candidate.pod)
             if raw is None or not detaching.is_attached(raw):
-                return f"{candidate.pod} has changed or is gone"
+                return f"{candidate.pod} has changed or is gone", Cause.NOT_DETACHED
             if (why := halt or check_unchanged(raw, candidate.pod) or barred()) is not None:
-                return str(why)
+                return str(why), Cause.NOT_DETACHED
             try:
-                detaching.detach(
+                at = detaching.detach(
                     self._api, raw, move=self._mark(record), deadline=surge_of(record).deadline, stand_in=stand_in
                 )
             except Conflict:
                 continue
+            return self._why_overtaken(record, detached_at=at), Cause.HALTED
+        return f"{candidate.pod} keeps changing", Cause.NOT_DETACHED
+
+    def _why_overtaken(self, record: EvictionRecord, *, detached_at: float | None) -> str | None:
+        """Name a pod that was created while the patch was held up, and would be taken for the replacement."""
+        began = surge_of(record).started_at
+        if detached_at is None or detached_at - began < CLOCKS_APART:
             return None
-        return f"{candidate.pod} keeps changing"
+        pods = self._reader.read(record)[0].pods.values()
+        older = (pod for pod in pods if began <= pod.created_at < detached_at and not pod.terminating)
+        return next((f"{pod.name} was created while the patch was held up" for pod in older), None)
 
     # ------------------------------------------------------------------ advance
 
@@ -219,11 +232,22 @@ class Mover(Undoer):
         try:
             hold = HoldStore(self._api, self._namespace).find(pod.uid)
         except (ApiError, MalformedObject):
-            return pod.detached is not None and now < pod.detached.deadline
+            return self._may_be_held(pod, move)
         # A hold that is long overdue has no keeper, as in a single run.
         if hold is None or hold.ended or now >= deadline_of(hold, settings) + 2 * hold.retries_within:
             return False
         return hold.holding or move == mark_of(pod.uid, namespace=self._namespace)
+
+    def _may_be_held(self, pod: Pod, move: str) -> bool:
+        """Return whether a hold that cannot be read might still count on a pod's replacement."""
+        policy, now = self._policy().policy, self._server_time.now()
+        if pod.detached is None:
+            return False
+        if move == mark_of(pod.uid, namespace=self._namespace):
+            return now < pod.detached.deadline
+        # A drain may have asked for a rule's pod just before that surge timed out.
+        in_time = now < pod.detached.deadline + policy.drains.deadline
+        return in_time and find_drain_halt(policy, self._controls.read(policy)) is None
 
     def _read(
         self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()

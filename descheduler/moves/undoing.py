@@ -15,10 +15,10 @@ from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.moves import detaching
 from policies.eviction import surge_steps
 from policies.eviction.surge_steps import surge_of
-from policies.eviction.undoing import Risk, find_risk, is_orphan, why_orphan_stays
+from policies.eviction.undoing import ReplicaSetState, Risk, find_risk, is_orphan, why_orphan_stays
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
-from policies.values.surges import Cause, SurgePhase
+from policies.values.surges import Cause, Detachment, SurgePhase
 from sources.kube.api import (
     ApiError,
     Conflict,
@@ -75,10 +75,7 @@ def reattach(
             return Reattachment(evicted=evicted)
         state = read_replica_set(api, raw, now=now())
         if is_orphan(state.old.pod):
-            why = why_orphan_stays(state)
-            return (
-                Reattachment(obstacle=f"{_ORPHAN}, and {why}") if why else _remove(api, state.old.pod, evictor, _ORPHAN)
-            )
+            return _remove_orphan(api, state, evictor)
         if (risk := find_risk(state, record)) is not None:
             detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
             remedied = _remedy(api, risk, evictor)
@@ -92,6 +89,14 @@ def reattach(
             detaching.attach(api, raw)
             return Reattachment(patched=True, evicted=evicted)
     return Reattachment(obstacle="it keeps changing")
+
+
+def _remove_orphan(api: KubeApi, state: ReplicaSetState, evictor: ApiEvictor) -> Reattachment:
+    why = why_orphan_stays(state)
+    result = Reattachment(obstacle=f"{_ORPHAN}, and {why}") if why else _remove(api, state.old.pod, evictor, _ORPHAN)
+    if result.obstacle and state.size == 0:  # no other pod will ever satisfy a PDB
+        return Reattachment(obstacle=f"{result.obstacle}; its workload is scaled to zero, so delete the pod")
+    return result
 
 
 def _remedy(api: KubeApi, risk: Risk, evictor: ApiEvictor) -> Reattachment:
@@ -184,7 +189,7 @@ class Undoer:
             surge = surge_of(step)  # another process has written first
             step = surge_steps.giving_back(stored, surge.cause or Cause.HALTED, surge.message)
             stored = self._store(stored, step)
-        result = self._restore(_pod_of(record), move=self._mark(record), record=stored)
+        result = self._restore(_pod_of(step), move=self._mark(record), record=stored)
         if result is None or not stored.surging:
             return stored
         if not _is_giving_back(stored):
@@ -280,4 +285,11 @@ def _is_giving_back(record: EvictionRecord) -> bool:
 
 
 def _pod_of(record: EvictionRecord) -> Pod:
-    return Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid)
+    """Return a record's pod, with the deadline that its surge has marked it with."""
+    surge = record.surge
+    marks = (
+        Detachment(template_hash="", deadline=surge.deadline)
+        if surge and surge.cause is not Cause.NOT_DETACHED
+        else None
+    )
+    return Pod(namespace=record.namespace, name=record.pod, uid=record.pod_uid, detached=marks)

@@ -9,14 +9,13 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
-from policies.drains import eligibility
+from policies.drains import eligibility, replacements
 from policies.drains.autoscalers import end_of_veto, why_looping
 from policies.drains.deadlines import deadline_of, end_by_notice, longest_hold, slowdown_of
 from policies.drains.new_nodes import why_no_node_comes
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
-from policies.eviction.undoing import choose_replacement
 from policies.eviction.verdict.copies import why_budget_is_short
 from policies.values.cluster import Workload
 from policies.values.drains import NOTE_EVERY, Drainer, EvictionHold, HoldPhase, PassCause, mark_of
@@ -67,7 +66,7 @@ def next_step(hold: EvictionHold, state: HoldState) -> EvictionHold:
     hold = replace(hold, deadline=deadline, slowdown=max(hold.slowdown, slowdown_of(state.requested)))
     hold = replace(hold, veto_until=end_of_veto(hold, context.now))
     if pod.detached is not None and hold.started_at:
-        hold = _with_replacement(hold, state)
+        hold = replacements.with_replacement(hold, state.others, context)
     reason = next(_reasons_to_pass(hold, pod, state), None)
     ours = is_detached_for_drain(pod, context.own_namespace)
     if hold.is_silent(context.now):
@@ -259,11 +258,12 @@ def _while_held(hold: EvictionHold, pod: Pod, state: HoldState) -> EvictionHold:
         phase = HoldPhase.SURGING if why else HoldPhase.LANDED
         return in_phase(hold, phase, context.now, why or "its replacement is Ready")
     if hold.phase is HoldPhase.SURGING and hold.started_at and hold.replacement_uid is None:
-        return hold  # the patch is yet to be made, or to be seen
+        return replacements.with_earlier_pods(hold, context)  # the patch is yet to be made, or to be seen
     hold, workload = replace(hold, replacement=None, replacement_uid=None, started_at=0.0), _workload(hold, context)
     if why := next(_reasons_not_to_start(pod, workload, state), None):
         return in_phase(hold, HoldPhase.WAITING, context.now, why)
     hold = replace(hold, started_at=context.now, replicas=(workload.wanted or 0) if workload else 0)
+    hold = replacements.with_earlier_pods(hold, context)
     if hold.drainer is Drainer.KARPENTER:
         hold = replace(hold, veto_until=hold.deadline)
     return in_phase(hold, HoldPhase.SURGING, context.now, "its replacement is not Ready")
@@ -279,16 +279,6 @@ def _reasons_not_to_start(pod: Pod, workload: Workload | None, state: HoldState)
     yield from filter(None, (eligibility.why_not_serving(pod, context), why_budget_is_short(pod, context)))
     if state.surges >= (most := context.policy.drains.max_surges):
         yield f"it waits for its turn, as drains.maxSurges is {most}"
-
-
-def _with_replacement(hold: EvictionHold, state: HoldState) -> EvictionHold:
-    """Name a new pod of the workload that no other hold counts on."""
-    context, known = state.context, hold.replacement_uid
-    taken = {hold.pod_uid, *(one.replacement_uid for one in state.others)}
-    pods = (pod for pod in context.view.pods_in(hold.workload) if not pod.terminating)
-    free = (pod for pod in pods if pod.uid == known or (pod.uid not in taken and pod.detached is None))
-    new = choose_replacement(free, known=known, since=hold.started_at // 1)  # creation times are whole seconds
-    return hold if new is None else replace(hold, replacement=new.name, replacement_uid=new.uid)
 
 
 def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:

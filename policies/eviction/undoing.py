@@ -4,6 +4,7 @@ A pod that is given back is one too many, and its ReplicaSet chooses which to de
 the order of `ActivePodsWithRanks` in kube-controller-manager. docs/design/moves.md lists the cases.
 """
 
+import math
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
@@ -11,6 +12,7 @@ from typing import Final
 
 from policies.eviction.rails.pod import veto_since_decision
 from policies.values.evictions import CLOCKS_APART, SETTLES_AFTER, EvictionRecord
+from policies.values.formatting import format_count
 from policies.values.pods import Phase, Pod
 from policies.values.steering import STEERED_TO
 from policies.values.surges import LOWEST_COST, Cause, SurgePhase
@@ -24,13 +26,14 @@ class Replica:
     """A live pod, with what its ReplicaSet ranks it by.
 
     `ready_at` is as the kubelet wrote it, however wrong its clock. `restarts` holds the most restarts of a main
-    container, and of a sidecar.
+    container, and of a sidecar. A pod that has just been given back is not `adopted` yet.
     """
 
     pod: Pod
     cost: int = 0
     ready_at: float | None = None
     restarts: tuple[int, int] = (0, 0)
+    adopted: bool = True
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,12 +41,17 @@ class ReplicaSetState:
     """A detached pod and the ReplicaSet that would adopt it.
 
     `related` holds the attached pods of all the workload's revisions. `wanted` is None if it could not be read.
+    The same goes for `size`, the whole workload's replicas, of which a rollout keeps `least` Ready. `surging` counts
+    the ReplicaSet's other detached pods.
     """
 
     old: Replica
     related: tuple[Replica, ...]
     wanted: int | None
     now: float
+    size: int | None = None
+    least: int = 0
+    surging: int = 0
 
     @property
     def members(self) -> list[Replica]:
@@ -68,6 +76,46 @@ class Risk:
 
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
+    surplus = _find_surplus(state)
+    leaving = {one.pod.uid for one in surplus}
+    settled = replace(state, related=tuple(one for one in state.related if one.pod.uid not in leaving))
+    if why := _why_rollout_is_short(settled, record):
+        return Risk(message=why)
+    if state.wanted != 0 and not all(_stays_surplus(one, settled, record) for one in surplus):
+        return Risk(message="its ReplicaSet has yet to delete another pod")
+    return _find_settled_risk(settled, record)
+
+
+def _find_surplus(state: ReplicaSetState) -> list[Replica]:
+    """Return the pods that the ReplicaSet is about to delete anyway, as for a sibling that has just been given back."""
+    members = state.members
+    count = sum(not one.adopted for one in members) if state.wanted is None else len(members) - state.wanted
+    return sorted(members, key=lambda one: (_standing(one), -one.pod.created_at))[: max(0, count)]
+
+
+def _stays_surplus(one: Replica, settled: ReplicaSetState, record: EvictionRecord | None) -> bool:
+    """Return whether a pod that is about to be deleted still is once one more has come back."""
+    if one.pod.phase is Phase.PENDING or one.cost == LOWEST_COST:
+        return True
+    new = _find_replacement(settled, record)
+    staying = (other for other in settled.related if other is not new)
+    return _find_rival([one], replace(settled, related=(one, *staying))) is None
+
+
+def _why_rollout_is_short(state: ReplicaSetState, record: EvictionRecord | None) -> str | None:
+    """Return a message if a Ready pod would go, although a rollout has lost one for which it shrank the ReplicaSet."""
+    marks, members = state.old.pod.detached, state.members
+    if marks is None or state.now >= marks.deadline or state.wanted is None or not state.old.pod.ready:
+        return None
+    if state.wanted >= (state.size or 0) or len(members) < state.wanted:
+        return None
+    new = _find_replacement(state, record)
+    costs_ready = new.pod.ready if new else all(one.pod.ready for one in members)
+    left = sum(one.pod.ready for one in state.related)
+    return f"its rollout needs {format_count(state.least, 'Ready pod')}" if costs_ready and left < state.least else None
+
+
+def _find_settled_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     old, new = state.old, _find_replacement(state, record)
     # Without a replacement the ReplicaSet has room, or its owner has scaled it down and so asked for a deletion.
     if new is None or state.wanted == 0 or len(state.members) < (state.wanted or 0):
@@ -76,7 +124,7 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
         goes = _old_pod_may_go(state, record) and _find_rival([old], state) is None
         message = f"it is not Ready, and {new.pod.name} serves in its place"
         return Risk(message=message, evict=old.pod if goes else None, slight=goes)
-    spare = [one for one in state.members if one is not new and _is_spare(one.pod, record)]
+    spare = _find_spare(new, state, record)
     others = [one for one in (old, *state.members) if one is not new and one not in spare]
     rival = _find_rival([new, *spare], state)
     message = f"its ReplicaSet might delete {rival.pod.name if rival else 'another pod'} instead of {new.pod.name}"
@@ -119,7 +167,7 @@ def why_orphan_stays(state: ReplicaSetState) -> str | None:
     if _has_veto(state.old.pod):
         return "an annotation forbids its eviction"
     serving = state.related and all(one.pod.ready for one in state.related)
-    return None if serving else "its workload's new pods are not all Ready"
+    return None if serving or state.size == 0 else "its workload's new pods are not all Ready"
 
 
 def choose_replacement(
@@ -140,21 +188,33 @@ def choose_replacement(
 
 
 def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Replica | None:
-    """Return the surge's replacement. Without a record, it is taken to be the youngest pod."""
+    """Return the surge's replacement. Unless a record names it, it is taken to be the youngest pod."""
     if record is None or record.surge is None:
         younger = (one for one in state.members if one.pod.created_at >= state.old.pod.created_at)
         return max(younger, key=lambda one: (one.pod.created_at, not one.pod.ready), default=None)
-    pods = (one.pod for one in state.members)
-    pod = choose_replacement(
-        pods, known=record.verification.replacement_uid, since=record.surge.started_at, destination=record.destination
+    known = record.verification.replacement_uid
+    since = record.surge.started_at // 1 - (0 if known else CLOCKS_APART)
+    # One with the lowest cost has outlived a sibling's undo, which took this surge's replacement instead.
+    new = (
+        one for one in state.members if one.pod.uid == known or one.pod.created_at >= since or one.cost == LOWEST_COST
     )
-    return next((one for one in state.members if one.pod is pod), None)
+
+    def rank(one: Replica) -> tuple[bool, bool, float, bool]:
+        steered = one.pod.annotations.get(STEERED_TO, "") == record.destination
+        return one.pod.uid == known, steered, one.pod.created_at, not one.pod.ready
+
+    return max(new, key=rank, default=None)
 
 
-def _is_spare(pod: Pod, record: EvictionRecord | None) -> bool:
-    """Return whether a pod is as good a victim as the replacement, which takes its place: it is new and has not run."""
-    is_new = record is not None and record.surge is not None and pod.created_at > record.surge.started_at
-    return is_new and pod.phase is Phase.PENDING and not _has_veto(pod)
+def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | None) -> list[Replica]:
+    """Return the pods that are as good a victim as the replacement, which takes their place.
+
+    They have not run, and are newer than the surge or replace other detached pods.
+    """
+    since = record.surge.started_at if record and record.surge else math.inf
+    youngest = sorted((one for one in state.members if one is not new), key=lambda one: -one.pod.created_at)
+    recent = (one for place, one in enumerate(youngest) if place < state.surging or one.pod.created_at > since)
+    return [one for one in recent if one.pod.phase is Phase.PENDING and not _has_veto(one.pod)]
 
 
 def _may_turn_ready(new: Replica, record: EvictionRecord | None) -> bool:
@@ -185,12 +245,16 @@ def _may_be_under_eviction(state: ReplicaSetState, record: EvictionRecord | None
     return state.now < record.surge.called_at + SETTLES_AFTER
 
 
+def _standing(one: Replica) -> tuple[bool, int, bool, int]:
+    return bool(one.pod.node), _PHASES.get(one.pod.phase, 0), one.pod.ready, one.cost
+
+
 def _find_rival(victims: Sequence[Replica], state: ReplicaSetState) -> Replica | None:
     """Return a pod that the ReplicaSet might delete before any of `victims`, or None."""
     per_node = Counter(one.pod.node for one in (state.old, *state.related))
 
     def rank(one: Replica) -> tuple[bool, int, bool, int, int]:
-        return bool(one.pod.node), _PHASES.get(one.pod.phase, 0), one.pod.ready, one.cost, -per_node[one.pod.node]
+        return *_standing(one), -per_node[one.pod.node]
 
     def precedes(first: Replica, second: Replica) -> bool:
         return _wins_tie(first, second, state.now) if rank(first) == rank(second) else rank(first) < rank(second)

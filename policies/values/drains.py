@@ -104,6 +104,7 @@ class EvictionHold:
     started_at: float = 0.0
     veto_until: float = 0.0
     replicas: int = 0
+    earlier: tuple[str, ...] = ()  # UIDs of young pods from before the detachment, which are not its replacement
     replacement: str | None = None
     replacement_uid: str | None = None
     gap: float | None = None

@@ -31,7 +31,7 @@ from policies.values.resources import (
 )
 from policies.values.steering import STEERED_TO
 from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, Detachment
-from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark
+from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
 from sources.kube.decode import groups_of
 from sources.kube.decode_fields import (
     IN_TREE_SOURCES,
@@ -312,6 +312,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod.owner = controller_of(metadata)
     if mark := find_mark(pod.labels):
         _read_marks(pod, metadata, mark)
+    elif pod.owner is None:
+        pod.owner = _adopter(pod.labels, metadata)
     pod.node = intern_or_none(spec.get("nodeName"))
     pod.nominated_node = intern_or_none(status.get("nominatedNodeName"))
     pod.scheduler_name = intern_text(spec.get("schedulerName") or "default-scheduler")
@@ -335,6 +337,14 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
     return pod
+
+
+def _adopter(labels: Mapping[str, str], metadata: _Raw) -> Owner | None:
+    """Return the ReplicaSet that a pod was given back to, and that is about to adopt it."""
+    for one in metadata.get("ownerReferences") or ():
+        if one["kind"] == REPLICA_SET.name and kind_by_hash(labels).name_from(one["name"], labels):
+            return controller_of({"ownerReferences": [{**one, "controller": True}]})
+    return None
 
 
 def _read_marks(pod: Any, metadata: _Raw, mark: str) -> None:  # noqa: ANN401  # a `_PodDraft`

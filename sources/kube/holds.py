@@ -62,6 +62,7 @@ def _encode_status(hold: EvictionHold) -> dict[str, Any]:
         "startedAt": hold.started_at,
         "vetoUntil": hold.veto_until,
         "replicas": hold.replicas,
+        "earlierPods": [*hold.earlier] or None,
         "replacement": None if hold.replacement is None else {"name": hold.replacement, "uid": hold.replacement_uid},
         "gapSeconds": hold.gap,
     } | ({"waitCause": cause.value} if isinstance(cause := cause_of(hold.message), WaitCause) else {})
@@ -98,6 +99,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         started_at=float(status.get("startedAt") or 0),
         veto_until=float(status.get("vetoUntil") or 0),
         replicas=int(status.get("replicas") or 0),
+        earlier=tuple(status.get("earlierPods") or ()),
         replacement=replacement.get("name"),
         replacement_uid=replacement.get("uid"),
         gap=None if gap is None else float(gap),

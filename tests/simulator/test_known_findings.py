@@ -33,52 +33,12 @@ def patch_is_held_up(caused):
     return script.give_back("a").sent(ago=22 if caused else 18).adopt("a").delete("a")
 
 
-def two_are_given_back(caused):
-    script = Script("ab").detach("a").detach("b").start("a2").start("b2").give_back("a")
-    script = script.give_back("b").adopt("a") if caused else script.adopt("a").delete("a2").give_back("b")
-    return script.adopt("b").delete("a")
-
-
-def older_pod_is_named(caused):
-    script = Script("ab").delete("b").start("c").wait(1 if caused else 10).hold("a").detach("a").start("new")
-    script.note("a", startedAt=script.at, replacement={"uid": "c"})
-    return script.wait(50).give_back("a").adopt("a").delete("c")
-
-
-def surge_starts_again(caused):
-    script = Script("ab").hold("a").note("a", startedAt=100).wait(10).delete("b").start("c").wait(10).detach("a")
-    return script.note("a", startedAt=100 if caused else 120, replacement={"uid": "c"}).ask("a").start("d")
-
-
-def leader_looks_before_adoption(caused):
-    script = Script().hold("a").detach("a").give_back("a")
-    return (script if caused else script.adopt("a")).wait(1).note("a", cause="cannot-surge").adopt("a").ask("a")
-
-
-def verdict_still_stands(caused):
-    script = Script().hold("a").detach("a").give_back("a").wait(1).note("a", cause="cannot-surge").adopt("a")
-    return script.note("a", cause="cannot-surge" if caused else "not-needed").ask("a")
-
-
-def detachment_is_held_up(caused):
-    script = Script("ab").delete("b").start("c").wait(0 if caused else 10)
-    status = {"state": "Refused", "replacement": {"uid": "c"}}
-    script.edit("EvictionRecord", "move", spec={"pod": {"uid": "a"}}, status=status)
-    return script.wait(20).detach("a", mark="move").start("new").wait(10).give_back("a").adopt("a").delete("c")
-
-
-def drain_takes_a_rollouts_pod(caused):
-    script = Script("ab").detach("a", mark="move").start("new").start("next")
-    script.edit("ReplicaSet", "web-def", spec={"replicas": 1}, metadata={"ownerReferences": [DEPLOYMENT]})
-    script.edit("Pod", "next", metadata={"ownerReferences": [OWNER | {"name": "web-def"}]})
-    script.edit("ReplicaSet", "web-abc", spec={"replicas": 1}).delete("b").ask("next", guarded=False)
-    return script.wait(1 if caused else 10).give_back("a").adopt("a").delete("new").start("later")
-
-
 def replica_set_goes_at_zero(caused):
     script = Script().hold("a").detach("a").edit("Pod", "a", metadata={"ownerReferences": [DEPLOYMENT]})
     script.edit("Deployment", "web", spec={"replicas": 0}).edit("ReplicaSet", "web-abc", spec={"replicas": 0})
-    script.changes[-1] = replace(script.changes[-1], gone=caused)
+    script.changes[-1] = replace(script.changes[-1], gone=True)
+    selector = {"matchLabels": {"app": "web" if caused else "other"}}
+    script.edit("PodDisruptionBudget", "web", spec={"minAvailable": 1, "selector": selector})
     return script.retry("a", 40)
 
 
@@ -107,14 +67,7 @@ CASES = {
     memory_sends_back: "back-for-memory",
     sibling_turns_unready: "undo-race",
     patch_is_held_up: "undo-race",
-    two_are_given_back: "undos-at-once",
-    older_pod_is_named: "older-replacement",
-    surge_starts_again: "older-replacement",
-    leader_looks_before_adoption: "awaiting-adoption",
-    detachment_is_held_up: "older-replacement",
-    drain_takes_a_rollouts_pod: "undo-after-drain",
-    replica_set_goes_at_zero: "orphan-at-zero",
-    verdict_still_stands: "awaiting-adoption",
+    replica_set_goes_at_zero: "orphan-under-budget",
     plan_sends_back: "missed-target",
 }
 
@@ -124,9 +77,7 @@ def traced(script):
     audit = script.audit_moves()
     findings = *audit.violations, *script.audit_holds().findings, *overloading(audit.moves, script.samples, HEADROOM)
     found = [replace(one, text="") for one in findings if one.seen]
-    new, known = triage(
-        found, Evidence(script.changes, script.requests, script.writes, audit.moves, script.extender_down)
-    )
+    new, known = triage(found, Evidence(script.changes, script.writes, audit.moves, script.extender_down))
     return {*(None for _ in new), *(one.cause for one in known)}
 
 

@@ -84,6 +84,10 @@ spec:
               slowdown: {type: integer, minimum: 1, description: How many times longer than usual a caller with many pods may take to retry.}
               vetoUntil: {type: number, description: Until when Karpenter is kept from buying room for the pod.}
               replicas: {type: integer, description: The workload's size then.}
+              earlierPods:
+                type: array
+                description: The UIDs of young pods from before the detachment, which are not its replacement.
+                items: {type: string}
               replacement:
                 type: object
                 description: The pod that takes its place.

@@ -277,3 +277,41 @@ def test_replacement_is_evicted_if_a_rollout_is_about_to_place_a_pod():
     process.run(after=1)
 
     assert (before <= names(site), site.evictions()) == (True, [new])
+
+
+@pytest.mark.parametrize(("unavailable", "waits"), [("25%", True), (1, False)])
+def test_undo_waits_while_a_rollout_lacks_a_pod_that_it_counted_on(unavailable, waits):
+    site, process, *_ = landed(replicas=2)
+    nodes = ["n3"]
+    site.place = lambda _: nodes.pop() if nodes else None
+    site.edit("deployments", "web", {"spec": {"template": {"metadata": {"annotations": {"release": "2"}}}}})
+    site.clock.advance(15)
+    site.server.remove("pods", min(names(site, "n3")))
+    site.edit("deployments", "web", {"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": unavailable}}}})
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+    serving = [one for one in layout(site) if "unready" not in one]
+    assert (len(serving), "its rollout needs 2 Ready pods" in surge(site)["message"]) == (1 + waits, waits)
+
+    process.run(after=700)
+    assert surge(site)["phase"] == "Undone"
+
+
+def test_surge_whose_patch_a_siblings_successor_has_overtaken_costs_only_its_own_replacement(monkeypatch):
+    site, before, detach = single(replicas=3), set(), detaching.detach
+    process = site.process()
+
+    def held_up(*arguments, **how):
+        if not how.get("dry_run"):
+            site.server.remove("pods", min(names(site, "rest")))
+            before.update(names(site))
+            process.pause(4)
+        return detach(*arguments, **how)
+
+    monkeypatch.setattr(detaching, "detach", held_up)
+    process.run()
+    CHANGES["paused"](site)
+    process.run(after=15)
+
+    assert (names(site), surge(site)["phase"]) == (before, "Undone")

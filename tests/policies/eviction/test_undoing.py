@@ -1,15 +1,19 @@
 """Which pod a ReplicaSet deletes when a pod is given back, held against the simulator's restatement of its order."""
 
+from dataclasses import replace
+
+import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.eviction.undoing import ReplicaSetState, find_risk
+from policies.eviction.undoing import Replica, ReplicaSetState, find_risk
 from policies.values.evictions import RecordState
+from policies.values.pods import Phase
 from policies.values.surges import DELETION_COST, LOWEST_COST, Surge, SurgePhase
 from simulator.controllers.ranking import in_deletion_order
 from simulator.kube.objects import merged, timestamp
 from sources.kube.replicas import _decode_replica
-from tests.builders import NOW
+from tests.builders import NOW, make_pod
 from tests.policies.situations import make_record
 from tests.raw import raw_pod
 
@@ -62,3 +66,30 @@ def test_whatever_is_called_safe_costs_only_the_replacement(old, new, siblings, 
         assert victim(merged(new, {"metadata": {"annotations": {DELETION_COST: str(LOWEST_COST)}}})) == "new"
     if risk and risk.evict:
         assert (risk.evict.name, victim(new | {"status": {"phase": "Pending"}})) == ("new", "new")
+
+
+def replica(name, *, age=1000, node="n1", **fields):
+    pod = replace(make_pod(name), node=node, created_at=NOW - age, **{"ready": True, "phase": Phase.RUNNING} | fields)
+    return Replica(pod=pod, ready_at=pod.created_at if pod.ready else None)
+
+
+@pytest.mark.parametrize(("surging", "safe"), [(0, False), (1, True)])
+def test_the_unplaced_replacement_of_another_detached_pod_may_go_instead(surging, safe):
+    unplaced = replica("other", age=110, node=None, ready=False, phase=Phase.PENDING)
+    related = unplaced, replica("new", age=100, node="n2", ready=False)
+    state = ReplicaSetState(old=replica("old"), related=related, wanted=2, now=NOW, surging=surging)
+    record = make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN))
+
+    assert (find_risk(state, record) is None) == safe
+
+
+@pytest.mark.parametrize("ready", [False, True])
+def test_without_the_replica_sets_size_a_pod_that_awaits_adoption_stands_for_one_deletion(ready):
+    new = replica("a2", age=5, node="n2", ready=False), replica("b2", age=6, node="n3", ready=ready)
+    state = ReplicaSetState(
+        old=replica("b"), related=(replace(replica("a"), adopted=False), *new), wanted=None, now=NOW
+    )
+
+    risk = find_risk(state, None)
+
+    assert (risk and risk.message) == ("its ReplicaSet might delete a instead of b2" if ready else None)

@@ -143,7 +143,7 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
                     break
     holds = audit_holds(history.changes, drainer.requests, _HOLDS)
     found = *audit.violations, *holds.findings, *unfinished
-    findings, known = triage(found, Evidence(history.changes, drainer.requests, log.writes))
+    findings, known = triage(found, Evidence(history.changes, log.writes))
     counts = Counter(map(_describe, audit.surges))
     counts += autoscalers.counts + Counter("replacements evicted" for one in audit.surges for _ in one.withdrawn)
     counts += _count_moves(server) if swaps else Counter()

@@ -8,19 +8,14 @@ from typing import Final, NamedTuple
 
 from controlplane.findings import Finding, Violation
 from controlplane.observer import ObjectRevision
-from evaluation.known import drains, landings, replacements, undos
+from evaluation.known import landings, undos
 from evaluation.known.evidence import Evidence
 
 CAUSES: Final[Mapping[str, Mapping[Violation, Callable[[ObjectRevision, Evidence], bool]]]] = {
     "undo-race": {Violation.WRONG_VICTIM: undos.lost_race},
-    "undos-at-once": {Violation.WRONG_VICTIM: undos.overlapped},
-    "undo-after-drain": {Violation.GAP: undos.followed_drain_of_rollout},
-    "orphan-at-zero": dict.fromkeys((Violation.LEFT_BEHIND, Violation.STALLED_DRAIN), undos.is_orphan_at_zero),
-    "older-replacement": {
-        Violation.WRONG_VICTIM: replacements.deleted_older_pod,
-        Violation.LET_THROUGH: replacements.counted_on_older_pod,
-    },
-    "awaiting-adoption": {Violation.LET_THROUGH: drains.awaited_adoption},
+    "orphan-under-budget": dict.fromkeys(
+        (Violation.LEFT_BEHIND, Violation.STALLED_DRAIN), undos.is_orphan_under_budget
+    ),
     "missed-target": {Violation.SENT_BACK: landings.missed_plan_target},
     "back-for-memory": {Violation.SENT_BACK: landings.went_back_for_memory},
     "extender-down": {Violation.OVERLOADED: landings.was_bound_without_extender},

@@ -5,9 +5,8 @@ from dataclasses import dataclass
 from operator import itemgetter
 from typing import NamedTuple
 
-from controlplane.holds import DrainRequest
 from controlplane.objects import Object
-from controlplane.observer import Key, ObjectRevision, is_active_pod, replica_set_of
+from controlplane.observer import Key, ObjectRevision, is_active_pod
 from controlplane.soak.moves import AuditedMove
 
 
@@ -42,11 +41,6 @@ class PodChange(NamedTuple):
         return bool(self.before) and is_detached(self.before) and not is_detached(self.change.body)
 
     @property
-    def adopts(self) -> bool:
-        """Whether the ReplicaSet has taken the pod back."""
-        return bool(self.before and not replica_set_of(self.before) and replica_set_of(self.change.body))
-
-    @property
     def ends(self) -> bool:
         """Whether the pod was deleted or evicted."""
         return (
@@ -68,13 +62,12 @@ def is_detached(pod: Object) -> bool:
 
 @dataclass(frozen=True)
 class Evidence:
-    """The changes of a run, its drains' requests, Bayplan's writes, and in a soak its moves.
+    """The changes of a run, Bayplan's writes, and in a soak its moves.
 
     The methods take a finding's `seen`, and tell what came before it, oldest first.
     """
 
     changes: Sequence[ObjectRevision]
-    drains: Sequence[DrainRequest] = ()
     writes: Sequence[AuditedWrite] = ()
     moves: Sequence[AuditedMove] = ()
     extender_down: Sequence[tuple[float, float]] = ()  # from when to when
@@ -97,11 +90,6 @@ class Evidence:
                 found.append(PodChange(last.get(uid_of(change.body), {}), change))
                 last[uid_of(change.body)] = change.body
         return found
-
-    def holds(self, uid: str, seen: ObjectRevision) -> list[ObjectRevision]:
-        """Return the changes of a pod's latest hold."""
-        found = [one for one in self.of("EvictionHold", seen) if one.body["metadata"]["name"] == uid]
-        return [one for one in found if one.body["spec"]["requestedAt"] == found[-1].body["spec"]["requestedAt"]]
 
     def write_of(self, change: ObjectRevision) -> AuditedWrite:
         """Return the call that made a change. It has no user if it was not Bayplan's."""

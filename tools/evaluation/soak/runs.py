@@ -167,7 +167,7 @@ def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "ex
         )
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
     holds = audit_holds(history.changes, drainer.requests, HOLDS)
-    evidence = Evidence(history.changes, drainer.requests, log.writes, audit.moves, disturbances.extender_down)
+    evidence = Evidence(history.changes, log.writes, audit.moves, disturbances.extender_down)
     overloads = overloading(audit.moves, history.samples, HEADROOM)
     findings, known = triage((*audit.violations, *overloads, *holds.findings), evidence)
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))

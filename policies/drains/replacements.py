@@ -1,0 +1,46 @@
+"""Tells which of a workload's new pods replaces a held one. A ReplicaSet does not say for whom it creates a pod."""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from policies.eviction.context import EvictionContext
+from policies.values.drains import EvictionHold, HoldPhase
+from policies.values.pods import Pod
+
+
+def with_earlier_pods(hold: EvictionHold, context: EvictionContext) -> EvictionHold:
+    """Note the young pods that exist while a hold's pod is still attached. Creation times are too coarse to tell."""
+    return replace(hold, earlier=tuple(sorted(pod.uid for pod in _young_pods(hold, context))))
+
+
+def with_replacement(hold: EvictionHold, others: Sequence[EvictionHold], context: EvictionContext) -> EvictionHold:
+    """Name a pod that is younger than a hold's detachment, and that none of the workload's other holds counts on."""
+    pods = context.cluster.pods
+    claims = [one for one in others if _needs_replacement(one, context)]
+    taken = {one.replacement_uid for one in claims}
+    if hold.replacement_uid in taken:  # as after a write whose answer was lost
+        hold = replace(hold, replacement=None, replacement_uid=None)
+    if (known := pods.get(hold.replacement_uid or "")) is not None and not known.terminating:
+        return hold
+    taken.update(hold.earlier)
+    free = [pod for pod in _young_pods(hold, context) if pod.uid not in taken and pod.detached is None]
+    if not free:
+        return hold
+    # Count from the youngest, as the patch may have been held up. Later holds and added replicas have theirs.
+    unnamed = (one for one in claims if one.phase is HoldPhase.SURGING and one.replacement_uid is None)
+    later = sum(one.started_at >= hold.started_at for one in unnamed)
+    workload = context.cluster.workloads.get(hold.workload) if hold.workload else None
+    added = max(0, (workload.wanted or 0) - hold.replicas) if workload else 0
+    new = sorted(free, key=lambda pod: (pod.created_at, pod.name))[max(0, len(free) - 1 - later - added)]
+    return replace(hold, replacement=new.name, replacement_uid=new.uid)
+
+
+def _young_pods(hold: EvictionHold, context: EvictionContext) -> Iterator[Pod]:
+    since = hold.started_at // 1  # creation times are whole seconds
+    return (pod for pod in context.view.pods_in(hold.workload) if pod.created_at >= since and not pod.terminating)
+
+
+def _needs_replacement(hold: EvictionHold, context: EvictionContext) -> bool:
+    """Return whether a hold's pod is detached or has left. One that is back in its ReplicaSet needs none."""
+    pod = context.cluster.pods.get(hold.pod_uid)
+    return pod is None or pod.terminating or pod.detached is not None
