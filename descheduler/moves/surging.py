@@ -240,14 +240,10 @@ class Mover(Undoer):
 
     def _may_be_held(self, pod: Pod, move: str) -> bool:
         """Return whether a hold that cannot be read might still count on a pod's replacement."""
-        policy, now = self._policy().policy, self._server_time.now()
-        if pod.detached is None:
+        if pod.detached is None or self._server_time.now() >= pod.detached.deadline:
             return False
-        if move == mark_of(pod.uid, namespace=self._namespace):
-            return now < pod.detached.deadline
-        # A drain may have asked for a rule's pod just before that surge timed out.
-        in_time = now < pod.detached.deadline + policy.drains.deadline
-        return in_time and find_drain_halt(policy, self._controls.read(policy)) is None
+        policy, for_drain = self._policy().policy, move == mark_of(pod.uid, namespace=self._namespace)
+        return for_drain or find_drain_halt(policy, self._controls.read(policy)) is None
 
     def _read(
         self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()

@@ -5,7 +5,7 @@ import random
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, partial
 from typing import Final
 
@@ -100,10 +100,11 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
 
     With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
     Even seeds have the extended fence, and hold drains, except with `swaps`, which those would crowd out.
+    Every other one of them sets `drains.fullCapacity`, under which several pods of a workload are held more often.
     """
     extended = seed % 2 == 0
-    holding = extended and not swaps
-    policy, tick = partial(_policy, swaps=swaps, drains=holding), _PLAN_TICK if swaps else _TICK
+    holding, full = extended and not swaps, seed % 4 != 0
+    policy, tick = partial(_policy, swaps=swaps, drains=holding, full_capacity=full), _PLAN_TICK if swaps else _TICK
     most_writes = _SWAP_WRITES if swaps else MOST_WRITES
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     loads, pace = DemandModel(profiles={}), SolvePace(resident=False)
@@ -141,7 +142,7 @@ def run(seed: int, *, swaps: bool = False) -> CrashRun:
                 audit = audit_evictions(history.changes, log.requests, rules)
                 if overdue or not audit.findings:
                     break
-    holds = audit_holds(history.changes, drainer.requests, _HOLDS)
+    holds = audit_holds(history.changes, drainer.requests, replace(_HOLDS, full_capacity=full))
     found = *audit.violations, *holds.findings, *unfinished
     findings, known = triage(found, Evidence(history.changes, log.writes))
     counts = Counter(map(_describe, audit.surges))
@@ -253,8 +254,8 @@ def _workload(app: str, dice: random.Random) -> list[Raw]:
 
 
 @cache
-def _policy(
-    *, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool, drains: bool
+def _policy(  # the settings that vary
+    *, mode: str = "enforce", paused: bool = False, surges: bool = True, swaps: bool, drains: bool, full_capacity: bool
 ) -> PolicyFile:
     cpu = {"node": "node_cpu", "pod": "pod_cpu", "age": "node_age", "podAge": "pod_age", "podPer": "allocatable"}
     eviction = {
@@ -284,6 +285,7 @@ def _policy(
     if drains:
         policy["drains"] = {
             "enabled": True,
+            "fullCapacity": full_capacity,
             "deadline": f"{_HOLDS.deadline}s",
             "longDeadline": f"{_HOLDS.long_deadline}s",
         }
