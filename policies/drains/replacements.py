@@ -21,7 +21,7 @@ def with_replacement(hold: EvictionHold, others: Sequence[EvictionHold], context
     if hold.replacement_uid in taken:  # as after a write whose answer was lost
         hold = replace(hold, replacement=None, replacement_uid=None)
     if (known := pods.get(hold.replacement_uid or "")) is not None and not known.terminating:
-        return hold
+        return replace(hold, replacement=known.name)
     taken.update(hold.earlier)
     free = [pod for pod in _young_pods(hold, context) if pod.uid not in taken and pod.detached is None]
     if not free:
