@@ -100,6 +100,10 @@ test-deep: $(INSTALLED) ## run the property tests with many more examples and fr
 test-crashes: $(INSTALLED) ## 2,000 simulated runs that kill the services during surges and drains (35 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.crashes $(ARGS)
 
+.PHONY: test-differential
+test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, each without and with Bayplan (6 processor minutes; ARGS=--help)
+	$(BIN)/python -m evaluation.differential $(ARGS)
+
 .PHONY: test-soak
 test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every feature on (over a processor hour; ARGS=--help)
 	$(BIN)/python -m evaluation.soak $(ARGS)

@@ -1,0 +1,1 @@
+"""Seeded pairs of runs: the same cluster and the same outside actors, without Bayplan and with held drains."""

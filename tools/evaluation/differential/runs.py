@@ -1,0 +1,129 @@
+"""Plays a scene until it rests, alone or with the shipped services, rights and preset. It judges nothing."""
+
+from collections.abc import Sequence
+from contextlib import closing
+from functools import cache
+from pathlib import Path
+from typing import Final
+
+import yaml
+
+from evaluation.differential.acting import Player
+from evaluation.differential.outcomes import Outcome, Recorder
+from evaluation.differential.scenes import NAMESPACE, Scene, Workload
+from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
+from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.kube.objects import Raw, merged
+from simulator.kube.rbac import Rights, rights_of
+from simulator.services import OWN, SimulatedDescheduler, SolvePace, policy_file
+from simulator.webhooks import SimulatedWebhook
+
+_DEPLOY: Final = Path(__file__).parents[3] / "deploy"
+_ROLES: Final = (
+    "common/descheduler-rbac",
+    *(f"components/{one}/rbac" for one in ("surge", "surge-extended", "drains")),
+)
+_RUNNING_AFTER: Final = 2  # seconds from a pod's binding
+_AGE: Final = 600.0  # of the first pods
+_RETRIED_WITHIN: Final = 15  # seconds, until the scheduler and an autoscaler have looked at a Pending pod again
+_LONGEST: Final = 3600  # seconds
+
+
+def play(scene: Scene, *, bayplan: bool) -> Outcome:
+    """Play a scene."""
+    with closing(SimulatedCluster(start_after=_RUNNING_AFTER)) as cluster:
+        _populate(cluster, scene)
+        if bayplan:
+            _install(cluster, scene.settings)
+        cluster.run(3)
+        server, recorder = cluster.server, Recorder(cluster.server)
+        players = [
+            Player(scene, index, server=server, recorder=recorder, catch_up=cluster.step)
+            for index in range(len(scene.actors))
+        ]
+        while not (rested := _rests(scene, recorder, players)) and recorder.now < _LONGEST:
+            for player in players:
+                player.step()
+            _settle(cluster)
+            cluster.clock.advance(1)
+        recorder.outcome.seconds, recorder.outcome.rested = recorder.now, rested
+        server.leave(recorder)
+        return recorder.outcome
+
+
+def _settle(cluster: SimulatedCluster) -> None:
+    """Let the services react to each other, which takes far less than the second by which the clock moves."""
+    for _ in range(5):
+        version = cluster.server.version
+        cluster.step()
+        if cluster.server.version == version:
+            return
+
+
+def _rests(scene: Scene, recorder: Recorder, players: Sequence[Player]) -> bool:
+    outcome, pods = recorder.outcome, recorder.pods.values()
+    since = max([0.0, *(one.at for one in outcome.changes[-1:]), *outcome.gave_up.values()])
+    states = {one.state for one in pods}
+    if "starting" in states or any(one.detached for one in pods):
+        return False
+    if "Pending" in states and ("stopping" in states or recorder.now - since <= _RETRIED_WITHIN + scene.boot_time):
+        return False
+    return all(player.rests(since=since) for player in players)
+
+
+def _populate(cluster: SimulatedCluster, scene: Scene) -> None:
+    server = cluster.server
+    cluster.scraper.interval = 2 * _LONGEST  # the preset reads no signal
+    cluster.enrol(NAMESPACE)  # the simulator calls an actor's admission only there
+    for name, free in scene.free.items():
+        used = sum(one.cores * one.nodes.count(name) for one in scene.workloads)
+        labels = {key: value for one in scene.actors if one.node == name for key, value in one.labels.items()}
+        if scene.boot_time:
+            labels["node.kubernetes.io/instance-type"] = "large"  # as in every cloud
+        if used + free:
+            server.put(merged(node(name, cores=used + free), {"metadata": {"labels": labels}}))
+    for workload in scene.workloads:
+        server.put(*_manifests(workload))
+        pending = [pod["metadata"]["name"] for pod in server.peek("pods") if not pod["spec"].get("nodeName")]
+        for pod, name in zip(pending, workload.nodes, strict=True):
+            server.bind(pod, name, NAMESPACE)
+    cluster.clock.advance(_AGE)
+    if scene.boot_time:  # it only adds nodes
+        ClusterAutoscaler(server, NodeGroup(template=node, boot_time=scene.boot_time, threshold=-1.0))
+
+
+def _manifests(workload: Workload) -> list[Raw]:
+    name = workload.name
+    spec: Raw = {"terminationGracePeriodSeconds": workload.grace}
+    if workload.apart:
+        term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": name}}}
+        spec["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+    made = deployment(name, namespace=NAMESPACE, replicas=len(workload.nodes), cores=workload.cores, spec=spec)
+    probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": workload.start - _RUNNING_AFTER}
+    made["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+    if workload.recreate:
+        made["spec"]["strategy"] = {"type": "Recreate"}
+    pdb = merged(budget(name, namespace=NAMESPACE), {"spec": {"maxUnavailable": None, **workload.pdb}})
+    return [made, pdb] if workload.pdb else [made]
+
+
+def _install(cluster: SimulatedCluster, settings: Raw) -> None:
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "preset": "standalone"}
+    text = yaml.safe_dump({**head, "eviction": {"mode": "enforce"}, "drains": {"enabled": True, **settings}})
+    server, policy = cluster.server, policy_file(text)
+    server.put(_read("components/surge-extended/fence")[0])
+    cluster.admission = [
+        SimulatedWebhook(server, policy, name=f"webhook-{index}", rights=_rights("webhook")) for index in range(2)
+    ]
+    cluster.descheduler = SimulatedDescheduler(
+        server, cluster.scraper, policy, pace=SolvePace(resident=False), rights=_rights("descheduler")
+    )
+
+
+def _rights(service: str) -> Rights:
+    return rights_of((raw for name in _ROLES for raw in _read(name)), f"bayplan-{service}", namespace=OWN)
+
+
+@cache
+def _read(name: str) -> list[Raw]:
+    return [raw for raw in yaml.safe_load_all((_DEPLOY / f"{name}.yaml").read_text()) if raw]
