@@ -128,8 +128,9 @@ def _answer_first(
         release_by=_release_by(request, pod, drainer, around, now=context.now),
         observed=context.observing,
     )
-    # If a PDB refuses the pod anyway, a hold costs the caller nothing.
-    if eligibility.is_evictable(pod, context):
+    # If a PDB refuses the pod anyway, a hold costs a drain nothing. Another caller would get a vain surge in each run.
+    node = around.node()
+    if eligibility.is_evictable(pod, context) or (node is not None and not is_draining(node)):
         if last is not None and _never_waits(last):
             return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
         if harmful := _find_harm(hold, pod, drainer, context, around):
@@ -140,11 +141,12 @@ def _answer_first(
     return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
 
-def _spare(pod: Pod, context: EvictionContext, around: Surroundings) -> Answer | None:
+def _spare(pod: Pod, context: EvictionContext, around: Surroundings, *, held_for: float = math.inf) -> Answer | None:
     """Let a pod go if there is no gap to prevent. A detached pod's sibling may be its own new replacement."""
     if context.policy.drains.full_capacity or not eligibility.is_evictable(pod, context):
         return None
-    sibling = around.rely_on_sibling(ready_for=context.policy.eviction.ready_for if pod.detached else 0.0)
+    ready_for = min(context.policy.eviction.ready_for, held_for + 1)  # conditions have whole seconds
+    sibling = around.rely_on_sibling(ready_for=ready_for if pod.detached else 0.0)
     return None if sibling is None else Answer("not-needed", f"{sibling.name} keeps serving on {sibling.node}")
 
 
@@ -230,12 +232,14 @@ def _give_way(
     if not eligibility.is_evictable(pod, context):
         return None
     if request.caller == hold.caller:
-        impatient = hold.impatient
+        scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(hold.caller, around, context.policy.drains)
+        impatient = hold.impatient or (scripted and _identify(request, context, around) is Drainer.UNKNOWN)
     else:
         impatient = around.is_known_impatient() and _identify(request, context, around) is Drainer.UNKNOWN
     if impatient:
         return Answer("no-retries", f"{request.caller} stops at a refusal")
     new = context.cluster.pods.get(hold.replacement_uid or "")
-    if (spared := _spare(pod, context, around)) or (new and new.node) or around.has_open_node():
+    spared = _spare(pod, context, around, held_for=context.now - hold.requested_at)
+    if spared or (new and new.node) or around.has_open_node():
         return spared
     return _find_no_room(pod, _identify(request, context, around), context, around)

@@ -42,6 +42,11 @@ def advice_for(caller: str, drainer: Drainer) -> str:
     return f" (if you cannot, set drains.exemptCallers: {json.dumps([caller])} in Bayplan's policy)"
 
 
+def is_playbook(caller: str, around: Surroundings, settings: Drains) -> bool:
+    """Return whether an unknown caller is taken for Ansible, by the node's cordon."""
+    return not is_listed(caller, settings.held_callers) and around.cordoned_by().startswith(_PYTHON_CLIENT)
+
+
 def is_sign_of_impatience(hold: EvictionHold) -> bool:
     """Return whether a hold shows that an unknown caller stops at a refusal, or does not retry."""
     asked_once = hold.phase is HoldPhase.CANCELLED and not hold.retried_at and hold.cause is not PassCause.HALTED
@@ -63,7 +68,7 @@ def why_impatient(new: EvictionHold, drainer: Drainer, around: Surroundings, set
     if drainer in {Drainer.KARPENTER, Drainer.CLUSTER_AUTOSCALER}:
         return None
     if drainer is Drainer.UNKNOWN:
-        if not is_listed(caller, settings.held_callers) and around.cordoned_by().startswith(_PYTHON_CLIENT):
+        if is_playbook(caller, around, settings):
             return "Ansible or another Python client has cordoned the node, and may fail at a refusal"
         if around.is_known_impatient() or _has_failed_elsewhere(new, around):
             return f"{caller} did not wait for an earlier replacement"

@@ -50,6 +50,19 @@ def test_a_drainer_that_stops_at_a_refusal_fails_once(new_site, manager, apart):
     assert bool(run_playbook(site, "n2")) == (manager == "kubectl")  # whose user may next run the real kubectl
 
 
+@pytest.mark.slow
+def test_ansible_is_refused_no_longer_than_by_the_pdb(new_site):
+    site = new_site().add(replicas=2, pdb={"minAvailable": 1}).start()
+    site.cordon(by="OpenAPI-Generator")
+    first, second = site.names()
+    assert not site.refusal(first, "admin")
+    site.run(1)
+    assert site.refusal(second, "admin")
+    site.run(12)
+    assert not site.refusal(second, "admin")
+    assert not site.gaps
+
+
 def test_a_playbook_that_goes_on_to_its_next_host_fails_once(new_site):
     site = new_site()
     site.server.put(node("n0"))

@@ -28,6 +28,8 @@ NEVER = {"pdbs": [make_pdb(never_allows=True)]}
 CANCELLED = {"phase": HoldPhase.CANCELLED}
 ASKED_ONCE = CANCELLED | {"retried_at": 0.0}
 PATIENT = {"age": 100, "deadline": NOW + 200}
+WANTS_THREE = {"workload": {"wanted": 3}}
+LISTED_ON_OPEN_NODE = {"node": {"cordoned": False}, "policy": {"drains": {"heldCallers": ["ops"]}}}
 FIRST = "waiting: a replacement starts first; retry until it is Ready"
 RETRY = "waiting: a replacement starts first; retry, for at most"
 
@@ -49,6 +51,7 @@ HELD = {
     "PDB never allows": (surging(replacement(30)) | NEVER, "veto: PDB default/web never allows"),
     "PDB never allows, late and paused": (surging(age=90) | NEVER | PAUSED, "veto"),
     "asked once, but a PDB refuses too": ({"hold": ASKED_ONCE} | REFUSING, FIRST),
+    "sibling Ready only since the hold": (surging(replacement(5), age=5, replicas=3) | WANTS_THREE, "waiting"),
     "known drainer asked once": ({"hold": ASKED_ONCE | {"drainer": Drainer.KUBECTL}}, FIRST),
 }
 PASSED = {
@@ -73,6 +76,14 @@ PASSED = {
     "replaced": (surging(replacement(30)), "replaced"),
     "whole without the pod": (surging(SIBLING), "replaced"),
     "asked once": ({"hold": ASKED_ONCE}, "no-retries: ops did not wait"),
+    "asked once on an open node, and a PDB refuses": (
+        {"hold": ASKED_ONCE} | REFUSING | LISTED_ON_OPEN_NODE,
+        "no-retries",
+    ),
+    "sibling Ready before the hold": (
+        surging(replacement(6, name="web-1"), age=5, replicas=3) | WANTS_THREE,
+        "not-needed: web-1",
+    ),
     "gave up three times": ({"hold": CANCELLED | {"attempt": 3}}, "no-retries"),
 }
 
