@@ -102,6 +102,23 @@ def test_a_dip_is_excused_if_a_pdb_had_kept_the_actor_from_that_workload(answer,
     assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
 
 
+@pytest.mark.parametrize(
+    ("actor", "at", "name"),
+    [
+        ({"per_round": 1}, 0, "unseen limit"),
+        ({"per_round": 1}, 5, None),
+        ({}, 0, None),
+        ({"notice": 30}, 30, "unseen notice"),
+        ({"notice": 30}, 20, None),
+    ],
+)
+def test_a_dip_is_excused_only_at_the_moment_of_its_cause(actor, at, name):
+    held = outcome((at, 1), requests=asked("held", 0, pod="db-0") + asked("accepted", at))
+    pair = Pair(scene=scene(replace(ROBOT, **actor)), alone=outcome(requests=asked("accepted", 60)), held=held)
+
+    assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
+
+
 @pytest.mark.parametrize(("findings", "code"), [((), 0), (("web is down",), 1)])
 def test_command_counts_exceptions_and_fails_on_anything_else(monkeypatch, capsys, findings, code):
     known = (KnownFinding("unseen notice", "web-0 loses 5 s"),)

@@ -67,7 +67,6 @@ class Player:
         if actor.adds_cores:
             self._server.pod_webhooks[:] = [self._resize]
         self._set_closed(closed=True)
-        self._catch_up()
 
     def _remaining(self) -> list[str]:
         pods = self._recorder.pods
@@ -82,6 +81,7 @@ class Player:
 
     def _ask_all(self) -> None:
         actor, answers, accepted = self._actor, Counter[str](), Counter[str]()
+        self._catch_up()
         for name in self._remaining():
             if accepted.total() >= actor.per_round or answers.total() - accepted.total() >= actor.parallel:
                 break

@@ -1,11 +1,12 @@
 """Names the harms that no webhook which ever holds could avoid. A fault that can be mended does not belong here."""
 
+import math
 from collections.abc import Callable
 from typing import Final
 
 from evaluation.differential.comparison import Harm, HarmKind, Pair
 from evaluation.differential.outcomes import Outcome, Request
-from evaluation.differential.scenes import ANONYMOUS
+from evaluation.differential.scenes import ANONYMOUS, Scene
 
 # Seconds, as docs/drains.md promises them. How long the other kinds of actor wait can be known.
 _DEADLINES: Final = {"kubectl": 300, ANONYMOUS: 90}
@@ -36,37 +37,69 @@ def _is_unseen_last_try(harm: Harm, pair: Pair) -> bool:
 
 def _is_unseen_notice(harm: Harm, pair: Pair) -> bool:
     """A node is switched off, and neither its labels, its taints nor the caller's name said so."""
-    if harm.actor is None:
-        return False
     actors = pair.scene.actors
-    actor = actors[harm.actor]
-    shown = any(one.labels for one in actors if one.node == actor.node)
-    struck = harm.kind is HarmKind.SHUTDOWN_CUT or pair.held.gave_up.get(harm.actor) == actor.begins + actor.notice
-    return struck and not shown and _was_rightly_held(harm.actor, pair)
+    for index, actor in enumerate(actors):
+        off = actor.begins + actor.notice
+        cut = harm.actor == index and (harm.kind is HarmKind.SHUTDOWN_CUT or pair.held.gave_up.get(index) == off)
+        shown = any(one.labels for one in actors if one.node == actor.node)
+        if (cut or off in _falls(harm, pair)) and not shown and _was_rightly_held(index, pair):
+            return True
+    return False
+
+
+def _is_unseen_limit(harm: Harm, pair: Pair) -> bool:
+    """A caller that counts its evictions takes another pod in place of a held one, and so sooner than alone."""
+    alone = _evicted_at(pair.alone)
+    rounds = {(one.actor, one.at) for one in pair.held.requests if one.answer == "held"}
+    for one in _felling(harm, pair):
+        sooner, (expected, down) = alone.get(one.pod, math.inf) - one.at, pair.downtimes(harm.workload)
+        instead = pair.scene.actors[one.actor].per_round < math.inf and (one.actor, one.at) in rounds
+        if instead and sooner > 0 and down - expected <= sooner and _was_rightly_held(one.actor, pair):
+            return True
+    return False
 
 
 def _is_further(harm: Harm, pair: Pair) -> bool:
     """A PDB stopped the actor for good. A surge got it past that, to a workload that it then evicts as asked."""
-    if harm.kind not in {HarmKind.FEWER_READY, HarmKind.DOWN_LONGER}:
-        return False
     asked = {one.pod for one in pair.alone.requests}
-    own = [one for one in pair.held.requests if one.workload == harm.workload]
-    reached = {one.actor for one in own if one.answer == "accepted" and one.pod not in asked}
+    reached = {one.actor for one in _felling(harm, pair) if one.pod not in asked}
     freed = _pods(pair.held, "accepted") - _pods(pair.alone, "accepted")
     return any(one.actor in reached and one.pod in freed for one in pair.alone.requests)
 
 
+def _falls(harm: Harm, pair: Pair) -> set[float]:
+    """Return when a workload fell to its fewest Ready pods, if the harm is about those."""
+    if harm.kind not in {HarmKind.FEWER_READY, HarmKind.DOWN_LONGER}:
+        return set()
+    return {at for at, count in pair.held.ready[harm.workload] if count == pair.held.fewest_ready(harm.workload)}
+
+
+def _felling(harm: Harm, pair: Pair) -> list[Request]:
+    """Return the evictions by which it did."""
+    own = (one for one in pair.held.requests if one.workload == harm.workload and one.answer == "accepted")
+    return [one for one in own if one.at in _falls(harm, pair)]
+
+
+def _deadline_for(index: int, scene: Scene) -> int | None:
+    """Return for how long an actor may be held without knowing its limits, or None if they can be known."""
+    actor = scene.actors[index]
+    cordons = [one for one in scene.actors if one.node == actor.node and one.cordons_as]
+    disguised = actor.kind.startswith("Ansible") and not cordons[0].kind.startswith("Ansible")
+    listed = scene.settings.get("heldCallers") and actor.kind.startswith(("Ansible", "VPA", "descheduler"))
+    return _DEADLINES.get(ANONYMOUS if disguised or listed else actor.kind)
+
+
 def _was_rightly_held(index: int, pair: Pair) -> bool:
     """Return whether an actor was held, for one deadline at most, and only where that could save a gap."""
-    actor = pair.scene.actors[index]
+    scene, deadline = pair.scene, _deadline_for(index, pair.scene)
     held = [one for one in pair.held.requests if one.actor == index and one.answer == "held"]
-    closed = any(one.node == actor.node and (one.cordons_as or one.taint) for one in pair.scene.actors)
-    if not held or actor.kind not in _DEADLINES or not (closed or pair.scene.settings.get("heldCallers")):
+    closed = any(one.node == scene.actors[index].node and (one.cordons_as or one.taint) for one in scene.actors)
+    if not held or deadline is None or not (closed or scene.settings.get("heldCallers")):
         return False
-    began, guarded = held[0].at, _pods(pair.alone, "refused by a PDB")
-    costly = [one for one in held if one.pod not in guarded]
+    began, guarded, gone = held[0].at, _pods(pair.alone, "refused by a PDB"), _evicted_at(pair.alone)
+    costly = [one for one in held if one.pod not in guarded or one.at >= gone.get(one.pod, math.inf)]
     wrong = (_is_needless(one, pair) or (one.at > began and _is_in_vain(one, pair, since=began)) for one in costly)
-    return all(one.at - began <= _DEADLINES[actor.kind] for one in held) and not any(wrong)
+    return all(one.at - began <= deadline for one in held) and not any(wrong)
 
 
 def _is_needless(request: Request, pair: Pair) -> bool:
@@ -89,6 +122,10 @@ def _is_in_vain(retry: Request, pair: Pair, *, since: float) -> bool:
     return not (placed or in_cloud) and retry.at - since > _UNFIT_SEEN_WITHIN
 
 
+def _evicted_at(outcome: Outcome) -> dict[str, float]:
+    return {one.pod: one.at for one in outcome.requests if one.answer == "accepted"}
+
+
 def _pods(outcome: Outcome, answer: str) -> set[str]:
     return {one.pod for one in outcome.requests if one.answer == answer}
 
@@ -97,5 +134,6 @@ _EXCEPTIONS: Final[dict[str, Callable[[Harm, Pair], bool]]] = {
     "unseen time-out": _is_unseen_timeout,
     "unseen last try": _is_unseen_last_try,
     "unseen notice": _is_unseen_notice,
+    "unseen limit": _is_unseen_limit,
     "the drain gets further": _is_further,
 }

@@ -78,8 +78,6 @@ def _populate(cluster: SimulatedCluster, scene: Scene) -> None:
     for name, free in scene.free.items():
         used = sum(one.cores * one.nodes.count(name) for one in scene.workloads)
         labels = {key: value for one in scene.actors if one.node == name for key, value in one.labels.items()}
-        if scene.boot_time:
-            labels["node.kubernetes.io/instance-type"] = "large"  # as in every cloud
         if used + free:
             server.put(merged(node(name, cores=used + free), {"metadata": {"labels": labels}}))
     for workload in scene.workloads:
