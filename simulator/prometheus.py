@@ -55,6 +55,7 @@ from sources.signals.queries import (
     is_age,
     is_history,
     newest_queries,
+    pod_pressure_query,
 )
 from sources.signals.reader import InventoryProvider
 from sources.signals.slack import SlackPoller
@@ -272,6 +273,8 @@ class SimulatedPrometheus:
         if self.down:
             raise SourceUnreachable("the simulated Prometheus is down")
         name = self._names.get(query) or self._newest.get(query)
+        if name is None and query == pod_pressure_query(self.policy):
+            return []  # neither simulated nor recorded
         if name is None:
             raise QueryRefused(_BAD_REQUEST, f"the simulated Prometheus only supports the policy's queries: {query}")
         if self.scraper.replayed is not None:

@@ -24,6 +24,7 @@ from policies.drains.preview import PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.obstacles import EvictionCase
+from policies.eviction.own_limits import pods_to_check_for_pressure
 from policies.eviction.rails.failed_starts import may_stop_cluster
 from policies.eviction.rules import violations
 from policies.eviction.rules.analysis import troubled_source_nodes
@@ -348,6 +349,8 @@ class LiveInputs:
             context = replace(case.context, policy=with_rate_windows(policy, history.rate_windows))
             memory, cpu = self.traces.get(MEMORY, Traces()), self.traces.get(CPU, Traces())
             case = replace(case, context=context, history=history, pod_use=use, past_memory=memory, past_cpu=cpu)
+            if case.analysis and pods_to_check_for_pressure(case.analysis):
+                case = replace(case, pod_pressure=reader.pod_pressure(cluster.now, span=policy.debounce))
             return _with_newest_samples(case, reader)
         finally:
             reader.close()

@@ -28,6 +28,7 @@ from policies.eviction import benefit
 from policies.eviction.arrivals import find_arrivals, overloading_surges
 from policies.eviction.known_load import Samples
 from policies.eviction.memory import GROWTH_SPAN
+from policies.eviction.own_limits import pods_to_check_for_pressure
 from policies.eviction.rules.analysis import (
     arithmetic,
     build_candidate,
@@ -57,6 +58,7 @@ from sources.signals.reader import (
     HistoryScope,
     Inventory,
     NewestSampleReader,
+    PodPressureReader,
     SignalReader,
     TraceScope,
     pod_use_failure,
@@ -122,7 +124,8 @@ class CycleSignals:
             samples = Samples(failure=self._note_outage(state), overloading=self._overloading(state, loaded))
             state = replace(state, samples=samples)
         with self._timed("evaluate"):
-            return replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
+            state = replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
+        return self._with_pod_pressure(state, loaded)
 
     def _note_outage(self, state: CycleState) -> str | None:
         """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
@@ -285,11 +288,22 @@ class CycleSignals:
             return state
         if not (pods := pods_to_check_for_throttling(state.analysis)):
             return state
-        scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
-        few = Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
-        past = self._open_reader(loaded, few).traces(CPU, state.cluster.now, span=state.policy.debounce)
+        past = self._open_reader(loaded, _traced(pods, state)).traces(
+            CPU, state.cluster.now, span=state.policy.debounce
+        )
         troubles = state.troubles if past is not None else {**state.troubles, f"signal/{CPU}.pod": _NO_PAST_CPU}
         return replace(state, analysis=replace(state.analysis, past_cpu=past), troubles=troubles)
+
+    def _with_pod_pressure(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Add who waits for a CPU on the nodes where a pod is at or near its limit."""
+        if state.analysis is None or not (pods := pods_to_check_for_pressure(state.analysis)):
+            return state
+        reader = self._open_reader(loaded, _traced(pods, state))
+        if not isinstance(reader, PodPressureReader):
+            return state
+        with self._timed("signals"):
+            pressure = reader.pod_pressure(state.cluster.now, span=state.policy.debounce)
+        return replace(state, analysis=replace(state.analysis, pod_pressure=pressure))
 
     def _top_users(self, state: CycleState, use: Mapping[str, Grid], loaded: LoadedPolicy) -> Iterator[dict[str, Any]]:
         """Yield the top users of the hottest nodes, as far as their usage is known without another query.
@@ -390,6 +404,11 @@ def measure_pods(
     reader = open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
     measured = with_pod_use(state.analysis, _additive_use(reader, state))
     return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}
+
+
+def _traced(pods: Collection[Pod], state: CycleState) -> Inventory:
+    scope = TraceScope(nodes={pod.node or "" for pod in pods}, pods={*map(str, pods)})
+    return Inventory(nodes=state.cluster.nodes, pods={*scope.pods}, traces=scope)
 
 
 def _additive_use(reader: SignalReader, state: CycleState) -> Mapping[str, Grid]:

@@ -61,6 +61,7 @@ class EvictionCase:
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_memory_failure: str | None = None
     newest: Mapping[str, SignalHistory] = field(default_factory=dict)
+    pod_pressure: Traces = field(default_factory=Traces)
 
     @cached_property
     def analysis(self) -> SignalAnalysis | None:
@@ -76,7 +77,8 @@ class EvictionCase:
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
             seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
         failure = past_memory_failure(seen, self.past_memory) or self.pod_memory_failure
-        return with_pod_use(replace(seen, past_cpu=self.past_cpu, pod_memory_failure=failure), self.pod_use)
+        seen = replace(seen, past_cpu=self.past_cpu, pod_pressure=self.pod_pressure, pod_memory_failure=failure)
+        return with_pod_use(seen, self.pod_use)
 
     @cached_property
     def proposals(self) -> tuple[Proposal, ...]:

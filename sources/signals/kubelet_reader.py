@@ -144,11 +144,18 @@ class KubeletReader:
         for sample in sorted(self._samples(at), key=lambda one: one.at):  # a name may be reused on another node
             for row, pod in enumerate(sample.pods[: sample.present]):
                 if live is None or pod in live:
-                    cells[pod] = _cell(sample, row, resource, at)
+                    cells[pod] = _cell(sample, row, _COLUMNS[resource], at)
         return self._grid(tuple(cells), np.array([*cells.values()]).reshape(len(cells), 1, 2))
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:
         """Return pods' past usage of one resource and the nodes that they ran on, also for pods that have left."""
+        return self._traces(_COLUMNS[resource], at, span)
+
+    def pod_pressure(self, at: float, *, span: float) -> Traces:
+        """Return pods' past CPU pressure."""
+        return self._traces(CPU_PRESSURE, at, span)
+
+    def _traces(self, figure: int, at: float, span: float) -> Traces:
         inventory, times = self._inventory(), self._times(at, span)
         wanted, scope = inventory.pods, inventory.traces
         cells: defaultdict[str, Floats] = defaultdict(lambda: np.full((len(times), 2), np.nan))
@@ -170,7 +177,7 @@ class KubeletReader:
                         pod = sample.pods[row]
                         places[pod].add(node)
                         if row >= sample.present or np.isnan(cells[pod][column, 0]):
-                            cells[pod][column] = _cell(sample, row, resource, moment)
+                            cells[pod][column] = _cell(sample, row, figure, moment)
         use = self._grid(tuple(cells), np.array([*cells.values()]).reshape(len(cells), len(times), 2))
         return Traces(times=times, use=use, nodes={pod: frozenset(nodes) for pod, nodes in places.items()})
 
@@ -316,9 +323,9 @@ class KubeletReader:
         return timed_grid(names, cells, stale_after=self._signals.stale_after)
 
 
-def _cell(sample: _Sample, row: int, resource: str, at: float) -> tuple[float, float]:
+def _cell(sample: _Sample, row: int, figure: int, at: float) -> tuple[float, float]:
     """Return a pod's value and its age."""
-    return sample.values.item(row, _COLUMNS[resource]), max(0.0, at - sample.at + sample.lags.item(row))
+    return sample.values.item(row, figure), max(0.0, at - sample.at + sample.lags.item(row))
 
 
 def _node_values(rates: Rates, answer: Answer, node: Node) -> Floats:

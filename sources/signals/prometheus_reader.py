@@ -51,6 +51,7 @@ _MAX_CLOCK_SKEW: Final = 10.0
 _POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
 _SUMMED: Final = ("node", "pressure", "pod")
 _TRACES: Final = ".traces.pod"
+_POD_PRESSURE: Final = "cpu.pressure.pod"
 _OF_PODS: Final = ("pod", "pod_age", "workload")
 
 
@@ -103,7 +104,7 @@ class PrometheusReader:
         self._clock = clock or SystemClock()
         self._asker = asker or ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=self._clock)
         self._troubles = QueryErrorLog()
-        self._newest_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
+        self._minor_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
         self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample)
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
@@ -151,7 +152,7 @@ class PrometheusReader:
             {name: texts[name] for name in found.tables}, times, self._for_nodes(nodes, self._over(times))
         )
         errors = (words for words in (past.errors | found.errors).values() if words != NO_SERIES)
-        self._newest_errors.tell(f"{resource}.newest", next(errors, None))
+        self._minor_errors.tell(f"{resource}.newest", next(errors, None))
         tables = {name: _ending_with(table, found.tables[name]) for name, table in past.tables.items()}
         readings = self._readings(replace(past, tables=tables), resource, workloads=False)
         return replace(history, resources={resource: readings})
@@ -167,6 +168,15 @@ class PrometheusReader:
         self._adapt_windows(at)
         query = self._policy.signals.queries(resource).get("pod")
         return Traces() if query is None else self._read_traces(f"{resource}{_TRACES}", query, at, span)
+
+    def pod_pressure(self, at: float, *, span: float) -> Traces:
+        """Return pods' past CPU pressure, which kubelets export from Kubernetes 1.34 on."""
+        if (query := queries.pod_pressure_query(self._policy)) is None:
+            return Traces()
+        name, times = _POD_PRESSURE, self._times(at, span)
+        found = self._round({name: query}, times, self._for_known_pods(name, self._over(times)))
+        self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
+        return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
 
     def _sample(self, selector: str) -> Sequence[str]:  # noqa: ARG002  # for subclasses
         """Return narrower selectors to try first when the scrape interval is measured."""

@@ -13,6 +13,7 @@ from typing import Final, Protocol
 
 from policies.model.policy import Policy
 from policies.model.signals import QUERY_FIELDS
+from policies.values.resources import CPU
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span, label_name
 from sources.runtime import Clock
 from sources.signals.grids import NameResolver
@@ -34,6 +35,7 @@ _TOKENS: Final = re.compile(
 _RATE: Final = re.compile(
     rf"{STRING_LITERAL}|#[^\n]*|(?<![\w:])(?P<rate>rate(?=\s*\()|deriv(?=\s*\(\s*[\w:]+_total\b))"
 )
+_CPU_USAGE: Final = re.compile(r"(?<![\w:])container_cpu_usage_seconds_total(?![\w:])")
 # Operators, modifiers, numbers, and aggregations, which `by (…)` may separate from their parentheses.
 _PROMQL_KEYWORDS: Final = frozenset(
     {"and", "or", "unless", "atan2", "bool", "offset", "inf", "nan", "group_left", "group_right"}
@@ -75,6 +77,13 @@ def newest_queries(policy: Policy, resource: str) -> dict[str, str]:
     given = resource_queries(policy, ("node", "available", "pressure"), resource=resource)
     newest = {name: _RATE.sub(lambda one: "irate" if one["rate"] else one[0], text) for name, text in given.items()}
     return {} if newest == given else newest
+
+
+def pod_pressure_query(policy: Policy) -> str | None:
+    """Return the query for the pods' CPU use with their waits in its place; None unless it reads cAdvisor's counter."""
+    use = policy.signals.queries(CPU).get("pod", "") if CPU in policy.signals.resources else ""
+    query, count = _CPU_USAGE.subn("container_pressure_cpu_waiting_seconds_total", use)
+    return query if count else None
 
 
 def slo_queries(policy: Policy) -> dict[str, str]:

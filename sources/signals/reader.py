@@ -72,6 +72,15 @@ class NewestSampleReader(Protocol):
         ...
 
 
+@runtime_checkable
+class PodPressureReader(Protocol):
+    """A reader that may know how long each pod waits for a CPU."""
+
+    def pod_pressure(self, at: float, *, span: float) -> Traces:
+        """Return the past CPU pressure of the inventory's pods; nothing if it cannot be read."""
+        ...
+
+
 class OpenReader(SignalReader, Protocol):
     """A reader that holds threads and connections."""
 

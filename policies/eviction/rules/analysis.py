@@ -60,6 +60,7 @@ class SignalAnalysis:
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
     `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
     `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
+    `pod_pressure` is the CPU pressure of those pods and their neighbours, where the source has it.
     """
 
     cluster: Cluster
@@ -75,6 +76,7 @@ class SignalAnalysis:
     page_cache_failure: str | None = None
     pod_memory_failure: str | None = None
     past_cpu: Traces | None = field(default_factory=Traces)
+    pod_pressure: Traces = field(default_factory=Traces)
 
 
 def analyse_signals(

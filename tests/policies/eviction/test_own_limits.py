@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from policies.eviction.own_limits import limit_troubles
+from policies.eviction.own_limits import limit_troubles, pods_to_check_for_pressure
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import analyse_signals, resources_to_query, with_pod_use
 from policies.values.health import ContainerHealth, PodHealth
@@ -64,8 +64,11 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     ("cores", "limit", "uses", "refused"),
     [
         (16, 100, [0.08], False),
-        (16, 100, [None], False),
-        (64, 1000, [1.0], False),
+        (16, 500, [0.4], False),
+        (16, 100, [0.08] * 4, False),
+        (16, 2000, [1.6], True),
+        (16, 100, [None], True),
+        (64, 1000, [1.0], True),
         (16, 1000, [1.0], True),
         (16, 100, [0.1] * 4, True),
         (2, 100, [0.08], True),
@@ -73,14 +76,50 @@ def test_the_newest_sample_alone_does_not_clear_a_pod(given, words):
     ],
 )
 def test_limits_explain_pressure_by_their_size_and_the_nodes(cores, limit, uses, refused):
+    assert rails(buoyancy.propose(beside_limits(cores, limit, uses))) == ["own-limit"] * refused
+
+
+@pytest.mark.parametrize(
+    ("use", "own", "others", "refused"),
+    [
+        pytest.param(0.08, steady(0.4), steady(0.02), True, id="bursts of many threads"),
+        pytest.param(0.1, steady(0.99), steady(0.02), True, id="only it waits"),
+        pytest.param(0.1, steady(0.9), steady(0.35), False, id="its neighbour waits too"),
+        pytest.param(0.1, steady(0.06), steady(0.02), False, id="it hardly waits"),
+        pytest.param(0.1, steady(0.0), steady(0.0), True, id="zeros for no PSI"),
+        pytest.param(0.1, [*steady(0.06, 39), None], steady(0.02), True, id="its series has ended"),
+        pytest.param(0.1, [*steady(0.9, 39), 0.06], steady(0.02), True, id="it has just calmed down"),
+        pytest.param(0.1, steady(0.9), [*[None] * 39, 0.9], True, id="one sample of the neighbour"),
+        pytest.param(0.1, steady(0.9), [*steady(0.5, 39), 0.02], True, id="the neighbour waits no more"),
+    ],
+)
+def test_the_pods_own_pressure_tells_throttling_from_contention(use, own, others, refused):
+    waits = Traces(times=make_times(40), use=make_grid({"default/limited-0": own, "default/other": others}))
+
+    proposals = buoyancy.propose(replace(beside_limits(16, 100, [use]), pod_pressure=waits))
+
+    assert rails(proposals) == ["own-limit"] * refused
+
+
+@pytest.mark.parametrize(("use", "count"), [(0.05, 0), (0.08, 2)])
+def test_pressure_is_read_only_beside_a_pod_near_its_limit(use, count):
+    assert len(pods_to_check_for_pressure(beside_limits(16, 100, [use]))) == count
+
+
+def test_no_pressure_is_read_under_a_policy_without_cpu():
+    given = Given(pods=[make_pod(limits=LIMITS)], scores={"io": {"n1": steady(1.2)}}, policy=make_policy("io"))
+
+    assert pods_to_check_for_pressure(given.world()) == []
+
+
+def beside_limits(cores, limit, uses):
     pods = [make_pod(f"limited-{at}", limits=Resources({"cpu": limit})) for at in range(len(uses))]
     given = Given(pods=[*pods, make_pod("other")], nodes=[make_node(allocatable=Resources({"cpu": cores * 1000}))])
     readings = ResourceReadings(node=make_grid({"n1": steady(0.81)}), pressure=make_grid({"n1": steady(0.4)}))
     policy = make_policy("cpu", signal={"pressure": "q"})
     analysis = analyse_signals(given.cluster(), make_history({"cpu": readings}), records=(), policy=policy)
-    use = make_grid({"default/other": [1.0]} | {str(pod): [one] for pod, one in zip(pods, uses, strict=True)})
-
-    assert rails(buoyancy.propose(with_pod_use(analysis, {"cpu": use}))) == ["own-limit"] * refused
+    use = make_grid({"default/other": [0.7 * cores]} | {str(pod): [one] for pod, one in zip(pods, uses, strict=True)})
+    return with_pod_use(analysis, {"cpu": use})
 
 
 def test_one_quiet_sample_does_not_hide_a_full_node():

@@ -2,6 +2,7 @@
 
 import json
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -20,7 +21,7 @@ from sources.signals.queries import all_queries, newest_queries
 from sources.signals.reader import Inventory
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.eviction.rules.worlds import make_policy, rails, steady
-from tests.policies.scoring.histories import make_grid, make_history
+from tests.policies.scoring.histories import make_grid, make_history, make_times
 from tests.policies.test_presets import policy, run_promtool
 from tests.sources.kubelet.fake import POLICY
 
@@ -61,7 +62,7 @@ def test_queries_of_recommended(story, tmp_path):
 
 
 def read_kubelet(story):
-    """Return the node's signals and its pods' CPU use, from a story's summaries."""
+    """Return the node's signals and its pods' CPU use and pressure, from a story's summaries."""
     recorded = read(story)
     summaries = [*map(decode_summary, recorded["summaries"])]
     answers = iter(summaries)
@@ -72,11 +73,11 @@ def read_kubelet(story):
 
     with closing(KubeletReader(POLICY, poller, lambda: inventory)) as reader:
         *_, latest = (reader.latest(summary.at) for summary in summaries)
-        return latest, reader.pods("cpu", summaries[-1].at)
+        return latest, reader.pods("cpu", summaries[-1].at), reader.pod_pressure(summaries[-1].at, span=0)
 
 
 def test_the_throttled_pod_explains_its_nodes_pressure():
-    latest, use = read_kubelet("throttled")
+    latest, use, waits = read_kubelet("throttled")
     names = [name.split("/") for name in use.objects]
     pods = [
         make_pod(name, namespace=space, node=NODE, limits=Resources({"cpu": 200} if "encoder" in name else {}))
@@ -92,11 +93,14 @@ def test_the_throttled_pod_explains_its_nodes_pressure():
     )
 
     assert rails(buoyancy.propose(with_pod_use(seen, {"cpu": use}))) == ["own-limit"]
+    assert sorted(waits.use.values[:, -1]) == pytest.approx([0.28, 0.81], abs=0.05)
+    measured = replace(seen, pod_pressure=replace(waits, times=make_times(1)))
+    assert rails(buoyancy.propose(with_pod_use(measured, {"cpu": use}))) == ["own-limit"]
 
 
 @pytest.mark.parametrize("story", EXPECTED)
 def test_summaries_of_the_kubelet(story):
-    latest, _ = read_kubelet(story)
+    latest, *_ = read_kubelet(story)
 
     for name, (low, high) in EXPECTED[story]["kubelet"].items():
         resource, field = name.split(".")
