@@ -14,6 +14,7 @@ from typing import Final
 
 from descheduler import evictor
 from descheduler.cycle import swapping
+from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.gates import lift_forgotten_gates
@@ -77,16 +78,32 @@ class Recheck:
 
     The signals behind the decision are reused until they are older than `signals.stale_after`. After that, the `again`
     callback rereads them, and the victim's rule must still propose the eviction. A rule that needs no signals is always
-    rerun. `at` (monotonic seconds) is when the cycle started.
+    rerun. `at` (monotonic seconds) is when the cycle started. `newest` reads the newest samples, which can call a move
+    off after a wait.
     """
 
     deps: CycleDependencies
     state: CycleState
     again: Callable[[Cluster, Ledger], CycleState]
     at: float
+    newest: Callable[[float], NewestSamples | None] | None = None
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim if it may still be evicted, or else the refusal."""
+        deps, state, candidate = self.deps, self.state, victim.candidate
+        waited = deps.clock.monotonic() - self.at  # for a budget, or for earlier victims
+        if self.newest and waited >= state.policy.signals.step:
+            newest = self.newest(state.cluster.now + waited)
+            if newest and (ended := newest.first_refusal([candidate])):
+                return ended
+        if deps.gate.plan and (running := deps.gate.running):  # it may have begun since the decision
+            claims = PlanClaims(*running, state.context(own_namespace=deps.own_namespace))
+            if refusal := claims.check(candidate, victim.destination):
+                return refusal
+            done = (*done, *claims.steps_before(candidate.rule))
+        return self._on_fresh_state(victim, ledger, done)
+
+    def _on_fresh_state(self, victim: Victim, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         deps, state = self.deps, self.state
         context = deps.contexts.reread(victim, ledger, state.policy, state.load, observing=state.observing)
         if isinstance(context, Refusal):
@@ -350,22 +367,8 @@ class Cycle:
         def again(cluster: Cluster, known: Ledger) -> CycleState:
             return self._signals.score_destinations(self._signals.evaluate(cluster, known, loaded), loaded)
 
-        recheck = Recheck(deps, state, again, at=at)
-
-        @self._signals.turn()
-        def revalidate(victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
-            waited = deps.clock.monotonic() - at  # for a budget, or for earlier victims
-            if waited >= state.policy.signals.step:
-                newest = self._signals.newest(state, loaded, at=state.cluster.now + waited)
-                if newest and (ended := newest.first_refusal([victim.candidate])):
-                    return ended
-            # The plan may have begun since the decision.
-            claims = self._plan_claims(state.context(own_namespace=deps.own_namespace)) if deps.gate.plan else None
-            if claims is None:
-                return recheck(victim, ledger=ledger, done=done)
-            refusal = claims.check(victim.candidate, victim.destination)
-            return refusal or recheck(victim, ledger=ledger, done=(*done, *claims.steps_before(victim.candidate.rule)))
-
+        check = Recheck(deps, state, again, at=at, newest=lambda now: self._signals.newest(state, loaded, at=now))
+        revalidate = self._signals.turn()(check)
         return evicting.evict_victims(victims, options=options, deps=eviction_deps, revalidate=revalidate)
 
     def _gate_wait(self, state: CycleState) -> Callable[[], bool]:
