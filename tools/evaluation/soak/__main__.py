@@ -5,7 +5,7 @@ Exits with 1 if a finding has no known cause. A missed goal is only printed.
 
 import argparse
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
 
 from evaluation.known.tally import Tally
@@ -13,10 +13,6 @@ from evaluation.seeds import play_seeds
 from evaluation.soak.comparison import SoakPair, run_pair, totals
 from evaluation.soak.runs import Soak, run
 from evaluation.soak.setting import STEERINGS
-
-
-def _play(given: argparse.Namespace, seed: int) -> Soak | SoakPair:
-    return (run if given.no_comparison else run_pair)(seed, minutes=given.minutes, steering=given.steering)
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
@@ -33,7 +29,10 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = parser.parse_args(arguments)
     seeds = range(given.seed, given.seed + given.runs)
     tally, pairs = Tally(), list[SoakPair]()
-    for seed, played in play_seeds(partial(_play, given), seeds, jobs=given.jobs, log=given.log):
+    # A worker that is not forked cannot import a function from `__main__`.
+    runner: Callable[..., Soak | SoakPair] = run if given.no_comparison else run_pair
+    play = partial(runner, minutes=given.minutes, steering=given.steering)
+    for seed, played in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         lines = [*played.story] if given.story else []
         if isinstance(played, SoakPair):
             pairs.append(played)
