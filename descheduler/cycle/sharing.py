@@ -50,10 +50,8 @@ class _Meter:
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:
         uids = {pod.uid for pod in pods}
-        if (
-            not self.state.measured_resources
-        ):  # its samples say whether to wait, and each intent whether it goes by requests
-            return self.load
+        if not self.state.measured_resources:
+            return self.load  # its samples say whether to wait, and each intent whether it goes by requests
         if (known := next((load for asked, load in self._answers if uids <= asked), None)) is None:
             with self.shared.signals.turn():
                 if self.shared.deps.policy().hash != self.loaded.hash:  # or the new policy's reader would be closed

@@ -5,6 +5,7 @@ A replacement may take minutes to start, and its workload's mean says nothing ab
 
 import math
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from itertools import compress
 from typing import Final
 
 import numpy as np
@@ -74,11 +75,12 @@ def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen:
         return None
     if sick_nodes({record.node: nodes[record.node]}, policy):
         return None
-    source = np.fmax.reduce(saturation.scores[:, saturation.row[record.node], -1])  # NaN if it is not measured
+    at_source = saturation.scores[:, saturation.row[record.node], -1]
+    source, known = np.fmax.reduce(at_source), {*compress(saturation.resources, np.isfinite(at_source).tolist())}
     # A lack of CPU only slows a pod, whereas a lack of memory ends it.
     names = (MEMORY,) if policy.urgency_of(record.rule) is Urgency.MEMORY else own or saturation.resources
     for name, had in load_moved_to(nodes[new.node], record, nodes).items():
-        if name in names and name in saturation.resources and policy.signals.resources[name].additive:
+        if name in names and name in known and policy.signals.resources[name].additive:
             at, has = (saturation.resources.index(name), saturation.row[new.node], -1), own.get(name, 0.0)
             starting_up = has > had + _CLEARLY  # which may be what causes the pressure
             score = saturation.scores[at] - starting_up * saturation.pressure[at] - has + had

@@ -214,6 +214,16 @@ def test_cpu_still_counts_while_another_resource_is_missing(kind, cores, failing
 
 
 @pytest.mark.slow
+def test_a_silent_node_takes_no_pod_while_all_lack_another_resource(failing):
+    with Site("pending") as site:
+        failing.append("io.node")
+        SPOILERS["unmeasured"](site)
+        site.start()
+
+        assert not site.until(site.touched, begins_within("pending"))
+
+
+@pytest.mark.slow
 def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing):
     with Site("repair") as site:
         site.uses("resident", 6)

@@ -73,8 +73,12 @@ def recheck(
         return refusal
     forecast = forecast_cluster(context, standings, troubled)
     victim = replace(victim, candidate=candidate)
+    in_place = candidate.action is Action.RESTART and victim.destination is None
     return (
-        check_needed(candidate, forecast) or _recheck_destination(victim, forecast) or _check_landing(victim, forecast)
+        (None if in_place else _check_signals(context))
+        or check_needed(candidate, forecast)
+        or _recheck_destination(victim, forecast)
+        or _check_landing(victim, forecast)
     )
 
 

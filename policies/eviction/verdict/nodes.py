@@ -5,6 +5,8 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+import numpy as np
+
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.packed_nodes import empty_packed_nodes
@@ -71,6 +73,8 @@ def _find(kinds: Nodes, pod: Pod | None, intent: Intent, forecast: ClusterForeca
     for kind, check in _BY_NODE.items():
         if kind in kinds and (kind is not Nodes.UNMEASURED or _goes_by_signals(intent, forecast)):
             yield forecast.memo(kind, partial(check, forecast))
+        elif kind in kinds and forecast.scores:
+            yield forecast.memo(_less_measured, partial(_less_measured, forecast))
     for kind, of_pod in _BY_POD.items():
         if kind in kinds and pod is not None:
             yield from of_pod(pod, forecast)
@@ -78,6 +82,15 @@ def _find(kinds: Nodes, pod: Pod | None, intent: Intent, forecast: ClusterForeca
 
 def _goes_by_signals(intent: Intent, forecast: ClusterForecast) -> bool:
     return bool(forecast.whole.any() or (intent.needs_signals and forecast.context.policy.signals.resources))
+
+
+def _less_measured(forecast: ClusterForecast) -> RejectedNodes:
+    """Return the nodes that lack a resource which is still measured on others. Their headroom cannot be checked."""
+    rows = forecast.occupancy.rows.named(())
+    for name in forecast.additive & forecast.scores.keys():
+        if not (unknown := np.isnan(forecast.scores[name])).all():
+            rows = rows | unknown
+    return RejectedNodes("not fully measured", rows)
 
 
 def _named(reason: str, find: Callable[[ClusterForecast], Iterable[str]]) -> Callable[[ClusterForecast], RejectedNodes]:

@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.choosing import choose
+from policies.eviction.known_load import Samples
 from policies.eviction.verdict.judging import recheck
 from policies.model.eviction import Limit
 from policies.model.plan import Plan
@@ -214,3 +215,11 @@ def test_kept_room_is_granted_only_on_nodes_that_the_move_may_take(usable) -> No
     (outcome,) = choose([make_proposal(pod)], situation, STANDINGS, HOT)
 
     assert (outcome.victim.candidate.takes_kept_room, outcome.victim.alternatives) == (True, usable)
+
+
+def test_a_victim_stays_if_the_signals_were_lost_since_the_decision():
+    situation = replace(
+        make_situation(make_cluster(NODES, make_replicas())), samples=Samples(failure="no node is measured")
+    )
+
+    assert recheck(_victim(), situation, {}, ()).rail == "unknown-load"
