@@ -198,6 +198,10 @@ class NarrowingReader(PrometheusReader):
             return ask
         return self._only(name, inventory.pods, ask)
 
+    def _for_traced_pods(self, ask: RunQuery) -> RunQuery:
+        scope = self._inventory().traces
+        return self._only("traces.pod", scope.pods, ask) if scope and self._large else ask
+
     def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:
         return self._only("newest.node", nodes, ask)
 

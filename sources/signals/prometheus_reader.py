@@ -174,7 +174,7 @@ class PrometheusReader:
         if (query := queries.pod_pressure_query(self._policy)) is None:
             return Traces()
         name, times = _POD_PRESSURE, self._times(at, span)
-        found = self._round({name: query}, times, self._for_known_pods(name, self._over(times)))
+        found = self._round({name: query}, times, self._for_traced_pods(self._over(times)))
         self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
         return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
 
@@ -184,6 +184,10 @@ class PrometheusReader:
 
     def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
         """Return a function that runs the named query for at least the inventory's pods."""
+        return ask
+
+    def _for_traced_pods(self, ask: RunQuery) -> RunQuery:
+        """Return a function that runs a query for at least the pods in the inventory's `TraceScope`."""
         return ask
 
     def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
