@@ -296,7 +296,9 @@ class CycleSignals:
 
     def _with_pod_pressure(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Add who waits for a CPU on the nodes where a pod is at or near its limit."""
-        if state.analysis is None or not (pods := pods_to_check_for_pressure(state.analysis)):
+        if state.analysis is None or CPU not in state.wanted or not pods_to_check_for_throttling(state.analysis):
+            return state
+        if not (pods := pods_to_check_for_pressure(state.analysis)):
             return state
         reader = self._open_reader(loaded, _traced(pods, state))
         if not isinstance(reader, PodPressureReader):
