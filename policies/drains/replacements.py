@@ -1,5 +1,6 @@
 """Tells which of a workload's new pods replaces a held one. A ReplicaSet does not say for whom it creates a pod."""
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -31,7 +32,10 @@ def with_replacement(hold: EvictionHold, others: Sequence[EvictionHold], context
     later = sum(one.started_at >= hold.started_at for one in unnamed)
     workload = context.cluster.workloads.get(hold.workload) if hold.workload else None
     added = max(0, (workload.wanted or 0) - hold.replicas) if workload else 0
-    new = sorted(free, key=lambda pod: (pod.created_at, pod.name))[max(0, len(free) - 1 - later - added)]
+    # Names are random. Of one second's pods, those that more holds have noted as earlier came first.
+    noted = Counter(uid for one in claims for uid in one.earlier)
+    free.sort(key=lambda pod: (pod.created_at, -noted[pod.uid], pod.name))
+    new = free[max(0, len(free) - 1 - later - added)]
     return replace(hold, replacement=new.name, replacement_uid=new.uid)
 
 
