@@ -53,7 +53,8 @@ def why_constraint_is_at_risk(pod: Pod, view: ClusterIndex, *, surging: bool) ->
     if not _may_lose(pod, record, view) or (surging and left <= 0):
         return None
     then = f"the next attempt is in {format_duration(left)}" if surging else "a plain eviction could not be undone"
-    return f"the surge of {record.pod} was undone: {surge.message}; {then}"
+    remedy = "if that constraint is no longer wanted, restart the workload"
+    return f"the surge of {record.pod} was undone: {surge.message}; {then}; {remedy}"
 
 
 def is_known_standby(workload: Workload, view: ClusterIndex) -> bool:

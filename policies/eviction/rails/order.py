@@ -30,6 +30,7 @@ from policies.eviction.rails import (
     surge,
     workload,
 )
+from policies.eviction.surge_history import why_constraint_is_at_risk
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
@@ -278,6 +279,7 @@ RAILS: Final[tuple[Rail, ...]] = (
         failed_starts.FAILED_SURGE,
         failed_starts.check_failed_surge,
         hold=_BRIEF,
+        lasts=lambda candidate, context: bool(why_constraint_is_at_risk(candidate.pod, context.view, surging=False)),
         traits=_NO_CLEAN_UP | _AT_START | Trait.FAILURE,
     ),
     Rail(history.REFUSED_LATELY, history.check_refused_lately, hold=_BRIEF, traits=_AT_START),

@@ -6,6 +6,7 @@ import pytest
 
 from descheduler.ledger.keeper import deletable_records
 from policies.eviction.lost_constraints import find_lost_constraint
+from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.surge_history import why_constraint_is_at_risk
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import RecordState
@@ -16,7 +17,7 @@ from policies.values.surges import Cause, Surge, SurgePhase
 from sources.kube.decode_pods import decode_pod
 from sources.kube.preferred_terms import with_preference
 from tests.builders import make_cluster, make_node, make_pod, make_workload
-from tests.policies.situations import make_policy, make_record
+from tests.policies.situations import make_policy, make_record, make_situation
 from tests.raw import raw_pod
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
@@ -110,3 +111,12 @@ def test_loss_is_remembered_while_a_pod_of_that_template_has_something_to_lose(p
     records = losses(30 * DAY)
 
     assert deletable_records(records, cluster_of(pod), make_policy()) == (() if kept else records)
+
+
+@pytest.mark.parametrize(("pod", "lasts"), [(POD, True), (make_pod(), False)])
+def test_loss_is_reported_as_lasting_with_what_ends_it(pod, lasts):
+    context = make_situation(cluster_of(pod), records=losses(60))
+
+    found = [one.message for one in lasting_refusals(pod, context) if one.rail == "failed-surge"]
+
+    assert ["restart the workload" in one for one in found] == [True] * lasts
