@@ -10,12 +10,13 @@ from bayplan.doctor.webhook_calls import read_namespaces
 from policies.values.enrolment import ENROLL
 from policies.values.pods import Pod, live_pods
 from policies.values.steering import CONFIGURATION, STEERED_TO, Preference
-from sources.kube.api import Conflict, ServerError, StatusError, TooManyRequests, may
+from sources.kube.api import Conflict, Forbidden, ServerError, StatusError, TooManyRequests, may
 from sources.kube.listing import list_raw
 from sources.kube.preferred_terms import steered_fields, without_preference
 from sources.signals.reader import first_and_count
 
 _FORMER: Final = "bayplan-steering"
+_NO_RIGHT: Final = "you may not"
 _MOST_SAMPLES: Final = 3  # workloads of a namespace that are tried until admission accepts one
 _SET_LATER: Final = frozenset({"nodeName", "ephemeralContainers", "priority", "preemptionPolicy", "overhead"})
 _RESTRICTED: Final = {
@@ -32,14 +33,22 @@ _MADE_UP: Final[Raw] = {
 
 def check_order(installation: InstallationReader) -> Iterator[Finding]:
     """Report what keeps the steering webhook from being the last to change a pod."""
-    listed = list_raw(installation.api, CONFIGURATIONS).items
+    try:
+        listed = list_raw(installation.api, CONFIGURATIONS).items
+    except Forbidden as refusal:  # the other checks need only `get`
+        yield note(
+            f"whether the steering webhook is called last was not tested: {refusal}",
+            "run as a user who may list MutatingWebhookConfigurations",
+        )
+        return
     names = sorted(raw["metadata"]["name"] for raw in listed if any(map(is_called_for_pods, raw.get("webhooks") or ())))
     if CONFIGURATION not in names:
         return
     if _FORMER in names:
         yield error(
             f"the MutatingWebhookConfiguration {_FORMER} still steers pods before other webhooks have seen them",
-            f"kubectl delete mutatingwebhookconfiguration {_FORMER}; your own patches belong to {CONFIGURATION}",
+            f"kubectl delete mutatingwebhookconfiguration {_FORMER}; your own patches belong to {CONFIGURATION}. "
+            f"After a rollback, delete {CONFIGURATION} instead",
         )
     if later := [name for name in names if name > CONFIGURATION]:
         yield note(
@@ -67,9 +76,12 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
                 f"kubectl label namespace {namespace} {ENROLL}-",
             )
     if untested:
+        why = untested[min(untested)]
         yield note(
-            f"whether {first_and_count([*untested])} admits steered pods was not tested: {untested[min(untested)]}",
-            "run as a user who may get and create pods there; the test is a dry run",
+            f"whether {first_and_count([*untested])} admits steered pods was not tested: {why}",
+            "run as a user who may get and create pods there; the test is a dry run"
+            if why.startswith(_NO_RIGHT)
+            else "admission refuses the test's pod even unsteered; run again if that changes, as when a quota has room",
         )
 
 
@@ -77,7 +89,7 @@ def _admit_sample(installation: InstallationReader, namespace: str, pods: Sequen
     """Return a pod as the webhook would get it, or why none is admitted. A real one meets the namespace's policies."""
     for verb in ("create", "get"):
         if may(installation.api, namespace=namespace, verb=verb, group="", resource="pods") is False:
-            return f"you may not {verb} pods"
+            return f"{_NO_RIGHT} {verb} pods"
     for pod in [*{pod.owner: pod for pod in pods}.values()][:_MOST_SAMPLES]:
         raw = installation.find(f"/api/v1/namespaces/{namespace}/pods/{pod.name}")
         if raw is not None and not isinstance(admitted := _admit(installation, namespace, _as_new(raw)), str):

@@ -201,3 +201,25 @@ def test_configuration_that_keeps_the_webhook_from_being_last_is_named(name, exp
     other = merged(find("overlays/webhook", *CONFIGURATION), {"metadata": {"name": name}})
 
     assert expected in Steered(objects=[other]).report("steering")
+
+
+def test_administrator_is_not_told_to_get_rights_if_admission_refuses_every_pod():
+    def admit(_pod):
+        raise Forbidden(403, message="exceeded quota")
+
+    fake = Steered()
+    fake.admit = admit
+
+    report = fake.report("steering")
+
+    assert ("exceeded quota" in report, "run as a user" in report) == (True, False)
+
+
+def test_user_who_may_not_list_webhooks_gets_only_a_note():
+    class Narrow(Steered):
+        def request(self, method, path, **options):
+            if path.endswith("/mutatingwebhookconfigurations"):
+                raise Forbidden(403, message="cannot list")
+            return super().request(method, path, **options)
+
+    assert "note [steering] whether the steering webhook is called last was not tested" in Narrow().report("steering")
