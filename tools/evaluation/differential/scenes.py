@@ -79,13 +79,18 @@ def draw_scene(seed: int) -> Scene:
             actors.append(replace(second, begins=dice.choice((0, 0, 3, 20))))
     scales = any(one.kind in {"Cluster Autoscaler", "Karpenter"} for one in actors)
     room = dice.choice((range(12, 25), range(12, 25), range(3), range(1)))
-    return Scene(
+    scene = Scene(
         free={name: dice.choice(room) for name in nodes},
         workloads=workloads,
         actors=tuple(actors),
         boot_time=dice.choice((40, 90) if scales else (0, 0, 0, 60)),
         settings={name: value for name, value in _SETTINGS.items() if dice.choice((True, False, False, False))},
     )
+    if dice.randrange(5):
+        return scene
+    # Only some replacements fit, so it matters which of them come first.
+    needed = sum(one.cores * one.nodes.count("n1") for one in workloads)
+    return replace(scene, free=dict.fromkeys(nodes, 0) | {nodes[-1]: dice.randrange(1, needed)})
 
 
 def _draw_workload(name: str, nodes: Sequence[str], pdbs: Sequence[Raw], dice: random.Random) -> Workload:
