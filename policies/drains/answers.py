@@ -7,8 +7,9 @@ from typing import Final
 from policies.drains import callers, eligibility
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
 from policies.drains.holds import hidden_siblings, why_waiting
-from policies.drains.new_nodes import why_no_node_comes
+from policies.drains.new_nodes import why_no_node_comes, why_size_is_fixed
 from policies.drains.notices import is_draining, notice_of, shutdown_time, spare_time
+from policies.drains.room import SHORT_OF_ROOM
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.copies import why_never_evicted
@@ -71,8 +72,8 @@ def _answer_without_hold(request: EvictionRequest, pod: Pod, context: EvictionCo
     halt = eligibility.find_drain_halt(context.policy, context.controls)
     if halt is not None and halt.state is not State.OBSERVING:
         return Answer("halted", halt.message)
-    why = callers.why_exempt(request.caller, context.policy.drains)
-    return Answer("exempt", why) if why else None
+    exempt = callers.why_exempt(request.caller, context.policy.drains)
+    return Answer("exempt", exempt) if exempt else None
 
 
 def _note_retry(
@@ -135,6 +136,9 @@ def _answer_first(
             return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
         if harmful := _find_harm(hold, pod, drainer, context, around):
             return harmful
+    fixed = why_size_is_fixed(drainer, context.policy.drains, is_growing=around.is_growing)
+    if fixed and around.is_short_of_room():
+        return Answer("no-room", f"{SHORT_OF_ROOM}, and {fixed}")
     if context.observing:
         return Answer("observing", "eviction.mode is observe", note=hold)
     advice = callers.advice_for(request.caller, drainer)
@@ -181,7 +185,7 @@ def _find_harm(
 def _find_no_room(pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings) -> Answer | None:
     """Let a pod of the last node go. That drain also takes the leader, who would see the replacement stay Pending."""
     settings = context.policy.drains
-    if not around.has_open_node() and (why := why_no_node_comes(pod, drainer, settings, growing=around.is_growing())):
+    if not around.has_open_node() and (why := why_no_node_comes(pod, drainer, settings, is_growing=around.is_growing)):
         return Answer("no-room", f"no other node takes pods, and {why}")
     return None
 

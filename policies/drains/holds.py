@@ -229,7 +229,7 @@ def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
         yield why
     unfit_for = 0.0 if new.node else context.now - (new.unschedulable_since or context.now)
     if unfit_for >= _FITS_NOWHERE_AFTER and not new.nominated_node and eligibility.is_evictable(pod, context):
-        why = why_no_node_comes(new, hold.drainer, context.policy.drains, growing=state.is_growing())
+        why = why_no_node_comes(new, hold.drainer, context.policy.drains, is_growing=state.is_growing)
         yield from [f"its replacement fits on no node, and {why}"] if why else ()
     stuck = unfit_for >= UNSCHEDULABLE_FOR
     if stuck and len(context.view.ready_in(hold.workload)) > 0 and (why := eligibility.why_in_the_way(pod)):

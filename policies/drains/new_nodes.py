@@ -1,6 +1,6 @@
 """Tells whether a replacement that fits on no node may still get a new one."""
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Final
 
 from policies.model.drains import Drains
@@ -23,13 +23,18 @@ def may_grow(nodes: Iterable[Node], workloads: Iterable[Workload], *, now: float
     return any(_is_in_group(one) or _is_joining(one, now) for one in nodes) or any(scaled)
 
 
-def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, growing: bool) -> str | None:
-    """Return why no node will be added for a pod's replacement, or None. `growing` is what `may_grow` says."""
+def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
+    """Return why no node will be added for a pod's replacement, or None. `is_growing` asks `may_grow`."""
     if _names_its_nodes(pod):
         return "it may only run on the nodes that it names"
+    return why_size_is_fixed(drainer, settings, is_growing=is_growing)
+
+
+def why_size_is_fixed(drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
+    """Return why no node will be added during a drain, or None."""
     if settings.wait_for_nodes is not None:
         return None if settings.wait_for_nodes else "drains.waitForNodes is false"
-    if growing or drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL}:
+    if drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL} or is_growing():
         return None
     return "no node autoscaler was found; if one runs, set drains.waitForNodes: true"
 

@@ -1,6 +1,6 @@
 """Predicts what `kubectl drain` would do to each pod of a node, with held evictions and without them.
 
-Each node is taken alone, and each replacement as if no other needed room.
+Each node is taken alone.
 """
 
 from collections import Counter
@@ -12,8 +12,9 @@ from typing import Final
 
 from policies.drains import eligibility
 from policies.drains.deadlines import longest_hold
-from policies.drains.new_nodes import may_grow, why_no_node_comes
+from policies.drains.new_nodes import may_grow, why_no_node_comes, why_size_is_fixed
 from policies.drains.notices import spare_time
+from policies.drains.room import SHORT_OF_ROOM, OpenRoom, demand_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
 from policies.eviction.verdict.copies import why_never_evicted
@@ -171,17 +172,35 @@ class DrainPreviewer:
             why = self._why_not_awaited(pod)
             end = f"and {why}" if why else f"unless one is added within {deadline}"
             return found.without_surge(f"its replacement fits on no other node, {end}")
+        if pod.detached is None and (why := self._why_short_of_room(pod.node or "")):
+            return found.without_surge(f"no surge: {why}")
         message = "its replacement starts first"
         if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
             message += f"; {took}, too long for the {format_duration(shortest)} that Cluster Autoscaler gets"
         return replace(found, held=Effect(Outcome.SURGES, message))
 
     def _why_not_awaited(self, pod: Pod) -> str | None:
-        context, cluster = self._context, self._context.cluster
-        if not eligibility.is_evictable(pod, context):
+        if not eligibility.is_evictable(pod, self._context):
             return None
+        return why_no_node_comes(pod, Drainer.KUBECTL, self._context.policy.drains, is_growing=self._is_growing)
+
+    def _is_growing(self) -> bool:
+        cluster = self._context.cluster
         find = partial(may_grow, cluster.nodes.values(), cluster.workloads.values(), now=cluster.now)
-        return why_no_node_comes(pod, Drainer.KUBECTL, context.policy.drains, growing=context.view.memo(may_grow, find))
+        return self._context.view.memo(may_grow, find)
+
+    def _why_short_of_room(self, node: str) -> str | None:
+        view = self._context.view
+        fixed = why_size_is_fixed(Drainer.KUBECTL, self._context.policy.drains, is_growing=self._is_growing)
+        if self._occupancy is None or not fixed:
+            return None
+
+        def used_on(name: str) -> tuple[int, ...]:
+            return tuple(map(sum, zip((0, 0, 0), *map(demand_of, view.pods_on.get(name, ())), strict=True)))
+
+        room = view.memo(OpenRoom, lambda: OpenRoom(view.cluster.nodes.values(), used_on))
+        short = view.memo((OpenRoom, node), lambda: room.is_short(view.pods_on.get(node, ())))
+        return f"{SHORT_OF_ROOM}, and {fixed}" if short else None
 
     def _leaves_in_turns(self, pod: Pod) -> bool:
         """Return whether a PDB keeps some of the node's replicas until the others are replaced."""

@@ -36,6 +36,10 @@ class Surroundings:
         """Return whether the cluster may get more nodes."""
         return True
 
+    def is_short_of_room(self) -> bool:
+        """Return whether the pods that are being drained compete for the room on the other nodes."""
+        return False
+
     def neighbours(self) -> Iterable[Pod]:
         """Return the other pods of the node."""
         return [one for one in self._context.view.pods_on.get(self._pod.node or "", ()) if one is not self._pod]

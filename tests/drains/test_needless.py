@@ -6,6 +6,8 @@ from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import node
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
+from sources.kube.listing import list_cluster
+from tests.drains.test_preview import preview
 
 AWS = {"eks.amazonaws.com/capacityType": "SPOT"}
 AZURE = {"kubernetes.azure.com/priority": "spot"}
@@ -129,3 +131,19 @@ def test_a_pod_passes_if_its_cordon_can_neither_be_seen_nor_read(new_site):
     site = new_site().add().start(leader=False)
     site.server.faults.add(Fail(Failure(500, "InternalError", "etcd is down")), path="/api/v1/nodes")
     assert site.drain().took == 0
+
+
+@pytest.mark.parametrize(
+    ("cores", "drains", "held"),
+    [((2, 2), {}, 2), ((2, 3), {}, 0), ((2, 5), {}, 2), ((2, 3), {"waitForNodes": True}, 2)],
+    ids=["both fit", "either fits", "only one ever fits", "a node may come"],
+)
+def test_no_hold_decides_which_workload_gets_the_last_room(new_site, cores, drains, held):
+    site = new_site(drains=drains).add("a", cores=cores[0], pdb={"minAvailable": 1}).add("b", cores=cores[1])
+    site.start(spare=(), leader=False).server.put(node("n2", cores=4))
+    site.run(1)
+    foreseen = preview(list_cluster(site.server))
+    site.drain()
+    site.run(1)
+    assert len(site.holds()) == held
+    assert any("room for only some" in one.held.message for one in foreseen) == (cores == (2, 3))

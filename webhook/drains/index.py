@@ -1,5 +1,7 @@
 """Indexes what the webhook watches by node and by caller."""
 
+import math
+import operator
 import threading
 from collections.abc import Callable, Iterator
 from collections.abc import Set as AbstractSet
@@ -7,17 +9,21 @@ from dataclasses import dataclass
 
 from policies.drains.callers import is_sign_of_impatience
 from policies.drains.notices import is_draining
+from policies.drains.room import demand_of
 from policies.values.cluster import NODES, PODS, Node
 from policies.values.drains import HOLDS, EvictionHold
+from policies.values.pods import Pod
 from sources.kube.informers import ObjectChange
 
 
 @dataclass(slots=True)
 class _Closure:
-    """A node's current drain: when the watch first showed it, and who has cordoned the node, once that was read."""
+    """A node's current drain: when the watch first showed it, and what its requests have found out."""
 
     at: float
     cordoned_by: str | None = None
+    short_of_room: bool = False
+    room_checked_at: float = -math.inf
 
 
 class DrainIndex:
@@ -26,6 +32,7 @@ class DrainIndex:
     def __init__(self, now: Callable[[], float]) -> None:
         self.closures: dict[str, _Closure] = {}
         self._now = now
+        self._used: dict[str, tuple[int, ...]] = {}
         self._lock = threading.Lock()
         self._groups: dict[tuple[str, ...], dict[str, None]] = {}
 
@@ -36,6 +43,7 @@ class DrainIndex:
         elif change.kind == PODS:
             before, after = ({(PODS, one.node)} if one and one.node else set() for one in (change.before, change.after))
             self._move((change.after or change.before).uid, before, after)
+            self._count(change.before, change.after)
         elif change.kind == HOLDS:
             uid = (change.after or change.before).pod_uid
             self._move(uid, set(_groups_of(change.before)), set(_groups_of(change.after)))
@@ -43,6 +51,10 @@ class DrainIndex:
     def pods_on(self, node: str) -> list[str]:
         """Return the pods of a node."""
         return self._members(PODS, node)
+
+    def used_on(self, node: str) -> tuple[int, ...]:
+        """Return the sum of `demand_of` over a node's pods."""
+        return self._used.get(node, (0, 0, 0))
 
     def holds_on(self, node: str) -> list[str]:
         """Return the holds on a node."""
@@ -76,6 +88,13 @@ class DrainIndex:
                     self._groups.pop(group, None)
             for group in after - before:
                 self._groups.setdefault(group, {})[uid] = None
+
+    def _count(self, before: Pod | None, after: Pod | None) -> None:
+        for pod, apply in ((before, operator.sub), (after, operator.add)):
+            if pod is not None and pod.node:
+                used = self._used[pod.node] = tuple(map(apply, self.used_on(pod.node), demand_of(pod)))
+                if not any(used):
+                    del self._used[pod.node]
 
     def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
         if after is not None and is_draining(after):

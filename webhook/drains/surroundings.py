@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from policies.drains import eligibility
 from policies.drains.notices import is_draining
+from policies.drains.room import OpenRoom
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import NODES, PODS, Node
@@ -27,11 +28,14 @@ from webhook.drains.notes import HoldNotes
 
 _READ_WITHIN: Final = 2.0  # seconds for all reads of a request; the API server waits for 3
 _MOST_SIBLINGS_READ: Final = 5
+_ROOM_KEPT_FOR: Final = 2.0  # seconds
+_DRAINED_TOGETHER: Final = 60.0  # seconds; arbitrary
+_MOST_PACKED: Final = 10  # nodes
 _WATCH_LAG: Final = 10.0  # seconds
 
 
 class ReadNeeded(Exception):  # noqa: N818  # no error
-    """The answer needs the API, so it must be worked out again in a thread that may wait."""
+    """The answer needs the API or takes a while, so it must be worked out again in a thread that may wait."""
 
 
 class _SparedPods:
@@ -110,6 +114,23 @@ class WatchedSurroundings(Surroundings):
     def is_growing(self) -> bool:
         """Return whether the watched objects show an autoscaler."""
         return self._replica.caches.index.is_growing()
+
+    def is_short_of_room(self) -> bool:
+        """Pack the pods of this node, and of those closed at about the same time. A round of requests shares that."""
+        name, now, closures = self._pod.node or "", self._context.now, dict(self._drains.closures)
+        if not self._is_closed():
+            return False
+        if (own := closures.get(name)) is not None and now - own.room_checked_at < _ROOM_KEPT_FOR:
+            return own.short_of_room
+        if self._reads_until is None:
+            raise ReadNeeded  # it looks at every node
+        recent = (node for node, one in closures.items() if now - one.at < _DRAINED_TOGETHER)
+        drained = {name, *itertools.islice(recent, _MOST_PACKED)}
+        room = OpenRoom(self._watch.values(NODES).values(), self._drains.used_on)
+        short = room.is_short(pod for node in sorted(drained) for pod in self._replica.caches.pods_on(node))
+        if own is not None:
+            own.short_of_room, own.room_checked_at = short, now
+        return short
 
     def neighbours(self) -> Iterator[Pod]:
         """Return the node's other watched pods."""

@@ -90,4 +90,4 @@ def test_may_grow(node, autoscalers, grows):
 def test_no_new_node_helps_a_pod_that_names_its_nodes(keys, comes):
     terms = tuple(NodeSelectorTerm((Requirement(key, Operator.IN, ("n1",)),)) for key in keys)
     pod = make_pod(constraints=Constraints(node_terms=terms))
-    assert (why_no_node_comes(pod, Drainer.KARPENTER, Drains(), growing=False) is None) == comes
+    assert (why_no_node_comes(pod, Drainer.KARPENTER, Drains(), is_growing=lambda: False) is None) == comes

@@ -10,6 +10,7 @@ from evaluation.differential.scenes import ANONYMOUS, Scene
 
 # Seconds, as docs/drains.md promises them. How long the other kinds of actor wait can be known.
 _DEADLINES: Final = {"kubectl": 300, ANONYMOUS: 90}
+_SILENT_AFTER: Final = 90  # seconds; any other wait before an undo would only move the moment
 _UNFIT_SEEN_WITHIN: Final = 5  # seconds
 
 
@@ -57,6 +58,19 @@ def _is_unseen_limit(harm: Harm, pair: Pair) -> bool:
         if instead and sooner > 0 and down - expected <= sooner and _was_rightly_held(one.actor, pair):
             return True
     return False
+
+
+def _is_unseen_return(harm: Harm, pair: Pair) -> bool:
+    """A caller comes back after it seemed to have given up, while its undone replacement still takes up the room."""
+    own = [one for one in pair.held.changes if one.workload == harm.workload]
+    undone = {one.pod: one.at for one in own if one.state == "stopping" and one.pod not in _pods(pair.held, "accepted")}
+    gone = {one.pod: one.at for one in own if one.state == "gone"}
+    slow = (one.at for one in _felling(harm, pair) if pair.scene.actors[one.actor].every > _SILENT_AFTER)
+    blocked = [gone[pod] - at for at in slow for pod in undone.keys() & gone.keys() if undone[pod] <= at < gone[pod]]
+    if harm.kind is not HarmKind.DOWN_LONGER or not blocked:
+        return False
+    expected, down = pair.downtimes(harm.workload)
+    return down - expected <= max(blocked)
 
 
 def _is_further(harm: Harm, pair: Pair) -> bool:
@@ -135,5 +149,6 @@ _EXCEPTIONS: Final[dict[str, Callable[[Harm, Pair], bool]]] = {
     "unseen last try": _is_unseen_last_try,
     "unseen notice": _is_unseen_notice,
     "unseen limit": _is_unseen_limit,
+    "unseen return": _is_unseen_return,
     "the drain gets further": _is_further,
 }
