@@ -93,14 +93,14 @@ class Trial:
 
 
 @contextmanager
-def trial(binaries, *, bayplan):
+def trial(binaries, *, bayplan, **drains):
     """Yield a `Trial`. Bayplan has the preset `standalone`, and only enforcing and drains are switched on."""
     options = ControlPlaneOptions(scheduler=configs.without_extender(), keep=bool(os.environ.get("E2E_KEEP")))
     with ControlPlane(binaries, options) as plane, ExitStack() as stack:
         if options.keep:
             print(f"logs: {plane.run.folder}")  # noqa: T201
         if bayplan:
-            policy = preset("standalone", eviction={"mode": "enforce"}, drains={"enabled": True})
+            policy = preset("standalone", eviction={"mode": "enforce"}, drains={"enabled": True} | drains)
             stack.enter_context(draining(plane, policy, replicas=2))
         scene = Scene(plane)
         yield Trial(scene, stack.enter_context(scene.observe()), {}, Counter())

@@ -38,12 +38,22 @@ MARKERS = (
     "autoscaler: needs Cluster Autoscaler, and runs only if asked for (make e2e-autoscaler)",
     "rollouts: needs Argo Rollouts, and runs only if asked for (make e2e-rollouts)",
     "karpenter: needs Karpenter, and runs only if asked for (make e2e-karpenter)",
+    "evictors: needs VPA, kubernetes-sigs/descheduler and Ansible, and runs only if asked for (make e2e-evictors)",
     "savings: consolidates 50 nodes beside Karpenter, and runs only if asked for (make e2e-savings)",
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
     "landings: moves 100 pods among up to 500 nodes, and runs only if asked for (make e2e-landings)",
     "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
 )
-ON_REQUEST = ("autoscaler", "rollouts", "karpenter", "savings", "node_upgrade", "landings", "long_installation")
+ON_REQUEST = (
+    "autoscaler",
+    "rollouts",
+    "karpenter",
+    "evictors",
+    "savings",
+    "node_upgrade",
+    "landings",
+    "long_installation",
+)
 # The moment (Unix seconds) after which no test may start; without it all run.
 VARIABLE = "E2E_START_UNTIL"
 _NO_TIME = "left out: its time to start was over"
