@@ -66,7 +66,8 @@ class SimulatedDrain:
             self.took = self.server.monotonic() - self._began
 
     def _call(self, namespace: str, name: str) -> bool:
-        body = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"namespace": namespace, "name": name}}
+        body: Raw = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"namespace": namespace, "name": name}}
+        body["deleteOptions"] = {}
         try:
             self.server.connect(self.user).request(
                 "POST", f"/api/v1/namespaces/{namespace}/pods/{name}/eviction", body=body

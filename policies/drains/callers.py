@@ -58,7 +58,9 @@ def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *
 
     It has then failed, or it waits for one pod after another, so that the holds would add up.
     """
-    suspect = now - hold.requested_at >= _ROUND if drainer is Drainer.UNKNOWN else _is_not_kubectl(hold, drainer, now)
+    # kubectl also leaves pods alone, for --pod-selector, and a playbook may retry at its pace.
+    unknown = drainer is Drainer.UNKNOWN or (drainer is Drainer.KUBECTL and around.asks_like_ansible())
+    suspect = now - hold.requested_at >= _ROUND if unknown else _is_not_kubectl(hold, drainer, now)
     return suspect and len(around.holds_on(hold.node)) == 1 and around.has_unasked_pod(hold)
 
 

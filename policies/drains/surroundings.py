@@ -24,6 +24,10 @@ class Surroundings:
         """Return the field manager of the node's cordon, or ""."""
         return ""
 
+    def asks_like_ansible(self) -> bool:
+        """Return whether the request has a form that Ansible sends."""
+        return False
+
     def closed_at(self) -> float:
         """Return when the node was cordoned or marked for removal."""
         return self._context.now

@@ -67,6 +67,7 @@ class EvictionRequest:
     dry_run: bool = False
     opts_out: bool = False
     grace_seconds: float = 0.0  # if the caller sets a grace period
+    has_options: bool = True  # whether it has `deleteOptions`, even empty ones
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -117,11 +117,11 @@ class DrainSite:
         entry = {"manager": by, "fieldsV1": {"f:spec": {"f:unschedulable": {}}}}
         self.edit("nodes", name, {"metadata": {"managedFields": [entry]}, "spec": {"unschedulable": True}})
 
-    def refusal(self, name, user, namespace="default"):
+    def refusal(self, name, user, namespace="default", **body):
         """Ask once for a pod's eviction, and return why it was refused, or ""."""
         path = f"/api/v1/namespaces/{namespace}/pods/{name}/eviction"
         try:
-            self.server.connect(user).request("POST", path, body={"metadata": {"name": name}})
+            self.server.connect(user).request("POST", path, body={"metadata": {"name": name}} | body)
         except ApiError as error:
             return str(error)
         return ""

@@ -29,9 +29,9 @@ def test_who_is_held_before_the_watch_shows_the_cordon(new_site, user, cordoned_
     assert bool(site.refusal(site.names()[0], user)) == held
 
 
-def run_playbook(site, on):
+def run_playbook(site, on, **body):
     """Evict a node's pods in turn, and return the first refusal."""
-    return next(filter(None, (site.refusal(name, "admin") for name in site.names(on=on))), "")
+    return next(filter(None, (site.refusal(name, "admin", **body) for name in site.names(on=on))), "")
 
 
 @pytest.mark.slow
@@ -48,6 +48,19 @@ def test_a_drainer_that_stops_at_a_refusal_fails_once(new_site, manager, apart):
     site.run(15)
     site.cordon("n2", by=manager)
     assert bool(run_playbook(site, "n2")) == (manager == "kubectl")  # whose user may next run the real kubectl
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("options", "apart", "held"),
+    [(None, 5, False), (None, 15, False), ({"gracePeriodSeconds": 60}, 5, False), ({}, 5, True), ({}, 25, False)],
+)
+def test_a_playbooks_rerun_is_told_from_kubectl_with_a_pod_selector(new_site, options, apart, held):
+    site = new_site().add("a").add("b").add("c").start()
+    site.cordon(by="kubectl")
+    assert run_playbook(site, "n1", deleteOptions=options)
+    site.run(apart)
+    assert bool(run_playbook(site, "n1", deleteOptions=options)) == held
 
 
 @pytest.mark.slow

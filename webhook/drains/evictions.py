@@ -130,4 +130,5 @@ def decode_request(raw: Mapping[str, Any]) -> EvictionRequest:
         dry_run=bool(raw.get("dryRun") or options.get("dryRun")),
         opts_out=((eviction.get("metadata") or {}).get("annotations") or {}).get(HOLD) == "false",
         grace_seconds=float(options.get("gracePeriodSeconds") or 0),
+        has_options=eviction.get("deleteOptions") is not None,
     )

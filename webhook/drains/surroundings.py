@@ -103,6 +103,10 @@ class WatchedSurroundings(Surroundings):
             return manager
         return ""
 
+    def asks_like_ansible(self) -> bool:
+        """Look at `deleteOptions`, which kubectl always sends, and Ansible only for a grace period."""
+        return not self._request.has_options or self._request.grace_seconds > 0
+
     def closed_at(self) -> float:
         """Return when this replica first saw the node closed."""
         return self._closed_at(self._pod.node or "")
