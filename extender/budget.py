@@ -6,7 +6,9 @@ The PDB keeps the last Ready replica until another has started. It lets an unrea
 from typing import Final
 
 from extender.state import PodAndNodeCache
+from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.values.cluster import why_unusable
+from policies.values.pods import Pod
 
 _COMPONENT: Final = "app.kubernetes.io/component"  # what the PDB selects by
 
@@ -25,4 +27,12 @@ def is_kept_in_vain(cache: PodAndNodeCache, *, namespace: str, name: str) -> boo
     if own is None or own.labels.get(_COMPONENT) not in stuck:
         return False
     node = cache.nodes.get(own.node or "")
-    return node is not None and why_unusable(node) is not None
+    return node is not None and why_unusable(node) is not None and not _serves_other_pools(own, cache)
+
+
+def _serves_other_pools(own: Pod, cache: PodAndNodeCache) -> bool:
+    """Return whether a scheduler that is pinned to the drained pool is still needed to place pods elsewhere."""
+    usable = (one for one in list(cache.nodes.values()) if why_unusable(one) is None and tolerated(one.taints, ()))
+    return own.labels[_COMPONENT] == "scheduler" and not all(
+        matches_node_affinity(own.constraints, one) for one in usable
+    )

@@ -4,7 +4,7 @@ import pytest
 
 from extender.budget import is_kept_in_vain
 from extender.state import PodAndNodeCache
-from policies.values.pods import Owner
+from policies.values.pods import Constraints, Owner
 from tests.builders import NOW, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered
 
@@ -31,3 +31,13 @@ def test_last_replica_leaves_a_drained_node_only_if_the_other_fits_nowhere(layou
 
     assert is_kept_in_vain(cache, namespace=NAMESPACE, name="own") is steps_down
     assert budget["unhealthyPodEvictionPolicy"] == "AlwaysAllow"
+
+
+@pytest.mark.parametrize(("pool", "steps_down"), [("system", True), ("apps", False)])
+def test_last_scheduler_stays_while_it_serves_a_pool_on_which_it_cannot_run(pool, steps_down):
+    cache, replica = PodAndNodeCache(), {"namespace": NAMESPACE, "labels": {"app.kubernetes.io/component": "scheduler"}}
+    cache.nodes.update(n1=make_node("n1", cordoned=True), n2=make_node("n2", labels={"pool": pool}))
+    cache.put(make_pod("own", constraints=Constraints(node_selector=(("pool", "system"),)), **replica), now=NOW)
+    cache.put(make_pod("other", node=None, unschedulable_since=NOW, **replica), now=NOW)
+
+    assert is_kept_in_vain(cache, namespace=NAMESPACE, name="own") is steps_down
