@@ -7,7 +7,7 @@ from typing import Final
 from policies.drains import callers, eligibility
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
 from policies.drains.holds import hidden_siblings, why_waiting
-from policies.drains.new_nodes import why_no_node_comes, why_size_is_fixed
+from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
 from policies.drains.notices import is_draining, notice_of, shutdown_time, spare_time
 from policies.drains.room import SHORT_OF_ROOM
 from policies.drains.surroundings import Surroundings
@@ -136,9 +136,11 @@ def _answer_first(
             return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
         if harmful := _find_harm(hold, pod, drainer, context, around):
             return harmful
-    fixed = why_size_is_fixed(drainer, context.policy.drains, is_growing=around.is_growing)
-    if fixed and around.is_short_of_room():
-        return Answer("no-room", f"{SHORT_OF_ROOM}, and {fixed}")
+    why = why_room_stays_short(
+        drainer, context.policy.drains, noticed=bool(hold.release_by), is_growing=around.is_growing
+    )
+    if why and around.is_short_of_room():
+        return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
     if context.observing:
         return Answer("observing", "eviction.mode is observe", note=hold)
     advice = callers.advice_for(request.caller, drainer)

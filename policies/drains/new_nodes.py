@@ -27,11 +27,20 @@ def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, is_growin
     """Return why no node will be added for a pod's replacement, or None. `is_growing` asks `may_grow`."""
     if _names_its_nodes(pod):
         return "it may only run on the nodes that it names"
-    return why_size_is_fixed(drainer, settings, is_growing=is_growing)
+    return _why_size_is_fixed(drainer, settings, is_growing=is_growing)
 
 
-def why_size_is_fixed(drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
-    """Return why no node will be added during a drain, or None."""
+def why_room_stays_short(
+    drainer: Drainer, settings: Drains, *, noticed: bool, is_growing: Callable[[], bool]
+) -> str | None:
+    """Return why no node will be added before a drain's holds end, or None. An autoscaler's own drain brings room."""
+    brief = drainer is Drainer.UNKNOWN or (noticed and drainer is not Drainer.KARPENTER)
+    if brief and not settings.wait_for_nodes:
+        return "this drain cannot wait for a new node"
+    return _why_size_is_fixed(drainer, settings, is_growing=is_growing)
+
+
+def _why_size_is_fixed(drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
     if settings.wait_for_nodes is not None:
         return None if settings.wait_for_nodes else "drains.waitForNodes is false"
     if drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL} or is_growing():

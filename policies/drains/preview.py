@@ -3,6 +3,7 @@
 Each node is taken alone.
 """
 
+import math
 from collections import Counter
 from collections.abc import Container, Iterator
 from dataclasses import dataclass, replace
@@ -12,8 +13,8 @@ from typing import Final
 
 from policies.drains import eligibility
 from policies.drains.deadlines import longest_hold
-from policies.drains.new_nodes import may_grow, why_no_node_comes, why_size_is_fixed
-from policies.drains.notices import spare_time
+from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stays_short
+from policies.drains.notices import notice_of, spare_time
 from policies.drains.room import SHORT_OF_ROOM, OpenRoom, demand_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
@@ -191,7 +192,10 @@ class DrainPreviewer:
 
     def _why_short_of_room(self, node: str) -> str | None:
         view = self._context.view
-        fixed = why_size_is_fixed(Drainer.KUBECTL, self._context.policy.drains, is_growing=self._is_growing)
+        noticed = math.isfinite(notice_of(view.cluster.nodes.get(node), Drainer.KUBECTL))
+        fixed = why_room_stays_short(
+            Drainer.KUBECTL, self._context.policy.drains, noticed=noticed, is_growing=self._is_growing
+        )
         if self._occupancy is None or not fixed:
             return None
 

@@ -4,7 +4,7 @@ import math
 
 import pytest
 
-from policies.drains.new_nodes import may_grow, why_no_node_comes
+from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stays_short
 from policies.drains.notices import is_draining, shutdown_time, spare_time
 from policies.model.drains import Drains
 from policies.values.drains import Drainer
@@ -91,3 +91,18 @@ def test_no_new_node_helps_a_pod_that_names_its_nodes(keys, comes):
     terms = tuple(NodeSelectorTerm((Requirement(key, Operator.IN, ("n1",)),)) for key in keys)
     pod = make_pod(constraints=Constraints(node_terms=terms))
     assert (why_no_node_comes(pod, Drainer.KARPENTER, Drains(), is_growing=lambda: False) is None) == comes
+
+
+@pytest.mark.parametrize(
+    ("drainer", "noticed", "waits", "stays"),
+    [
+        (Drainer.KUBECTL, False, None, False),
+        (Drainer.KUBECTL, True, None, True),
+        (Drainer.KARPENTER, True, None, False),
+        (Drainer.UNKNOWN, False, None, True),
+        (Drainer.UNKNOWN, False, True, False),
+    ],
+)
+def test_a_new_node_comes_too_late_for_a_brief_drain(drainer, noticed, waits, stays):
+    settings = Drains.model_validate({"waitForNodes": waits})
+    assert bool(why_room_stays_short(drainer, settings, noticed=noticed, is_growing=lambda: True)) == stays

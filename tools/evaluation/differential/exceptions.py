@@ -73,6 +73,17 @@ def _is_unseen_return(harm: Harm, pair: Pair) -> bool:
     return down - expected <= max(blocked)
 
 
+def _is_room_kept(harm: Harm, pair: Pair) -> bool:
+    """The policy has a caller held on open nodes, where a held pod keeps the room that a Pending one waits for."""
+    if harm.kind is not HarmKind.DOWN_LONGER or not pair.scene.settings.get("heldCallers"):
+        return False
+    changes, evicted, (expected, down) = pair.held.changes, _evicted_at(pair.held), pair.downtimes(harm.workload)
+    starts = {(one.node, one.at) for one in changes if one.workload == harm.workload and one.state == "starting"}
+    made_room = {one.pod for one in changes if one.state == "gone" and (one.node, one.at) in starts} & evicted.keys()
+    held = (one for one in pair.held.requests if one.answer == "held" and one.pod in made_room)
+    return any(down - expected <= evicted[one.pod] - one.at for one in held)
+
+
 def _is_further(harm: Harm, pair: Pair) -> bool:
     """A PDB stopped the actor for good. A surge got it past that, to a workload that it then evicts as asked."""
     asked = {one.pod for one in pair.alone.requests}
@@ -150,5 +161,6 @@ _EXCEPTIONS: Final[dict[str, Callable[[Harm, Pair], bool]]] = {
     "unseen notice": _is_unseen_notice,
     "unseen limit": _is_unseen_limit,
     "unseen return": _is_unseen_return,
+    "room kept on request": _is_room_kept,
     "the drain gets further": _is_further,
 }
