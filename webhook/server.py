@@ -70,7 +70,12 @@ async def _listening(
 ) -> AsyncIterator[web.Server]:
     server, loop = web.Server(handler), asyncio.get_running_loop()
     connect = partial(
-        Connection, server, loop=loop, access_log=None, keepalive_timeout=_IDLE_FOR, auto_decompress=False
+        Connection,
+        server,
+        loop=loop,
+        access_log=None,  # type: ignore[arg-type]  # aiohttp documents None
+        keepalive_timeout=_IDLE_FOR,
+        auto_decompress=False,
     )
     handshake = None if tls is None else listeners.read_within
     listener = await loop.create_server(

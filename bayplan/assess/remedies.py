@@ -9,8 +9,9 @@ from typing import Final
 from bayplan.assess.mobility import describe_hold
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
-from policies.eviction.rails import gateways, state, storage
 from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails import state, storage
+from policies.eviction.rails import workload as workload_rails
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.rails.workload import READY_FLOOR
 from policies.eviction.rules.registry import typical_candidate
@@ -34,7 +35,7 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
     if ref is None or (workload := context.cluster.workloads.get(ref)) is None:
         return None
     match refusal.rail:
-        case storage.STATEFUL_SET | state.DATA_STORE | gateways.GATEWAY:
+        case storage.STATEFUL_SET | state.DATA_STORE | workload_rails.GATEWAY:
             declined = MOVE_FOR_LOAD in {*pod.annotations, *workload.annotations}
             words = "kubectl", "-n", ref.namespace, "annotate", ref.kind.lower(), ref.name, f"{MOVE_FOR_LOAD}=true"
             return None if declined else f"{condition_to_move(pod)}, run `{shlex.join(words)}`"

@@ -21,6 +21,7 @@ GATEWAYS: Final[Mapping[str, _Gateway]] = {
     "Fission": _Gateway("executorType", ("newdeploy", "container")),
     "Knative": _Gateway("serving.knative.dev/revision", stops_requests=False),
 }
+GATEWAY_KEYS: Final = frozenset(one.label for one in GATEWAYS.values())
 
 
 def gateway_of(labels: Mapping[str, str], annotations: Mapping[str, str]) -> str:

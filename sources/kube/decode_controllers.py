@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from policies.values.cluster import Workload, WorkloadRef
-from policies.values.gateways import gateway_of
+from policies.values.gateways import GATEWAY_KEYS, gateway_of
 from policies.values.pods import DEFAULT_SCHEDULER, Owner, relevant_annotations
 from policies.values.resources import (
     ContainerRequests,
@@ -281,7 +281,8 @@ def _controller(kind: WorkloadKind, raw: _Raw, **known: Any) -> PodController:  
     ref = WorkloadRef(kind.name, intern_text(metadata["namespace"]), metadata["name"])
     annotations = relevant_annotations(metadata.get("annotations"))
     if kind is DEPLOYMENT or kind is STATEFUL_SET:
-        known["gateway"] = gateway_of(metadata.get("labels") or _EMPTY, metadata.get("annotations") or _EMPTY)
+        signs = metadata.get("labels") or _EMPTY, metadata.get("annotations") or _EMPTY
+        known["gateway"] = "" if all(map(GATEWAY_KEYS.isdisjoint, signs)) else gateway_of(*signs)
     workload = Workload(
         ref=ref, uid=metadata["uid"], annotations=annotations, node_storage=_node_storage(kind, raw), **known
     )

@@ -375,7 +375,9 @@ def check_failed_surge(candidate: Candidate, context: EvictionContext) -> Refusa
     evicted outright nor moved by plans. A rule's next surges wait an hour, a day and then a week. A rollout or a surge
     that succeeds ends that.
     """
-    if why := why_constraint_is_at_risk(candidate.pod, context.view, surging=candidate.surge):
+    if context.view.records and (
+        why := why_constraint_is_at_risk(candidate.pod, context.view, surging=candidate.surge)
+    ):
         return Refusal(FAILED_SURGE, why)
     rest = find_rest(context.ref(candidate), context)
     if rest is None:

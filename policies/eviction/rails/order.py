@@ -21,7 +21,6 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails import (
     cluster,
     failed_starts,
-    gateways,
     history,
     limits,
     pod,
@@ -220,8 +219,8 @@ RAILS: Final[tuple[Rail, ...]] = (
         remedy='annotate those that may restart, such as caches, with `bayplan.dev/move-for-load: "true"`',
     ),
     Rail(
-        gateways.GATEWAY,
-        gateways.check_gateway,
+        workload.GATEWAY,
+        workload.check_gateway,
         reads=Reads.WORKLOAD,
         traits=_NO_CLEAN_UP | _AT_START,
         protects="gateways that count ready replicas",

@@ -11,8 +11,8 @@ from functools import cache
 from typing import Final, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.gateways import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.rails.state import find_second_writer, why_store_runs_alone
+from policies.eviction.rails.workload import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.surge_history import why_grown, why_leader_only
 from policies.values.cluster import Pdb, Workload
 from policies.values.evictions import Candidate, ObstacleKind, SurgeObstacle

@@ -5,8 +5,9 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails import gateways, order, state, storage
+from policies.eviction.rails import order, state, storage
 from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails import workload as workload_rails
 from policies.plans.consolidation.daemons import TOLERATE, pin_by_pdb
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, NOT_DRAINED, find_drain_obstacles, release_volumes
@@ -37,7 +38,9 @@ class Remedies:
         drainable, grace = not IGNORED_BY_DRAINS.isdisjoint(pins), 0.0
         if pod.grace_seconds <= _GRACE_SHARE * self._context.policy.plan.consolidation.remove_within:
             grace = pod.grace_seconds if pins.pop(order.MAX_GRACE, None) else 0.0
-        if pins.keys() & {state.DATA_STORE, gateways.GATEWAY} and self._would_surge(pod):  # opting in lets it surge
+        if pins.keys() & {state.DATA_STORE, workload_rails.GATEWAY} and self._would_surge(
+            pod
+        ):  # opting in lets it surge
             pins = {rail: pin for rail, pin in pins.items() if not _is_lifted_by_surge(pin)}
         lines = [line for pin in pins.values() for line in self._for_pin(pin, pod) or [None]]
         if by_drain := None in lines and drainable:
@@ -72,7 +75,7 @@ class Remedies:
         match pin.rail:
             case pod_rails.SCOPE if self._lacks_label(pod):
                 return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"]
-            case storage.STATEFUL_SET | state.DATA_STORE | gateways.GATEWAY if not declined:
+            case storage.STATEFUL_SET | state.DATA_STORE | workload_rails.GATEWAY if not declined:
                 command = f"kubectl -n {ref.namespace} annotate {ref.kind.lower()} {ref.name} {MOVE_FOR_LOAD}=true"
                 return [f"{command}  # {condition_to_move(pod)}"]
             case storage.LOCAL_STORAGE:
