@@ -9,6 +9,7 @@ from extender.state import PodAndNodeCache
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.values.cluster import why_unusable
 from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
 
 _COMPONENT: Final = "app.kubernetes.io/component"  # what the PDB selects by
 
@@ -19,7 +20,7 @@ def is_kept_in_vain(cache: PodAndNodeCache, *, namespace: str, name: str) -> boo
         pod.labels.get(_COMPONENT)
         for pod in cache.pending()
         if pod.namespace == namespace and pod.unschedulable_since is not None and pod.nominated_node is None
-        if pod.owner is not None and pod.owner.kind == "ReplicaSet"  # a DaemonSet has no PDB
+        if pod.owner is not None and not traits_of(pod.owner).per_node  # a DaemonSet has no PDB
     } & {"scheduler", "extender"}
     if not stuck:  # nearly always, which spares a search of all pods
         return False

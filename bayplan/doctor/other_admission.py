@@ -10,6 +10,7 @@ from bayplan.doctor.webhook_calls import read_namespaces
 from policies.values.enrolment import ENROLL
 from policies.values.pods import Pod, live_pods
 from policies.values.steering import CONFIGURATION, STEERED_TO, Preference
+from policies.values.workload_kinds import traits_of
 from sources.kube.api import Conflict, Forbidden, ServerError, StatusError, TooManyRequests, may
 from sources.kube.listing import list_raw
 from sources.kube.preferred_terms import steered_fields, without_preference
@@ -61,7 +62,12 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
     """Report the namespaces that admit a pod, but not with what the webhook would add."""
     pods: dict[str, list[Pod]] = {name: [] for name in served_namespaces(installation, read_namespaces(installation))}
     for pod in live_pods(installation.cluster().pods.values()):
-        if pod.namespace in pods and pod.owner and pod.owner.kind != "DaemonSet" and pod.labels.get(ENROLL) != "false":
+        if (
+            pod.namespace in pods
+            and pod.owner
+            and not traits_of(pod.owner).per_node
+            and pod.labels.get(ENROLL) != "false"
+        ):
             pods[pod.namespace].append(pod)
     untested: dict[str, str] = {}
     for namespace, its in pods.items():
