@@ -43,8 +43,9 @@ def advice_for(caller: str, drainer: Drainer) -> str:
 
 
 def is_playbook(caller: str, around: Surroundings, settings: Drains) -> bool:
-    """Return whether an unknown caller is taken for Ansible, by the node's cordon."""
-    return not is_listed(caller, settings.held_callers) and around.cordoned_by().startswith(_PYTHON_CLIENT)
+    """Return whether an unknown caller is taken for Ansible, by its request and the node's cordon."""
+    suspect = around.asks_like_ansible() and not is_listed(caller, settings.held_callers)
+    return suspect and around.cordoned_by().startswith(_PYTHON_CLIENT)
 
 
 def is_sign_of_impatience(hold: EvictionHold) -> bool:

@@ -104,9 +104,8 @@ def would_have_gone(pod: Pod, context: EvictionContext, *, at: float) -> bool:
     free = not context.view.pdbs_of(pod) or (
         workload is not None and is_single(workload) and is_evictable(pod, context)
     )
-    return (
-        free and (pod.created_at or 0.0) < at and not (why_out_of_scope(pod, context) or why_not_serving(pod, context))
-    )
+    existed = (pod.created_at or 0.0) + 1 <= at  # creation times are whole seconds
+    return free and existed and not (why_out_of_scope(pod, context) or why_not_serving(pod, context))
 
 
 def keeps_serving(pod: Pod, node: Node | None, *, ready_for: float, now: float) -> bool:

@@ -22,6 +22,7 @@ class _Closure:
 
     at: float
     cordoned_by: str | None = None
+    pod_left_at: float = -math.inf
     short_of_room: bool = False
     room_checked_at: float = -math.inf
 
@@ -44,6 +45,7 @@ class DrainIndex:
             before, after = ({(PODS, one.node)} if one and one.node else set() for one in (change.before, change.after))
             self._move((change.after or change.before).uid, before, after)
             self._count(change.before, change.after)
+            self._note_leaving(change.before, change.after)
         elif change.kind == HOLDS:
             uid = (change.after or change.before).pod_uid
             self._move(uid, set(_groups_of(change.before)), set(_groups_of(change.after)))
@@ -95,6 +97,11 @@ class DrainIndex:
                 used = self._used[pod.node] = tuple(map(apply, self.used_on(pod.node), demand_of(pod)))
                 if not any(used):
                     del self._used[pod.node]
+
+    def _note_leaving(self, before: Pod | None, after: Pod | None) -> None:
+        closure = self.closures.get(before.node or "") if before and not before.terminating else None
+        if closure is not None and (after is None or after.terminating):
+            closure.pod_left_at = self._now()
 
     def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
         if after is not None and is_draining(after):

@@ -31,6 +31,7 @@ _MOST_SIBLINGS_READ: Final = 5
 _ROOM_KEPT_FOR: Final = 2.0  # seconds
 _DRAINED_TOGETHER: Final = 60.0  # seconds; arbitrary
 _MOST_PACKED: Final = 10  # nodes
+_AT_WORK_FOR: Final = 1.5  # seconds after an eviction, under a rate limit
 _WATCH_LAG: Final = 10.0  # seconds
 
 
@@ -175,13 +176,15 @@ class WatchedSurroundings(Surroundings):
         return pod is None or pod.terminating or (fresh and not self._still_runs(pod))
 
     def has_unasked_pod(self, hold: EvictionHold, /) -> bool:
-        """Look for a pod without a hold that no PDB may have kept."""
-        caches = self._replica.caches
+        """Look for a pod without a hold that no PDB may have kept, unless the caller is still on its way through them."""
+        caches, closure = self._replica.caches, self._drains.closures.get(hold.node)
+        if closure and max(hold.requested_at, self._context.now - _AT_WORK_FOR) < closure.pod_left_at:
+            return False
         for one in caches.pods_on(hold.node):
             if workload_name(one) and self._replica.notes.find(one.uid) is None:
                 context = caches.context_with(one, ())
                 if eligibility.would_have_gone(context.cluster.pods[one.uid], context, at=hold.requested_at):
-                    return True
+                    return self._still_runs(one)  # otherwise the watch is behind
         return False
 
     def _closed_at(self, node: str) -> float:

@@ -1,0 +1,54 @@
+"""Drainers that retry, in situations that resemble those in which nothing is held."""
+
+import pytest
+
+from simulator.cluster import node
+
+pytestmark = pytest.mark.slow
+RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
+
+
+def pinned(name):
+    term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [name, "n2"]}]}
+    required = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+    return {"affinity": {"nodeAffinity": required}}
+
+
+def test_kubectl_is_held_on_a_node_that_a_playbook_has_cordoned(new_site):
+    site = new_site().add("a").add("b").start()
+    drain = site.drain(manager="OpenAPI-Generator")
+    site.run(50)
+    assert drain.took
+    assert not site.gaps
+
+
+def test_a_tool_that_drains_two_nodes_under_a_rate_limit_is_held_on_both(new_site):
+    site = new_site()
+    site.server.put(node("n0"))
+    site.add("a", pod=pinned("n0")).add("b", pod=pinned("n0"), replicas=4, patch=RECREATE)
+    site.add("c", pod=pinned("n1")).start(leader=False)
+    site.cordon("n0")
+    site.cordon("n1")
+    for name in site.names(on="n0")[:4]:
+        site.refusal(name, "tool")
+        site.run(1)
+    assert site.refusal(site.names(on="n1")[0], "tool")
+
+
+def test_a_pod_whose_eviction_the_watch_has_yet_to_show_was_not_left_alone(new_site):
+    site = new_site().add("a").add("b", patch=RECREATE).start(leader=False)
+    site.cordon()
+    held, other = site.names()
+    assert site.refusal(held, "tool")
+    site.run(5)
+    assert not site.refusal(other, "tool")
+    assert site.refusal(held, "tool")
+
+
+def test_a_pod_that_comes_back_to_the_cordoned_node_was_not_left_alone(new_site):
+    stays = {"tolerations": [{"operator": "Exists"}], "nodeSelector": {"kubernetes.io/hostname": "n1"}}
+    site = new_site().add("a").add("b", patch=RECREATE, pod=stays).start()
+    site.cluster.clock.advance(0.3)
+    drain = site.drain(manager="tool")
+    site.run(50)
+    assert drain.took > 30
