@@ -44,3 +44,17 @@ def test_a_replica_steps_down_if_it_delays_a_drain_in_vain(policy, replicas, spa
         assert [steps_down_after(seconds) for seconds in (1, 26, 5)] == expected
         site.edit("nodes", "n1", {"spec": {"unschedulable": False}})
         assert not steps_down_after(1)
+
+
+@pytest.mark.slow
+def test_the_last_replica_stays_for_the_pods_of_another_cordoned_node():
+    site = DrainSite().add("bayplan-webhook", namespace=OWN, replicas=2, patch=LABELLED)
+    with closing(site.cluster):
+        site.server.put(PDB)
+        first, last = site.start(leader=False).names()
+        site.cordon()
+        site.add().run(15)
+        site.cordon("n2")
+        assert not site.refusal(first, "admin", OWN)
+        site.run(1)
+        assert OwnBudget(site.cluster.admission[0].reviewer.caches, last).why_stepping_down() is None

@@ -3,6 +3,7 @@
 The PDB keeps the last Ready replica until another has started, which may be never. It lets an unready one go.
 """
 
+import itertools
 from typing import Final
 
 from policies.drains.deadlines import deadline_of
@@ -15,6 +16,7 @@ from policies.values.pods import Pod
 from webhook.drains.caches import Caches
 
 _ASKED_WITHIN: Final = 25.0  # seconds in which kubectl asks for the 110 pods of a full node
+_MOST_PODS: Final = 300  # no eviction is answered meanwhile
 
 
 class OwnBudget:
@@ -43,7 +45,7 @@ class OwnBudget:
         return f"no other replica is Ready, and the PDB would keep this one on {pod.node}, which is being drained"
 
     def _is_needed(self, own: Pod, context: EvictionContext) -> bool:
-        """Return whether an eviction is held, or the drain has yet to ask for a pod that may be."""
+        """Return whether an eviction is held, or a drain has yet to ask for a pod that may be."""
         caches = self._caches
         if caches.why_idle():
             return False
@@ -53,7 +55,9 @@ class OwnBudget:
             return True
         if context.now - (self._kept_since or context.now) >= _ASKED_WITHIN:
             return False
-        unasked = (one for one in caches.pods_on(own.node or "") if caches.watch.get(HOLDS, one.uid) is None)
+        nodes = dict.fromkeys([own.node or "", *reversed(dict(caches.drains.closures))])
+        pods = itertools.islice((one for node in nodes for one in caches.pods_on(node)), _MOST_PODS)
+        unasked = (one for one in pods if caches.watch.get(HOLDS, one.uid) is None)
         return any(why_not_held(one, caches.context_with(one, ())) is None for one in unasked)
 
 
