@@ -173,7 +173,7 @@ class DrainPreviewer:
             why = self._why_not_awaited(pod)
             end = f"and {why}" if why else f"unless one is added within {deadline}"
             return found.without_surge(f"its replacement fits on no other node, {end}")
-        if pod.detached is None and (why := self._why_short_of_room(pod.node or "")):
+        if pod.detached is None and (why := self._why_short_of_room(pod)):
             return found.without_surge(f"no surge: {why}")
         message = "its replacement starts first"
         if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
@@ -190,8 +190,8 @@ class DrainPreviewer:
         find = partial(may_grow, cluster.nodes.values(), cluster.workloads.values(), now=cluster.now)
         return self._context.view.memo(may_grow, find)
 
-    def _why_short_of_room(self, node: str) -> str | None:
-        view = self._context.view
+    def _why_short_of_room(self, pod: Pod) -> str | None:
+        view, node = self._context.view, pod.node or ""
         noticed = math.isfinite(notice_of(view.cluster.nodes.get(node), Drainer.KUBECTL))
         fixed = why_room_stays_short(
             Drainer.KUBECTL, self._context.policy.drains, noticed=noticed, is_growing=self._is_growing
@@ -203,8 +203,9 @@ class DrainPreviewer:
             return tuple(map(sum, zip((0, 0, 0), *map(demand_of, view.pods_on.get(name, ())), strict=True)))
 
         room = view.memo(OpenRoom, lambda: OpenRoom(view.cluster.nodes.values(), used_on))
-        short = view.memo((OpenRoom, node), lambda: room.is_short(view.pods_on.get(node, ())))
-        return f"{SHORT_OF_ROOM}, and {fixed}" if short else None
+        may_go = partial(eligibility.is_evictable, context=self._context)
+        rivals = view.memo((OpenRoom, node), lambda: room.find_rivals(view.pods_on.get(node, ()), may_go=may_go))
+        return f"{SHORT_OF_ROOM}, and {fixed}" if pod.uid in rivals else None
 
     def _leaves_in_turns(self, pod: Pod) -> bool:
         """Return whether a PDB keeps some of the node's replicas until the others are replaced."""

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 import numpy as np
+from numpy.typing import NDArray
 
 from policies.drains.notices import is_draining
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
@@ -28,36 +29,53 @@ class OpenRoom:
         self._nodes = [one for one in nodes if one.ready and not is_draining(one)]
         self._names = np.array([one.name for one in self._nodes], dtype=str)
         sizes = [[one.allocatable[kind] for kind in (CPU, MEMORY, "pods")] for one in self._nodes]
-        used = [used_on(one.name) for one in self._nodes]
-        self._free = (np.array(sizes, dtype=float) - np.array(used, dtype=float)).reshape(-1, 3).T.copy()
-        self._allowed: dict[object, Mask] = {}
+        self._sizes, self._used_on = np.array(sizes, dtype=float), used_on
+        self._masks: dict[object, Mask] = {}
+        self.recount()
 
-    def is_short(self, pods: Iterable[Pod]) -> bool:
-        """Return whether pods of several workloads each fit, but not together. It packs by best fit, decreasing."""
+    def recount(self) -> None:
+        """Ask anew what the nodes' pods use."""
+        used = np.array([self._used_on(one.name) for one in self._nodes], dtype=float)
+        self._free = (self._sizes - used).reshape(-1, 3).T.copy()
+
+    def find_rivals(self, pods: Iterable[Pod], *, may_go: Callable[[Pod], bool]) -> set[str]:
+        """Return the UIDs of pods of several workloads that each fit, but not together.
+
+        It packs by best fit, decreasing. If PDBs let none go, nobody loses its room, and only a surge ends the drain.
+        """
         moving = sorted(filter(_gets_replacement, pods), key=demand_of, reverse=True)
         moving.sort(key=lambda one: np.count_nonzero(self._allowed_for(one)))  # those with the least choice first
-        others = ~np.isin(self._names, [*{one.node or "" for one in moving}])
-        left, owners, short = self._free.copy(), set(), False
-        for pod in moving:
-            demand, allowed = np.array(demand_of(pod), dtype=float)[:, None], self._allowed_for(pod) & others
-            if (fits := allowed & (left >= demand).all(axis=0)).any():
-                left[:, np.where(fits, left[0], np.inf).argmin()] -= demand[:, 0]
-            elif (allowed & (self._free >= demand).all(axis=0)).any():
-                short = True
-            else:
-                continue  # it takes nobody's room
-            owners.add(pod.owner)
-        return short and len(owners) > 1
+        others, left = ~np.isin(self._names, [*{one.node or "" for one in moving}]), self._free.copy()
+
+        def fits(pod: Pod, room: NDArray[np.float64]) -> Mask:
+            cpu, memory, slots = demand_of(pod)
+            return self._allowed_for(pod) & others & (room[0] >= cpu) & (room[1] >= memory) & (room[2] >= slots)
+
+        def place(pod: Pod) -> bool:
+            if not (nodes := fits(pod, left)).any():
+                return False
+            left[:, np.where(nodes, left[0], np.inf).argmin()] -= demand_of(pod)
+            return True
+
+        unplaced = [one for one in moving if not place(one)]
+        if not any(fits(one, self._free).any() for one in unplaced):
+            return set()
+        takers = [one for one in moving if fits(one, self._free).any()]
+        if len({one.owner for one in takers}) == 1 or not any(map(may_go, takers)):
+            return set()
+        return {one.uid for one in reversed(moving) if not place(one)}  # what fits twice also fits if it comes last
 
     def _allowed_for(self, pod: Pod) -> Mask:
         wants = pod.constraints
-        key = wants.node_selector, wants.node_terms, wants.tolerations
-        if key not in self._allowed:
-            found = [
-                matches_node_affinity(wants, one) and tolerated(one.taints, wants.tolerations) for one in self._nodes
-            ]
-            self._allowed[key] = np.array(found, dtype=bool)
-        return self._allowed[key]
+        chosen = self._mask((wants.node_selector, wants.node_terms), lambda one: matches_node_affinity(wants, one))
+        return chosen & self._mask(
+            wants.tolerations, lambda one: not one.taints or tolerated(one.taints, wants.tolerations)
+        )
+
+    def _mask(self, key: object, admits: Callable[[Node], bool]) -> Mask:
+        if key not in self._masks:
+            self._masks[key] = np.array([admits(one) for one in self._nodes], dtype=bool)
+        return self._masks[key]
 
 
 def _gets_replacement(pod: Pod) -> bool:

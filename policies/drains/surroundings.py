@@ -41,7 +41,7 @@ class Surroundings:
         return True
 
     def is_short_of_room(self) -> bool:
-        """Return whether the pods that are being drained compete for the room on the other nodes."""
+        """Return whether the pod competes with other drained pods for the room on the other nodes."""
         return False
 
     def neighbours(self) -> Iterable[Pod]:

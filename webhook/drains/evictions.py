@@ -18,6 +18,7 @@ from sources.kube.holds import HoldStore
 from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
+from webhook.drains.room import RivalFinder
 from webhook.drains.surroundings import ReadNeeded, Replica, WatchedSurroundings
 from webhook.reviewer import Response, ReviewerDependencies, Task
 
@@ -32,7 +33,7 @@ class EvictionReviewer:
         self.caches = Caches(deps.api, deps.policy, namespace=deps.namespace, clock=deps.clock, health=deps.health)
         self.watch = self.caches.watch
         self._notes = HoldNotes(HoldStore(deps.api, deps.namespace), partial(self.watch.get, HOLDS), deps.clock)
-        self._replica = Replica(deps.api, self.caches, self._notes, deps.clock)
+        self._replica = Replica(deps.api, self.caches, self._notes, deps.clock, RivalFinder(self.caches))
         self._budget = OwnBudget(self.caches, deps.pod_name)
         self._answers = Counter(
             "bayplan_webhook_evictions",

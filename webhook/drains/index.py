@@ -21,10 +21,9 @@ class _Closure:
     """A node's current drain: when the watch first showed it, and what its requests have found out."""
 
     at: float
+    seen_open: bool  # otherwise it may have been closed long before this replica started
     cordoned_by: str | None = None
     pod_left_at: float = -math.inf
-    short_of_room: bool = False
-    room_checked_at: float = -math.inf
 
 
 class DrainIndex:
@@ -105,7 +104,7 @@ class DrainIndex:
 
     def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
         if after is not None and is_draining(after):
-            self.closures.setdefault(name, _Closure(self._now()))
+            self.closures.setdefault(name, _Closure(self._now(), seen_open=before is not None))
         else:
             self.closures.pop(name, None)
         was, now = ({(NODES,)} if one and one.ready and not is_draining(one) else set() for one in (before, after))

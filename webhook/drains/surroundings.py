@@ -10,7 +10,6 @@ from typing import Any, Final
 
 from policies.drains import eligibility
 from policies.drains.notices import is_draining
-from policies.drains.room import OpenRoom
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import NODES, PODS, Node
@@ -25,12 +24,10 @@ from sources.kube.workload_index import workload_name
 from sources.runtime import Clock
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
+from webhook.drains.room import RivalFinder
 
 _READ_WITHIN: Final = 2.0  # seconds for all reads of a request; the API server waits for 3
 _MOST_SIBLINGS_READ: Final = 5
-_ROOM_KEPT_FOR: Final = 2.0  # seconds
-_DRAINED_TOGETHER: Final = 60.0  # seconds; arbitrary
-_MOST_PACKED: Final = 10  # nodes
 _AT_WORK_FOR: Final = 1.5  # seconds after an eviction, under a rate limit
 _WATCH_LAG: Final = 10.0  # seconds
 
@@ -67,6 +64,7 @@ class Replica:
     caches: Caches
     notes: HoldNotes
     clock: Clock
+    rivals: RivalFinder
     spared: _SparedPods = field(default_factory=_SparedPods)
 
 
@@ -121,21 +119,14 @@ class WatchedSurroundings(Surroundings):
         return self._replica.caches.index.is_growing()
 
     def is_short_of_room(self) -> bool:
-        """Pack the pods of this node, and of those closed at about the same time. A round of requests shares that."""
-        name, now, closures = self._pod.node or "", self._context.now, dict(self._drains.closures)
+        """Return whether the pod is among its drain's rivals for room."""
+        name, now, finder = self._pod.node or "", self._context.now, self._replica.rivals
         if not self._is_closed():
             return False
-        if (own := closures.get(name)) is not None and now - own.room_checked_at < _ROOM_KEPT_FOR:
-            return own.short_of_room
-        if self._reads_until is None:
+        rivals = finder.known(name, now) if self._reads_until is None else finder.find(name, now)
+        if rivals is None:
             raise ReadNeeded  # it looks at every node
-        recent = (node for node, one in closures.items() if now - one.at < _DRAINED_TOGETHER)
-        drained = {name, *itertools.islice(recent, _MOST_PACKED)}
-        room = OpenRoom(self._watch.values(NODES).values(), self._drains.used_on)
-        short = room.is_short(pod for node in sorted(drained) for pod in self._replica.caches.pods_on(node))
-        if own is not None:
-            own.short_of_room, own.room_checked_at = short, now
-        return short
+        return self._pod.uid in rivals
 
     def neighbours(self) -> Iterator[Pod]:
         """Return the node's other watched pods."""
@@ -176,16 +167,19 @@ class WatchedSurroundings(Surroundings):
         return pod is None or pod.terminating or (fresh and not self._still_runs(pod))
 
     def has_unasked_pod(self, hold: EvictionHold, /) -> bool:
-        """Look for a pod without a hold that no PDB may have kept, unless the caller is still on its way through them."""
-        caches, closure = self._replica.caches, self._drains.closures.get(hold.node)
-        if closure and max(hold.requested_at, self._context.now - _AT_WORK_FOR) < closure.pod_left_at:
-            return False
+        """Look for a pod without a hold that no PDB may have kept."""
+        caches = self._replica.caches
         for one in caches.pods_on(hold.node):
             if workload_name(one) and self._replica.notes.find(one.uid) is None:
                 context = caches.context_with(one, ())
                 if eligibility.would_have_gone(context.cluster.pods[one.uid], context, at=hold.requested_at):
-                    return self._still_runs(one)  # otherwise the watch is behind
+                    return self._is_left_alone(one, hold) or self.has_left(hold, fresh=True)
         return False
+
+    def _is_left_alone(self, pod: Pod, hold: EvictionHold) -> bool:
+        """Rule out that the caller is still on its way to a pod, or that the watch is behind."""
+        closure, lately = self._drains.closures.get(hold.node), max(hold.requested_at, self._context.now - _AT_WORK_FOR)
+        return not (closure and closure.pod_left_at > lately) and self._still_runs(pod)
 
     def _closed_at(self, node: str) -> float:
         closure = self._drains.closures.get(node)
