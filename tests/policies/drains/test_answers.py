@@ -1,9 +1,11 @@
 """The webhook's answers to evictions, and the holds that it notes."""
 
+from dataclasses import replace
+
 import pytest
 
 from policies.drains.answers import answer_eviction
-from policies.values.drains import Drainer, EvictionRequest, HoldPhase, PassCause
+from policies.values.drains import Drainer, EvictionRequest, HoldPhase, PassCause, mark_of
 from tests.builders import NOW
 from tests.policies.drains.cases import (
     BLIND,
@@ -32,6 +34,8 @@ WANTS_THREE = {"workload": {"wanted": 3}}
 LISTED_ON_OPEN_NODE = {"node": {"cordoned": False}, "policy": {"drains": {"heldCallers": ["ops"]}}}
 FIRST = "waiting: a replacement starts first; retry until it is Ready"
 RETRY = "waiting: a replacement starts first; retry, for at most"
+UNDO = "waiting: the workload's other surges are being undone first"
+DETACHED = replace(SIBLING, detached=replace(MARKS["detached"], move=mark_of(SIBLING.uid, namespace="bayplan-system")))
 
 HELD = {
     "first request": ({}, FIRST),
@@ -52,6 +56,13 @@ HELD = {
     "PDB never allows, late and paused": (surging(age=90) | NEVER | PAUSED, "veto"),
     "asked once, but a PDB refuses too": ({"hold": ASKED_ONCE} | REFUSING, FIRST),
     "sibling Ready only since the hold": (surging(replacement(5), age=5, replicas=3) | WANTS_THREE, "waiting"),
+    "notice, but a PDB refuses too": ({"hold": {"release_by": NOW}} | REFUSING, RETRY),
+    "notice, with time left": ({"hold": {"release_by": NOW + 7}}, f"{RETRY} 7 s more"),
+    "impatient, but a PDB refuses too": ({"hold": {"impatient": True}} | REFUSING, RETRY),
+    "another caller was impatient": ({"hold": {"impatient": True, "caller": "other"}}, RETRY),
+    "a sibling is detached": (surging(DETACHED, age=109), UNDO),
+    "a PDB would let both detached pods go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(2)]}, UNDO),
+    "overdue undo on an open node": (surging(DETACHED, age=110) | LISTED_ON_OPEN_NODE, UNDO),
     "known drainer asked once": ({"hold": ASKED_ONCE | {"drainer": Drainer.KUBECTL}}, FIRST),
 }
 PASSED = {
@@ -84,6 +95,18 @@ PASSED = {
         surging(replacement(6, name="web-1"), age=5, replicas=3) | WANTS_THREE,
         "not-needed: web-1",
     ),
+    "notice, at its last moment": ({"hold": {"release_by": NOW}}, "notice"),
+    "a termination handler joins": ({"hold": {"age": 75}, "request": {"caller": "termination-handler"}}, "notice"),
+    "the request's grace fills the notice": (
+        {"request": {"caller": "termination-handler", "grace_seconds": 90}},
+        "notice",
+    ),
+    "noted as impatient": ({"hold": {"impatient": True}}, "no-retries"),
+    "known drainer, beside a detached sibling": (surging(DETACHED, age=90, drainer=Drainer.KUBECTL), "deadline"),
+    "Ready replacement, beside a detached sibling": (surging(DETACHED, replacement(1), age=90), "deadline"),
+    "a PDB lets one detached pod go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(1)]}, "deadline"),
+    "no undo under a notice": (surging(DETACHED, age=90, release_by=NOW + 5), "deadline"),
+    "the sibling's undo is overdue": (surging(DETACHED, age=110), "deadline"),
     "gave up three times": ({"hold": CANCELLED | {"attempt": 3}}, "no-retries"),
 }
 
