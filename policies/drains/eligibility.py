@@ -97,13 +97,11 @@ def why_not_held(pod: Pod, context: EvictionContext) -> str | None:
     return next(filter(None, (check(pod, context) for check in checks)), None)
 
 
-def would_have_gone(pod: Pod, context: EvictionContext, *, at: float) -> bool:
+def would_have_gone(pod: Pod, context: EvictionContext, *, at: float, ready_since_then: int) -> bool:
     """Return whether a request at a past time would surely have evicted a pod, or left a hold."""
     workload = context.workload(_candidate(pod))
-    # The allowance of several replicas comes and goes.
-    free = not context.view.pdbs_of(pod) or (
-        workload is not None and is_single(workload) and is_evictable(pod, context)
-    )
+    whole = workload is not None and ready_since_then >= (workload.wanted or 0)  # or a PDB may have refused then
+    free = not context.view.pdbs_of(pod) or (whole and is_evictable(pod, context))
     existed = (pod.created_at or 0.0) + 1 <= at  # creation times are whole seconds
     return free and existed and not (why_out_of_scope(pod, context) or why_not_serving(pod, context))
 

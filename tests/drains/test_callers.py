@@ -76,6 +76,19 @@ def test_ansible_is_refused_no_longer_than_by_the_pdb(new_site):
     assert not site.gaps
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("pdb_had_refused", [False, True])
+def test_a_pod_under_a_pdb_was_left_alone_if_it_could_have_gone(new_site, pdb_had_refused):
+    site = new_site().add("a").add("b", replicas=2, pdb={"maxUnavailable": 1}).start(leader=False)
+    site.cordon()
+    held, other, _ = site.names()
+    if pdb_had_refused:
+        assert not site.refusal(other, VPA)
+    assert site.refusal(held, "admin")
+    site.run(15)
+    assert bool(site.refusal(held, "admin")) == pdb_had_refused
+
+
 def test_a_playbook_that_goes_on_to_its_next_host_fails_once(new_site):
     site = new_site()
     site.server.put(node("n0"))

@@ -168,11 +168,12 @@ class WatchedSurroundings(Surroundings):
 
     def has_unasked_pod(self, hold: EvictionHold, /) -> bool:
         """Look for a pod without a hold that no PDB may have kept."""
-        caches = self._replica.caches
+        caches, at = self._replica.caches, hold.requested_at
         for one in caches.pods_on(hold.node):
             if workload_name(one) and self._replica.notes.find(one.uid) is None:
                 context = caches.context_with(one, ())
-                if eligibility.would_have_gone(context.cluster.pods[one.uid], context, at=hold.requested_at):
+                ready = caches.index.count_ready(one.namespace, workload_name(one), before=at)
+                if eligibility.would_have_gone(context.cluster.pods[one.uid], context, at=at, ready_since_then=ready):
                     return self._is_left_alone(one, hold) or self.has_left(hold, fresh=True)
         return False
 
