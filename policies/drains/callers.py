@@ -16,6 +16,11 @@ _NO_DRAINERS: Final = (
     "system:vpa-*",
     "system:serviceaccount:*:*descheduler*",
 )
+# kured, Cluster API, OpenShift and Rancher's upgrades retry, but may skip pods or be restarted in mid-drain.
+_RETRYING: Final = tuple(
+    f"system:serviceaccount:*:{name}"
+    for name in ("*kured", "capi-manager", "machine-config-controller", "system-upgrade")
+)
 _PYTHON_CLIENT: Final = "OpenAPI-Generator"  # its field manager, and so that of Ansible's `k8s_drain`
 _ROUND: Final = 2.0  # seconds; requests that are closer together may have been sent at once
 _KUBECTL_RETRIED_BY: Final = 2 * NOTE_EVERY
@@ -51,7 +56,8 @@ def is_playbook(caller: str, around: Surroundings, settings: Drains) -> bool:
 def is_sign_of_impatience(hold: EvictionHold) -> bool:
     """Return whether a hold shows that an unknown caller stops at a refusal, or does not retry."""
     asked_once = hold.phase is HoldPhase.CANCELLED and not hold.retried_at and hold.cause is not PassCause.HALTED
-    return hold.drainer is Drainer.UNKNOWN and not hold.observed and (hold.impatient or asked_once)
+    suspect = hold.drainer is Drainer.UNKNOWN and not hold.observed and (hold.impatient or asked_once)
+    return suspect and not is_listed(hold.caller, _RETRYING)
 
 
 def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *, now: float) -> bool:
@@ -59,6 +65,8 @@ def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *
 
     It has then failed, or it waits for one pod after another, so that the holds would add up.
     """
+    if is_listed(hold.caller, _RETRYING):
+        return False
     # kubectl also leaves pods alone, for --pod-selector, and a playbook may retry at its pace.
     unknown = drainer is Drainer.UNKNOWN or (drainer is Drainer.KUBECTL and around.asks_like_ansible())
     suspect = now - hold.requested_at >= _ROUND if unknown else _is_not_kubectl(hold, drainer, now)

@@ -163,3 +163,13 @@ def test_an_unknown_drainer_gets_all_replicas_soon_after_the_deadline(new_site, 
         site.kill_leader()
     site.run(40)
     assert 20 < drain.took <= took
+
+
+@pytest.mark.slow
+def test_kured_is_still_held_after_it_has_skipped_a_pod_and_was_stopped(new_site):
+    site, kured = new_site().add("a").add("b").start(), "system:serviceaccount:kube-system:kured"
+    a, b = site.names()
+    site.cordon(by="kured")
+    for name, then in ((a, 5), (a, 100), (b, 0)):
+        assert site.refusal(name, kured)
+        site.run(then)

@@ -112,8 +112,9 @@ class Player:
     def _ask(self, pod: str, workload: str) -> Request:
         request = Request(self._recorder.now, self._index, workload, pod, "accepted")
         path = f"/api/v1/namespaces/{NAMESPACE}/pods/{pod}/eviction"
+        body = {"metadata": {"name": pod}} | ({"deleteOptions": {}} if self._actor.kind == "kubectl" else {})
         try:
-            self._server.connect(self._actor.user).request("POST", path, body={"metadata": {"name": pod}})
+            self._server.connect(self._actor.user).request("POST", path, body=body)
         except StatusError as error:
             request = request._replace(answer="refused by a PDB" if error.causes else "held")
         else:
