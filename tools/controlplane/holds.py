@@ -69,6 +69,7 @@ class HoldAudit:
     """The `findings` about drains, and `counts` of the holds and of the ways in which pods left."""
 
     rules: HoldRules
+    unfit_at: Sequence[float] = ()  # when a pod was found to fit on no node
     findings: list[Finding] = field(default_factory=list)
     counts: Counter[str] = field(default_factory=Counter)
     _state: ReplayedState = field(default_factory=ReplayedState)
@@ -186,6 +187,8 @@ class HoldAudit:
             return "as no replacement fitted"
         node = self._state.find("Node", "", name) or {"metadata": {}}
         by_hand = any(one["manager"] == "kubectl" for one in node["metadata"].get("managedFields") or ())
+        if not by_hand and any(0 <= at - request.at <= _ROUNDING for at in self.unfit_at):
+            return "as room was short"
         gave_up = any(_shows_impatience(one, name, by_hand=by_hand) for one in self._holds.values())
         return "as their drainer never waited" if gave_up else ""
 
@@ -258,7 +261,10 @@ def held_pods(requests: Sequence[DrainRequest]) -> frozenset[str]:
 
 def audit_holds(changes: Sequence[ObjectRevision], requests: Sequence[DrainRequest], rules: HoldRules) -> HoldAudit:
     """Replay the changes, and judge each request by the cluster as it was then."""
-    audit = HoldAudit(rules)
+    pods = (one for one in changes if one.kind == "Pod" and "status" in one.body)
+    audit = HoldAudit(
+        rules, [one.at for one in pods if condition(one.body, "PodScheduled").get("reason") == "Unschedulable"]
+    )
     events: Sequence[Sequence[ObjectRevision | DrainRequest]] = changes, requests
     for event in merge(*events, key=lambda one: one.revision):
         if isinstance(event, DrainRequest):
