@@ -49,7 +49,8 @@ class OpenRoom:
 
         def fits(pod: Pod, room: NDArray[np.float64]) -> Mask:
             cpu, memory, slots = demand_of(pod)
-            return self._allowed_for(pod) & others & (room[0] >= cpu) & (room[1] >= memory) & (room[2] >= slots)
+            roomy: Mask = (room[0] >= cpu) & (room[1] >= memory) & (room[2] >= slots)
+            return self._allowed_for(pod) & others & roomy
 
         def place(pod: Pod) -> bool:
             if not (nodes := fits(pod, left)).any():

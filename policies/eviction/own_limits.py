@@ -146,7 +146,7 @@ def _cores(analysis: SignalAnalysis, pod: Pod) -> tuple[float, float]:
 def _recent(analysis: SignalAnalysis, past: Traces | None, pod: Pod) -> Floats:
     if past is None or (row := past.use.row.get(str(pod))) is None:
         return np.empty(0)
-    return past.use.values[row, past.times >= analysis.cluster.now - analysis.policy.debounce]
+    return np.asarray(past.use.values[row, past.times >= analysis.cluster.now - analysis.policy.debounce])
 
 
 def _reaches(pod: Pod, cores: float, share: float) -> bool:
