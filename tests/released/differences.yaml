@@ -91,3 +91,36 @@
   old: '["get", "patch"]'
   new: nothing
   why: The right has moved to zzz-bayplan-steering with the webhook's entry.
+
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].at
+  old: number
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].pod
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].node
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].drainer
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].phase
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].outcome
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].message
+  old: text
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
+- item: reports > simulate scenario-7c76374b.yaml -o json > fields > runs[].heldEvictions[].gapSeconds
+  old: number
+  new: nothing
+  why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.

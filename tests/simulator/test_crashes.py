@@ -20,7 +20,7 @@ def test_one_run_holds_a_drain_through_failures():
 
 @pytest.mark.slow
 def test_killed_deschedulers_leave_no_gap_and_no_pod_detached():
-    runs = [run(seed) for seed in range(1, 11)]
+    runs = [run(seed) for seed in range(1, 11)] + [run(seed, full_capacity=True) for seed in (4, 8)]
 
     counts = sum((one.counts for one in runs), Counter())
     assert [finding for one in runs for finding in (*one.findings, *one.known)] == []

@@ -4,8 +4,8 @@ from collections import Counter
 
 import pytest
 
-from evaluation.soak.comparison import SoakPair, run_pair, totals
-from evaluation.soak.runs import Relief, Soak
+from evaluation.soak.comparison import SoakPair, totals
+from evaluation.soak.runs import Relief, Soak, run
 from evaluation.stage import FURTHER_RULES, recommended
 from policies.model.rules.catalog import RULE_TYPES
 from simulator.services import policy_file
@@ -15,7 +15,8 @@ from simulator.services import policy_file
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("seed", "holds"), [(23, False), (20, True)])  # one for each fence; both consolidate
 def test_all_features_together_keep_their_promises(seed, holds):
-    pair = run_pair(seed, minutes=8)
+    # In so short a run, every drained pod has a sibling that serves.
+    pair = SoakPair(run(seed, minutes=8, full_capacity=True), run(seed, minutes=8, optional=False))
 
     found = [*pair.findings, *pair.setbacks()]
     assert not found, "\n".join((*pair.story, *found))

@@ -125,7 +125,7 @@ def test_an_events_load_outlasts_the_surge_of_its_pod(cause):
     events = [{"at": "0s", "surge": {"workload": "web", "pods": 2, "cpu": 3, "memory": "1Gi"}}, {"at": "0s"} | cause]
     workloads = [{"name": "web", "replicas": 2, "readiness": {"after": "20s"}}]
     head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "5m", "nodes": {"count": 2}}
-    policy = policy_file(recommended({"drains": {"enabled": "drain" in cause}})).current.policy
+    policy = policy_file(recommended({"drains": {"enabled": "drain" in cause, "fullCapacity": True}})).current.policy
     trial = ScenarioTrial(ScenarioSpec.model_validate(head | {"workloads": workloads, "events": events}), policy)
 
     outcome = run(trial)

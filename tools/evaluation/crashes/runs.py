@@ -95,15 +95,15 @@ class _History:
             self.changes.append(ObjectRevision(change.version, change.kind.name, change.now, gone, self.clock.now()))
 
 
-def run(seed: int, *, swaps: bool = False) -> CrashRun:
+def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> CrashRun:
     """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
 
     With `swaps`, destinations are reserved, and the other nodes are so busy that most pods must trade places.
     Even seeds have the extended fence, and hold drains, except with `swaps`, which those would crowd out.
-    Every other one of them sets `drains.fullCapacity`, under which several pods of a workload are held more often.
+    Every other one of them sets `drains.fullCapacity`, under which more pods are held; with `full_capacity`, all do.
     """
     extended = seed % 2 == 0
-    holding, full = extended and not swaps, seed % 4 != 0
+    holding, full = extended and not swaps, full_capacity or seed % 4 != 0
     policy, tick = partial(_policy, swaps=swaps, drains=holding, full_capacity=full), _PLAN_TICK if swaps else _TICK
     most_writes = _SWAP_WRITES if swaps else MOST_WRITES
     dice = random.Random(seed)  # noqa: S311  # repeatable by design

@@ -5,7 +5,7 @@ import random
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final
 
@@ -126,7 +126,9 @@ class _History:
             self.story.append((self._clock.now(), f"the hold of {raw['spec']['pod']['name']} {what}"))
 
 
-def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "extender") -> Soak:
+def run(
+    seed: int, *, minutes: float, optional: bool = True, steering: str = "extender", full_capacity: bool = False
+) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
 
     Every fourth seed has the basic fence, under which drains cannot be held.
@@ -149,7 +151,9 @@ def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "ex
         add_crowded_apps(stage, dice)
         UnevenReplicas(stage, apps, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-        stage.install(policy(optional=optional, drains=holding, steering=steering), after=_AGE)
+        stage.install(
+            policy(optional=optional, drains=holding, steering=steering, full_capacity=full_capacity), after=_AGE
+        )
         if holding:
             drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=_FAILING_NOTES)
         autoscale(stage)
@@ -166,7 +170,7 @@ def run(seed: int, *, minutes: float, optional: bool = True, steering: str = "ex
             held=held_pods(drainer.requests),
         )
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
-    holds = audit_holds(history.changes, drainer.requests, HOLDS)
+    holds = audit_holds(history.changes, drainer.requests, replace(HOLDS, full_capacity=full_capacity))
     evidence = Evidence(history.changes, log.writes, audit.moves, disturbances.extender_down)
     overloads = overloading(audit.moves, history.samples, HEADROOM)
     findings, known = triage((*audit.violations, *overloads, *holds.findings), evidence)

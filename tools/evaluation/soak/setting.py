@@ -73,10 +73,10 @@ HEADROOM: Final = HeadroomRules(
 HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
-def policy(*, optional: bool, drains: bool, steering: str = "extender") -> str:
+def policy(*, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False) -> str:
     """Return `recommended` as it is shipped but enforcing, with or without every optional feature."""
     chosen = merged(merged(_ALONE, _OPTIONAL) if optional else _ALONE, STEERINGS[steering])
-    return yaml.safe_dump(chosen | ({"drains": {"enabled": True}} if drains else {}))
+    return yaml.safe_dump(chosen | ({"drains": {"enabled": True, "fullCapacity": full_capacity}} if drains else {}))
 
 
 def _node(name: str, kind: int) -> Raw:
