@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from policies.values.steering import CONFIGURATION
@@ -31,7 +32,7 @@ DRAINS: Final = Route(
     kinds=("Eviction",),
     configuration=f"{_REGISTRATIONS}/validatingwebhookconfigurations/bayplan-drains",
     certificates="bayplan-webhook-tls",
-    reviewer=EvictionReviewer,
+    reviewer=partial(EvictionReviewer, defers=True),
 )
 STEERING: Final = Route(
     path="/pods",

@@ -1,11 +1,15 @@
 """Callers that a refusal would harm: those that are no drain, limit themselves, or do not retry."""
 
 from collections import defaultdict
+from dataclasses import replace
 
 import pytest
 
 from simulator.cluster import node
 from simulator.kube.writes import is_ready
+from simulator.webhooks import SimulatedWebhook
+from webhook.drains.evictions import EvictionReviewer
+from webhook.routes import DRAINS
 
 VPA = "system:serviceaccount:kube-system:vpa-updater"
 
@@ -173,3 +177,10 @@ def test_kured_is_still_held_after_it_has_skipped_a_pod_and_was_stopped(new_site
     for name, then in ((a, 5), (a, 100), (b, 0)):
         assert site.refusal(name, kured)
         site.run(then)
+
+
+def test_only_the_services_reviewer_defers_an_answer_that_needs_the_api(new_site):
+    site = new_site().add().start(leader=False)
+    request = {"namespace": "default", "name": site.names()[0], "userInfo": {"username": "tool"}}
+    plain = SimulatedWebhook(site.server, site.policy, route=replace(DRAINS, reviewer=EvictionReviewer))
+    assert plain.reviewer.review(request) == site.cluster.admission[0].reviewer.review(request)() == {"allowed": True}
