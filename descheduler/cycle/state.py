@@ -34,6 +34,7 @@ from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
+from policies.values.tolerances import NO_TOLERANCES
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
 
 _UNTRACED: Final = "skipped because recent pod usage could not be read; the load may come from departed pods"
@@ -119,6 +120,7 @@ class CycleState:
             idle=self.idle,
             expected=self.expected,
             samples=self.samples,
+            tolerances=NO_TOLERANCES if self.analysis is None else self.analysis.tolerances,
         )
 
     def context(self, *, own_namespace: str) -> EvictionContext:

@@ -23,6 +23,7 @@ from policies.values.pods import Pod
 from policies.values.sightings import Sightings
 from policies.values.signals import NodeStanding
 from policies.values.surges import Autoscaler
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 
 class VictimIndex:
@@ -109,6 +110,7 @@ class EvictionContext:
     troubled: Collection[str] = ()  # nodes with a sustained overload
     samples: Samples = field(default_factory=Samples, repr=False, compare=False)
     has_ledger: bool = True
+    tolerances: Tolerances = field(default=NO_TOLERANCES, repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
     chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)
 

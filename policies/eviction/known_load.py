@@ -11,6 +11,7 @@ from policies.scoring.resource_scores import Saturation
 from policies.values.pods import Pod
 from policies.values.resources import MEMORY
 from policies.values.signals import NodeStanding
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 UNKNOWN_LOAD: Final = "unknown-load"
 
@@ -57,3 +58,4 @@ class KnownLoad:
     idle: frozenset[str] = frozenset()
     expected: ExpectedUse = field(default_factory=ExpectedUse)
     samples: Samples = field(default_factory=Samples)
+    tolerances: Tolerances = NO_TOLERANCES

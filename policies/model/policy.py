@@ -19,6 +19,7 @@ from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixe
 from policies.model.rules.catalog import Rules, name_conflicts
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
+from policies.model.rules.objectives import ObjectivesRule
 from policies.model.scope import Scheduler, Scope, Selector
 from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals, samples_wanted, window_text
 from policies.model.slos import Slo
@@ -26,7 +27,7 @@ from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Urgency
 from policies.values.plans import CONSOLIDATION, KEEP_ROOM, VIOLATIONS
 from policies.values.pods import Pod, asks_to_go_last, is_stateful
-from policies.values.resources import MEMORY
+from policies.values.resources import CPU, MEMORY
 
 # Prometheus rejects range queries with more points per series (see its web/api/v1).
 MOST_STEPS: Final = 11_000
@@ -104,6 +105,22 @@ class Policy(Section):
     def packs(self) -> bool:
         """Whether the extender packs new pods."""
         return self.consolidates and self.plan.consolidation.pack and not self.steers_by_webhook
+
+    @property
+    def protects_services(self) -> bool:
+        """Whether pods are placed and moved by the CPU use that services tolerate."""
+        return self._adds_up_cpu and any(one.enabled and isinstance(one, ObjectivesRule) for one in self.rules.values())
+
+    @property
+    def learns_tolerances(self) -> bool:
+        """Whether moves keep nodes within what their services tolerate, also where no rule cures a miss."""
+        weighs = any(one.enabled and isinstance(one, ExpectedOverloadRule) for one in self.rules.values())
+        guarded = bool(self.slos) and (weighs or self.plan.consolidation.enabled)
+        return self.protects_services or (guarded and self._adds_up_cpu)
+
+    @property
+    def _adds_up_cpu(self) -> bool:
+        return CPU in self.signals.resources and self.signals.resources[CPU].additive
 
     @property
     def needs_steering(self) -> bool:

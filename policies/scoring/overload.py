@@ -20,6 +20,8 @@ PRICE_WINDOW: Final = 86400.0  # seconds for which a move makes later ones deare
 _FEWEST_PODS: Final = 100  # in a smaller cluster, the first few moves would price out all others
 SMALL_SHARE: Final = 0.1  # of a node; the pods that wait on a full node easily take up this much
 _NOTABLE_FALL: Final = 0.2  # of a node's time above the limit; arbitrary
+_SERVICE_WEIGHT: Final = 5.0  # pods on an overloaded node that count as much as one that misses its objective
+_DEEPEST_MISS: Final = 0.3  # of a node above a service's limit; beyond that, it is no worse off
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -79,6 +81,16 @@ def expected_overload(load: Floats, model: RiskModel, *, crowding: Floats | floa
     over = (load - model.limit) / model.error
     excess = model.error * (np.maximum(over, 0.0) + np.log1p(np.exp(-np.abs(over)))) @ model.weights(load.shape[-1])
     return np.asarray(excess + model.penalty * crowding * time_over_limit(load, model))
+
+
+def expected_misses(load: Floats, limits: Floats | float, model: RiskModel) -> Floats:
+    """Return for each row of scenarios how many pods on an overloaded node a pod with that limit counts as.
+
+    That is mainly its share of time above the limit. A part grows with the excess, or no small step would ever pay.
+    """
+    over = load - np.asarray(limits)[..., None]
+    missing = _logistic(2.0 * over / model.error) + np.clip(over, 0.0, _DEEPEST_MISS)
+    return np.asarray(_SERVICE_WEIGHT * missing @ model.weights(load.shape[-1]))
 
 
 @dataclass(frozen=True, kw_only=True, eq=False)

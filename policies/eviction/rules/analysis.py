@@ -45,6 +45,7 @@ from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope,
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, SignalHistory, Traces, Undecided
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import traits_of
 
 _FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
@@ -77,6 +78,7 @@ class SignalAnalysis:
     pod_memory_failure: str | None = None
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_pressure: Traces = field(default_factory=Traces)
+    tolerances: Tolerances = NO_TOLERANCES
 
 
 def analyse_signals(

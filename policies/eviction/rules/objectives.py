@@ -6,7 +6,7 @@ Series that match no live pod or workload are ignored, because a pod's series li
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias, TypeVar
+from typing import TYPE_CHECKING, TypeAlias, TypeVar
 
 import numpy as np
 
@@ -14,15 +14,20 @@ from policies.eviction.rules.departures import PastEvictions
 from policies.model.policy import Policy
 from policies.model.signals import samples_wanted
 from policies.model.slos import Slo
+from policies.scope import workload_of
 from policies.scoring.contention import Trigger
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
 from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_kept
 from policies.values.cluster import Cluster, WorkloadRef
+from policies.values.formatting import format_slack
 from policies.values.index import bound_node
 from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.signals import Grid, SignalHistory
+
+if TYPE_CHECKING:
+    from policies.eviction.rules.analysis import SignalAnalysis
 
 Key = TypeVar("Key")
 PodMatcher: TypeAlias = Callable[[Pod], bool]
@@ -95,6 +100,14 @@ class SloReading:
     breaching: bool
 
 
+@dataclass(frozen=True, slots=True)
+class DeclaredObjective:
+    """A workload's objectives in words, such as `p99 <= 250ms`. `problem` says why none of them is measured."""
+
+    text: str
+    problem: str = ""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
 class Objective:
     """An SLO with its results for every pod or workload that it measures.
@@ -108,6 +121,10 @@ class Objective:
     verdicts: SoftLimitResults
     verified: bool
     remembers: bool
+
+    def describe(self, slack: float) -> str:
+        """Put a slack into words."""
+        return f"{self.slo.name} is {format_slack(slack)}"
 
     def lasting(self) -> Iterator[Pod]:
         """Yield the pods with a sustained breach that is still ongoing."""
@@ -150,6 +167,15 @@ def evaluate_objectives(
 ) -> tuple[Objective, ...]:
     """Evaluate every objective of the policy against the history."""
     return tuple(_objective(slo, history, bound_pods, policy=policy, evictions=evictions) for slo in policy.slos)
+
+
+def declared_objectives(seen: "SignalAnalysis") -> dict[str, DeclaredObjective]:
+    """Return the objectives of each workload (`namespace/name`) that has any."""
+    return {
+        workload_of(subject.pods[0]): DeclaredObjective(f"{one.slo.name} {one.slo.at_most or one.slo.at_least:g}")
+        for one in seen.objectives
+        for subject in one.subjects
+    }
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:

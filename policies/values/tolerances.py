@@ -1,0 +1,61 @@
+"""What the descheduler has learned about services: the CPU use of a node that each tolerates, and suspect nodes."""
+
+import math
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+# No neighbour is moved off or kept off a node below this CPU use, so that no objective can claim a node for itself.
+SHARED_UP_TO: Final = 0.5
+
+
+class CurvePoint(NamedTuple):
+    """The mean of `weight` samples: their nodes' CPU use, and `ln(latency / objective)`, which is above 0 in a miss."""
+
+    use: float
+    log_ratio: float
+    weight: float
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Service:
+    """A workload with an objective.
+
+    `objective` reads like `p99 <= 250ms`, and `worst`, its slowest replica, like `p99 410 ms against 250`. Of the
+    `measured` replicas, `missing` miss the objective, and `crowded` do so because of their node's load. `tolerates` is
+    None if nothing is known yet, or if no node would be quiet enough. `problem` says why the objective is disabled.
+    """
+
+    objective: str = ""
+    worst: str = ""
+    measured: int = 0
+    missing: int = 0
+    crowded: int = 0
+    tolerates: float | None = None
+    problem: str = ""
+    curve: tuple[CurvePoint, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Tolerances:
+    """The services by `namespace/name`, as of the time `at`.
+
+    `suspects` says until when each suspect node is avoided, and `slow_since` since when a node has looked like one.
+    """
+
+    at: float = 0.0
+    services: Mapping[str, Service] = field(default_factory=dict)
+    suspects: Mapping[str, float] = field(default_factory=dict)
+    slow_since: Mapping[str, float] = field(default_factory=dict)
+
+    def own_limit(self, workload: str) -> float:
+        """Return the CPU use of a node up to which a workload's pod is well there; infinity if it has no limit."""
+        service = self.services.get(workload)
+        return math.inf if service is None or service.tolerates is None else service.tolerates
+
+    def node_limit(self, residents: Iterable[str]) -> float:
+        """Return the CPU use up to which a node with pods of these workloads takes others; infinity if none minds."""
+        return max(SHARED_UP_TO, min(map(self.own_limit, residents), default=math.inf))
+
+
+NO_TOLERANCES: Final = Tolerances()

@@ -1,0 +1,90 @@
+"""Stores what services tolerate in an annotation of the DeschedulerReport, as compressed JSON.
+
+An older CRD would silently drop a field of the status, and the extender would then place pods without it.
+"""
+
+import base64
+import math
+import zlib
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+import orjson
+
+from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
+
+TOLERANCES: Final = "bayplan.dev/tolerances"
+_MOST_BYTES: Final = 128 * 1024  # an object's annotations may have 256 KiB
+_MOST_UNPACKED: Final = 16 * 2**20
+
+
+def encode_tolerances(known: Tolerances) -> str:
+    """Return the annotation. If it would be too long, curves are left out, and then the most tolerant services."""
+    if not known.services:
+        return ""
+    text = _packed(known, known.services)
+    if len(text) > _MOST_BYTES:
+        names = sorted(known.services, key=known.own_limit)
+        while len(text) > _MOST_BYTES and names:
+            text = _packed(known, {name: replace(known.services[name], curve=()) for name in sorted(names)})
+            names = names[: len(names) * 3 // 4]
+    return text
+
+
+def _packed(known: Tolerances, services: Mapping[str, Service]) -> str:
+    document = {
+        "at": known.at,
+        "services": {name: _encode_service(one) for name, one in services.items()},
+        "suspects": known.suspects,
+        "slowSince": known.slow_since,
+    }
+    return base64.b64encode(zlib.compress(orjson.dumps(document))).decode()
+
+
+def _encode_service(service: Service) -> dict[str, Any]:
+    return {
+        "objective": service.objective,
+        "worst": service.worst,
+        "replicas": [service.measured, service.missing, service.crowded],
+        "tolerates": service.tolerates,
+        "problem": service.problem,
+        "curve": [[round(use, 3), round(ratio, 3), round(weight, 2)] for use, ratio, weight in service.curve],
+    }
+
+
+def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
+    """Return what a report's annotation holds. If it cannot be parsed, nothing is known."""
+    text = ((report.get("metadata") or {}).get("annotations") or {}).get(TOLERANCES)
+    if not text:
+        return NO_TOLERANCES
+    try:
+        document = orjson.loads(zlib.decompressobj().decompress(base64.b64decode(text), _MOST_UNPACKED))
+        return Tolerances(
+            at=_number(document["at"]),
+            services={name: _decode_service(one) for name, one in document["services"].items()},
+            suspects={node: _number(until) for node, until in document["suspects"].items()},
+            slow_since={node: _number(since) for node, since in document["slowSince"].items()},
+        )
+    except (ValueError, TypeError, KeyError, AttributeError, zlib.error):
+        return NO_TOLERANCES
+
+
+def _decode_service(stored: Mapping[str, Any]) -> Service:
+    measured, missing, crowded = map(int, stored["replicas"])
+    return Service(
+        objective=str(stored["objective"]),
+        worst=str(stored["worst"]),
+        measured=measured,
+        missing=missing,
+        crowded=crowded,
+        tolerates=None if stored["tolerates"] is None else _number(stored["tolerates"]),
+        problem=str(stored["problem"]),
+        curve=tuple(CurvePoint(*map(_number, point)) for point in stored["curve"]),
+    )
+
+
+def _number(value: float) -> float:
+    if not math.isfinite(value):
+        raise ValueError(f"expected a finite number, got {value}")
+    return float(value)
