@@ -62,7 +62,7 @@ class MergedPolicy:
         if self.preset is None:
             self._expand_lists(first.data, {}, first, ())
         else:
-            base = _preset_settings(self.preset, [first, *patches])
+            base = self._preset_settings(self.preset, [first, *patches])
             inherited = {at: value_at(base, at) or default_list(at, base) or [] for at in lists.COLLECTIONS}
             self.document = YamlDocument(file=file, data=base, lines={(): first.line((PRESET,))}, merged=True)
             self._apply(first)
@@ -71,6 +71,30 @@ class MergedPolicy:
             _take_kind(patch)
             self._apply(patch)
         self.warnings += self._losses(inherited)
+
+    def _preset_settings(self, name: str, documents: list[YamlDocument]) -> dict[str, Any]:
+        """Return a preset's settings for the source of signals that the documents choose.
+
+        Resources and `slos` suit one source only. Another source gets its own resources, and no `slos`.
+        """
+        settings = self._read_preset(name)
+        chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
+        if chosen and chosen[-1] != settings["signals"]["source"]:
+            settings["signals"]["resources"] = self._resources_of(str(chosen[-1]))
+            settings["slos"] = []
+        return settings
+
+    def _resources_of(self, source: str) -> dict[str, Any]:
+        if source == "kubelet":
+            return copy.deepcopy(kubelet.RESOURCES)
+        preset = self._read_preset(source) if source in preset_names() else {}
+        return value_at(preset, ("signals", "resources")) or {}
+
+    def _read_preset(self, name: str) -> dict[str, Any]:
+        """Return all settings of a preset, which may itself name a preset."""
+        merged = MergedPolicy(preset_text(name), file=name, keys_at=self._keys_at, default_list=self._default_list)
+        settings: dict[str, Any] = merged.document.data
+        return settings
 
     def _losses(self, inherited: dict[Location, list[Any]]) -> Iterator[PolicyProblem]:
         for at, entries in inherited.items():
@@ -144,31 +168,6 @@ class MergedPolicy:
             base.pop(key, None)
         else:
             self.warnings.append(patch.problem(at, f"nothing to drop; the entries are: {', '.join(base) or 'none'}"))
-
-
-def _preset_settings(name: str, documents: list[YamlDocument]) -> dict[str, Any]:
-    """Return a preset's settings for the source of signals that the documents choose.
-
-    Resources and objectives suit one source only. Another source gets its own resources, and no objectives.
-    """
-    settings = _read_preset(name)
-    chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
-    if chosen and chosen[-1] != settings["signals"]["source"]:
-        settings["signals"]["resources"] = _resources_of(str(chosen[-1]))
-        settings["slos"] = []
-    return settings
-
-
-def _resources_of(source: str) -> dict[str, Any]:
-    if source == "kubelet":
-        return copy.deepcopy(kubelet.RESOURCES)
-    preset = _read_preset(source) if source in preset_names() else {}
-    return value_at(preset, ("signals", "resources")) or {}
-
-
-def _read_preset(name: str) -> dict[str, Any]:
-    settings: dict[str, Any] = parse_yaml_documents(preset_text(name), file=name)[0].data
-    return settings
 
 
 def _take_preset(document: YamlDocument) -> str | None:

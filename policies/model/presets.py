@@ -1,4 +1,7 @@
-"""The built-in presets: whole policies that ship with the package, and that a short policy names in `preset`."""
+"""The built-in presets: policies that ship with the package, and that a short policy names in `preset`.
+
+A preset is a whole policy, or names another preset and has only what differs from it.
+"""
 
 from importlib import resources
 from itertools import takewhile

@@ -31,6 +31,7 @@ WARNINGS = {
         "plan.eviction.minReadyReplicas",
     ],
     "recommended": [],
+    "recommended-v2": [],
     "standalone": [],
 }
 # The hashes of the released presets without their queries. Users who name a preset get each change with an upgrade.
@@ -117,6 +118,13 @@ def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -
     }
 
     assert policy("recommended").model_dump(exclude=added) == policy("kubelet-psi").model_dump(exclude=added)
+
+
+def test_recommended_v2_is_recommended_with_objectives() -> None:
+    added = {"rules": {"objectives"}, "objectives": True}
+
+    assert policy("recommended-v2").model_dump(exclude=added) == policy("recommended").model_dump(exclude=added)
+    assert [name for name in preset_names() if policy(name).protects_services] == ["recommended-v2"]
 
 
 def test_paper_has_none_of_our_guards() -> None:

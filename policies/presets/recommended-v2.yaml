@@ -1,0 +1,7 @@
+# All that recommended does, and keeps services within their latency objectives: it learns how busy a node each one
+# tolerates, places pods by that, and cures a lasting miss by moving the pod or a neighbour.
+#
+# Needs what recommended needs. For all settings, run `bayplan policy check recommended-v2 --effective`.
+preset: recommended  # only what differs follows
+rules:  # besides those of recommended
+  objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
