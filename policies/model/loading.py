@@ -33,6 +33,7 @@ from policies.model.document import (
 from policies.model.drains import Drains
 from policies.model.fields import FROM_TEXT, Location, Remark, Section, all_warnings, shown
 from policies.model.merging import PRESET, MergedPolicy
+from policies.model.objectives import Objectives
 from policies.model.policy import Policy
 from policies.model.presets import preset_text
 from policies.model.rules.base import RuleSettings
@@ -440,6 +441,8 @@ def content_hash(policy: Policy) -> str:
         del settings["rules"]
     if policy.drains == Drains():
         del settings["drains"]
+    if policy.objectives == Objectives():
+        del settings["objectives"]
     if not policy.scheduler.profiles:
         del settings["scheduler"]["profiles"]
     if not policy.scope.exclude_nodes:

@@ -14,6 +14,7 @@ from policies.model.document import path_text
 from policies.model.drains import Drains
 from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Location, Remark, Section, duration_text, seconds
+from policies.model.objectives import Objectives
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
@@ -64,6 +65,7 @@ class Policy(Section):
         description="Objectives, such as a latency, that make a pod move if it keeps missing them on a busy node. "
         "Default none; moves for load need no objective.",
     )
+    objectives: Objectives = Field(default_factory=Objectives, description="Latency objectives in one line each.")
     buoyancy: Buoyancy = Field(default_factory=Buoyancy, description="Thresholds for placing and descheduling.")
     rules: Rules = Field(
         default_factory=dict,
@@ -107,6 +109,11 @@ class Policy(Section):
         return self.consolidates and self.plan.consolidation.pack and not self.steers_by_webhook
 
     @property
+    def has_objectives(self) -> bool:
+        """Whether any workload can have an objective, by `slos` or in one line."""
+        return bool(self.slos) or self.objectives.enabled
+
+    @property
     def protects_services(self) -> bool:
         """Whether pods are placed and moved by the CPU use that services tolerate."""
         return self._adds_up_cpu and any(one.enabled and isinstance(one, ObjectivesRule) for one in self.rules.values())
@@ -115,7 +122,7 @@ class Policy(Section):
     def learns_tolerances(self) -> bool:
         """Whether moves keep nodes within what their services tolerate, also where no rule cures a miss."""
         weighs = any(one.enabled and isinstance(one, ExpectedOverloadRule) for one in self.rules.values())
-        guarded = bool(self.slos) and (weighs or self.plan.consolidation.enabled)
+        guarded = self.has_objectives and (weighs or self.plan.consolidation.enabled)
         return self.protects_services or (guarded and self._adds_up_cpu)
 
     @property

@@ -1,0 +1,134 @@
+"""The `objectives` section, and the one line in which a workload's latency objective is written."""
+
+import re
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import Annotated, Final, Literal, NamedTuple
+
+from pydantic import AfterValidator, Field
+
+from policies.model.fields import Matchers, Matching, Name, Remark, Section, shown
+
+_SENSITIVE: Final = "sensitive"
+_PERCENTILES: Final = (50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.9)  # few, because each in use costs a query
+_ALL: Final = "*"
+_LONGEST_LINE: Final = 100
+_BOUNDS: Final = (1e-6, 3600.0)
+_UNITS: Final = {
+    **dict.fromkeys(("us", "\N{MICRO SIGN}s", "\N{GREEK SMALL LETTER MU}s", "microseconds"), 1e-6),
+    **dict.fromkeys(("ms", "msec", "millis", "millisecond", "milliseconds"), 1e-3),
+    **dict.fromkeys(("s", "sec", "secs", "second", "seconds"), 1.0),
+}
+_LINE: Final = re.compile(
+    r"""
+    (?: median | p\s*\(? (?P<after_p>[0-9]+(?:\.[0-9]+)?) \)? | (?P<percent>[0-9]+(?:\.[0-9]+)?) \s*(?:%|th) )
+    (?:\s*percentile)? (?:\s*latency)?
+    (?: \s*(?:<=|=<|<|≤|==?|:|under|below|within|at\ most)\s* | \s+ )
+    (?P<amount>[0-9]*\.?[0-9]+) \s* (?P<unit>[^\W\d]*)
+    """,
+    re.VERBOSE,
+)
+
+
+class LatencyGoal(NamedTuple):
+    """A percentile of a pod's latency with its limit in seconds. `sensitive` has neither, so both are 0."""
+
+    percentile: float = 0.0
+    at_most: float = 0.0
+
+    def __str__(self) -> str:
+        """Return the line in its usual spelling."""
+        return f"p{self.percentile:g} <= {self.at_most * 1000:.10g}ms" if self.percentile else _SENSITIVE
+
+
+@lru_cache(maxsize=1024)
+def parse_goal(line: str) -> LatencyGoal:
+    """Parse a line such as `p99 <= 250ms`. Only two numbers come out, so that no text of it can reach a query."""
+    text = line.strip().strip("\"'“”").strip().lower()
+    if text == _SENSITIVE:
+        return LatencyGoal()
+    found = _LINE.fullmatch(text) if len(text) <= _LONGEST_LINE else None
+    if found is None:
+        raise ValueError(f"expected one objective such as 'p99 <= 250ms', or '{_SENSITIVE}', got {shown(line)}")
+    written = found["after_p"] or found["percent"] or "50"
+    percentile = float({"995": "99.5", "999": "99.9"}.get(written, written))
+    if percentile not in _PERCENTILES:
+        raise ValueError(f"expected one of {', '.join(f'p{one:g}' for one in _PERCENTILES)}, got {shown(line)}")
+    if found["unit"] not in _UNITS:
+        raise ValueError(f"expected a latency in ms or s, such as 250ms, got {shown(line)}")
+    at_most = round(float(found["amount"]) * _UNITS[found["unit"]], 9)
+    if not _BOUNDS[0] <= at_most <= _BOUNDS[1]:
+        raise ValueError(f"expected a latency above 0 and up to an hour, got {shown(line)}")
+    return LatencyGoal(percentile, at_most)
+
+
+_LABEL: Final = r"[a-z0-9]([-a-z0-9]*[a-z0-9])?"
+_Line = Annotated[str, AfterValidator(lambda line: str(parse_goal(line)))]
+_NamespaceOrAll = Annotated[
+    str, AfterValidator(Matching(rf"\*|{_LABEL}", "namespace", 'the name of a namespace, or "*"', longest=63))
+]
+_Workload = Annotated[
+    str, AfterValidator(Matching(rf"{_LABEL}/{_LABEL}(\.{_LABEL})*", "workload", "namespace/name, such as shop/web"))
+]
+_Metric = Annotated[str, AfterValidator(Matching(r"[A-Za-z_:][A-Za-z0-9_:]*", "metric", "letters, digits, _ and :"))]
+
+
+class Histogram(Section):
+    """A Prometheus histogram of request durations, with labels that name the pod and its namespace."""
+
+    metric: _Metric = Field(
+        description="The histogram's name, with or without `_bucket`.", examples=["grpc_server_handling_seconds"]
+    )
+    unit: Literal["s", "ms", "us"] | None = Field(
+        default=None, description="The unit of its buckets. Default: what the name ends in, such as `_seconds`."
+    )
+    matchers: Matchers | None = Field(
+        default=None,
+        description="Label matchers for the requests that count. Default none.",
+        examples=['grpc_type="unary"'],
+    )
+
+    @property
+    def family(self) -> str:
+        """The name without `_bucket`."""
+        return self.metric.removesuffix("_bucket")
+
+    @property
+    def unit_seconds(self) -> float | None:
+        """The length of the unit in seconds; None if it is unknown."""
+        return _UNITS.get(self.unit or self.family.rpartition("_")[2])
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Require a unit that the name does not tell."""
+        if self.unit_seconds is None:
+            message = f"missing: expected s, ms or us, since {self.family} does not end in its unit"
+            yield Remark(at=("unit",), message=message, about=(("metric",), ("unit",)))
+
+
+class Objectives(Section):
+    """Latency [objectives in one line](objectives.md), for which Bayplan writes the queries."""
+
+    namespaces: tuple[_NamespaceOrAll, ...] = Field(
+        default=(),
+        description='The namespaces in which the annotation `bayplan.dev/latency` counts; `"*"` means all in scope. '
+        "Default none, because an objective can move other teams' pods.",
+    )
+    latency: dict[_Workload, _Line] = Field(
+        default_factory=dict,
+        description='Objectives by workload, such as `shop/web: "p99 <= 250ms"` or `shop/db: sensitive`. They take '
+        "the place of its annotation. Default none.",
+    )
+    histograms: dict[Name, Histogram] = Field(
+        default_factory=dict,
+        description="Your own histograms, by a name of your choice. They come before those that Bayplan knows. "
+        "Default none.",
+    )
+
+    @property
+    def enabled(self) -> bool:
+        """Whether any workload can have an objective in one line."""
+        return bool(self.namespaces or self.latency)
+
+    def allows(self, namespace: str) -> bool:
+        """Return whether the annotation counts in a namespace, provided that it is in scope."""
+        return _ALL in self.namespaces or namespace in self.namespaces
