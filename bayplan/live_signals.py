@@ -167,6 +167,7 @@ def _standing(row: Mapping[str, Any]) -> NodeStanding:
         scores={name: one["score"] for name, one in resources if one["score"] is not None},
         assumed={name: one["assumed"] for name, one in resources if one["assumed"]},
         absent={name: one["state"] for name, one in resources if one["score"] is None},
+        pressure={name: one["pressure"] for name, one in resources if "pressure" in one},
     )
 
 

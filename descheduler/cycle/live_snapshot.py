@@ -7,14 +7,18 @@ from typing import TypeAlias
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
 from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on_one_clock
 from descheduler.plans.measurements import LoadMeasurements
+from descheduler.reporting import reporter
 from policies.model.policy import Policy
 from policies.placement.saved_ranking import save_deviations
 from policies.values.cluster import Cluster
 from policies.values.pods import live_pods
 from policies.values.signals import NodeStanding
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.kube import listing
-from sources.kube.api import KubeApi, NotFound
+from sources.kube.api import ApiError, KubeApi, NotFound
+from sources.kube.custom_resources import reports_path
 from sources.kube.enrolment import EnrolmentReader
+from sources.kube.tolerances import decode_tolerances
 from sources.kube.workloads import ScaleReader
 from sources.runtime import Clock
 from sources.signals.reader import InventoryProvider, OpenReader, SignalReader
@@ -43,14 +47,26 @@ def take_live_snapshot(
         seen, standings = _measure(state, reader)
     finally:
         reader.close()
+    tolerances, unread = _tolerances(api, namespace) if policy.learns_tolerances else (NO_TOLERANCES, {})
     snapshot = Snapshot(
         cluster=cluster,
         records=ledger.records,
         standings=standings,
         use=_use(seen, cluster, policy),
         deviations=save_deviations(seen, live_pods(cluster.pods.values())),
+        tolerances=tolerances,
     )
-    return snapshot, state.troubles
+    return snapshot, {**state.troubles, **unread}
+
+
+def _tolerances(api: KubeApi, namespace: str) -> tuple[Tolerances, dict[str, str]]:
+    """Return what the descheduler has learned about services, and a message if that cannot be read."""
+    try:
+        return decode_tolerances(api.request("GET", reports_path(namespace, reporter.NAME)).body), {}
+    except NotFound:
+        return NO_TOLERANCES, {}
+    except ApiError as error:
+        return NO_TOLERANCES, {"what services tolerate": str(error)}
 
 
 def _ledger(api: KubeApi, namespace: str, clock: Clock) -> Ledger | LedgerUnreadable:

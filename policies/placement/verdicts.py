@@ -207,6 +207,7 @@ def _scores(standing: NodeStanding | None) -> Mapping[str, Any]:
                 "score": standing.scores.get(resource),
                 "assumed": standing.assumed.get(resource, 0.0),
                 "state": standing.absent.get(resource, "fresh"),
+                **({"pressure": standing.pressure[resource]} if resource in standing.pressure else {}),
             }
             for resource in sorted({*standing.scores, *standing.absent})
         },

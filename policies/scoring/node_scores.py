@@ -131,6 +131,7 @@ class _Newest:
     resources: tuple[str, ...]
     verified: tuple[bool, ...]
     scores: Floats
+    pressure: Floats
     whole: Flags
     states: NDArray[np.uint8]
     slack: Floats
@@ -223,6 +224,7 @@ def _newest(saturation: Saturation, slacks: NodeSlacks, include: IncludeSlack) -
         resources=saturation.resources,
         verified=tuple(saturation.verified.tolist()),
         scores=saturation.scores[:, :, -1],
+        pressure=saturation.pressure[:, :, -1],
         whole=saturation.whole[:, :, -1],
         states=saturation.states[:, :, -1],
         slack=_by_node(saturation.nodes, slacks.any),
@@ -243,6 +245,7 @@ def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
     proven: list[float] = []
     absent: dict[str, str] = {}
     assumed: dict[str, float] = {}
+    pressure: dict[str, float] = {}
     for k, resource in enumerate(newest.resources):
         measured = newest.scores.item(k, at)
         if not newest.whole.item(k, at):
@@ -252,6 +255,8 @@ def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
         scores[resource] = score = max(measured + loads[k], 0.0)
         if loads[k]:
             assumed[resource] = loads[k]
+        if (waiting := newest.pressure.item(k, at)) > 0:
+            pressure[resource] = waiting
         if newest.verified[k]:
             proven.append(score)
     room = 1.0 - max(scores.values()) if scores else None
@@ -271,6 +276,7 @@ def _standing(newest: _Newest, at: int, loads: Sequence[float]) -> NodeStanding:
         scores=scores,
         assumed=assumed,
         absent=absent,
+        pressure=pressure,
     )
 
 

@@ -186,3 +186,4 @@ class NodeStanding:
     scores: Mapping[str, float] = field(default_factory=dict)
     assumed: Mapping[str, float] = field(default_factory=dict)
     absent: Mapping[str, str] = field(default_factory=dict)
+    pressure: Mapping[str, float] = field(default_factory=dict)  # the part of each score that is waiting, not use

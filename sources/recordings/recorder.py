@@ -255,7 +255,7 @@ class ClusterRecorder:
             ignored = ignored_resources(self.state.cluster, self._policies[0].scheduler)
             snapshot = mask(snapshot, salt=self._salt, ignored=ignored)
         members = ADAPTER.dump_python(document(snapshot), mode="json")
-        return {name: value for name, value in members.items() if value not in ([], {})}
+        return {name: value for name, value in members.items() if value not in ([], {}, None)}
 
     def _samples(self, times: Floats) -> object:
         cluster = self.state.cluster

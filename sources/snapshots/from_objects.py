@@ -9,9 +9,11 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from policies.values import cluster
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import DEPLOYMENT, REPLICA_SET, traits_named
 from sources.kube import listing
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
+from sources.kube.tolerances import TOLERANCES, decode_tolerances
 from sources.kube.workloads import assemble_cluster
 from sources.snapshots.coverage import why_partial
 from sources.snapshots.kubectl import CONTROLLERS, ERRORS, ObjectsByKind, Raw, field_at, mappings_at, text_at
@@ -79,7 +81,19 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
         lacks["timestamps"] = "stripped from nodes or pods, which are taken to be a day old"
     assembled = assemble_cluster(stores, now=now, unreadable=unreadable, skipped={})
     records = tuple(stores.get(cluster.RECORDS, {}).values())
-    return Snapshot(cluster=assembled, records=records, lacks=lacks, partial=why_partial(objects, assembled))
+    return Snapshot(
+        cluster=assembled,
+        records=records,
+        lacks=lacks,
+        partial=why_partial(objects, assembled),
+        tolerances=_tolerances(objects),
+    )
+
+
+def _tolerances(objects: ObjectsByKind) -> Tolerances:
+    reports = objects.get("DeschedulerReport.bayplan.dev", ())
+    found = (decode_tolerances(raw) for raw in reports if text_at(raw, "metadata", "annotations", TOLERANCES))
+    return max(found, key=lambda one: one.at, default=NO_TOLERANCES)
 
 
 def _decode(objects: ObjectsByKind) -> dict[str, dict[str, Any]]:

@@ -11,6 +11,7 @@ rule, because the rails read them.
 import hashlib
 import re
 from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from typing import Any, Final
@@ -19,6 +20,7 @@ from policies.drains.notices import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.model.loading import load_preset
+from policies.model.objectives import parse_goal
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.scratch import MountMatch
 from policies.plans.purposes.registry import PURPOSES
@@ -57,7 +59,21 @@ _VERBATIM: Final = frozenset(
 )
 _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_RULE: Final = "forRule."
-_PROSE: Final = frozenset({"reason", "answer", "rollout", "writer", "policy_hash", "failure", "message", "postscript"})
+_PROSE: Final = frozenset(
+    {
+        "reason",
+        "answer",
+        "rollout",
+        "writer",
+        "policy_hash",
+        "failure",
+        "message",
+        "postscript",
+        "problem",
+        "objective",
+        "worst",
+    }
+)
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
 _CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES, "gateway": GATEWAYS}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
@@ -123,9 +139,13 @@ _BELOW: Final = {
     "namespace_labels": "labels",
     "workload_of": "ref",
     "attachable": "attachable",
+    "services": "service",
+    "suspects": "time",
+    "slow_since": "time",
 }
 _NUMBER: Final = re.compile(r"[+-]?\d+")
 _ORDINAL: Final = re.compile(r"(.+)(-\d{1,4})")
+_LATENCY: Final = re.compile(r"p[\d.]+ [\d.,]+ m?s against [\d.,]+")  # other readings name an SLO of the policy
 _PARTS: Final = re.compile(r"([/+])")
 
 
@@ -155,6 +175,14 @@ def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
         return parts
     containers = tuple(replace(one, requests=one.requests.without(ignored)) for one in parts.containers)
     return replace(parts, containers=containers, overhead=parts.overhead.without(ignored))
+
+
+def _prose(text: str, member: str) -> str:
+    """Drop free text, but keep a latency or a one-line objective, which are only numbers."""
+    if member == "objective":
+        with suppress(ValueError):
+            return str(parse_goal(text))
+    return text if not text or (member == "worst" and _LATENCY.fullmatch(text)) else "masked"
 
 
 def gate_only(unscheduled: str) -> str:
@@ -251,7 +279,7 @@ class _Mask:
         if member in {"dra_resources", "move"}:
             return self._move(value) if member == "move" else self.resource(value)
         if member in _PROSE:
-            return "masked" if value else ""
+            return _prose(value, member)
         return self.text(value)
 
     def _move(self, mark: str) -> str:

@@ -15,6 +15,7 @@ from policies.values.evictions import EvictionRecord
 from policies.values.pods import Constraints, Group, Pod
 from policies.values.signals import NodeStanding
 from policies.values.templates import PodTemplate
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.volumes import Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 from sources.output_files import write_whole
 
@@ -24,7 +25,7 @@ Use = Mapping[str, Mapping[str, float]]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Snapshot:
-    """A saved cluster state with its eviction records, node scores and pod usage.
+    """A saved cluster state with its eviction records, node scores, pod usage and what services tolerate.
 
     `use` is keyed by resource, then by pod UID. Its values are in cores or base units. `deviations` is keyed alike,
     with one pod for each workload, and holds how the workload's past use per replica differed from the present.
@@ -39,6 +40,7 @@ class Snapshot:
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
     lacks: Mapping[str, str] = field(default_factory=dict)
     partial: str | None = None
+    tolerances: Tolerances = NO_TOLERANCES
 
     @property
     def is_measured(self) -> bool:
@@ -80,6 +82,7 @@ class SnapshotDocument:
     standings: tuple[NodeStanding, ...] = ()
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
+    tolerances: Tolerances | None = None
 
 
 ADAPTER: Final = TypeAdapter(SnapshotDocument)
@@ -113,6 +116,7 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         standings=tuple(snapshot.standings.values()),
         use=snapshot.use,
         deviations=snapshot.deviations,
+        tolerances=snapshot.tolerances if snapshot.tolerances.services else None,
     )
 
 
@@ -145,7 +149,12 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
     )
     standings = {standing.node: standing for standing in saved.standings}
     return Snapshot(
-        cluster=cluster, records=saved.records, standings=standings, use=saved.use, deviations=saved.deviations
+        cluster=cluster,
+        records=saved.records,
+        standings=standings,
+        use=saved.use,
+        deviations=saved.deviations,
+        tolerances=saved.tolerances or NO_TOLERANCES,
     )
 
 

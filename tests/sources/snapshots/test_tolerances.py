@@ -1,0 +1,45 @@
+"""Snapshots keep what services tolerate, also when masked."""
+
+import json
+
+from policies.scope import workload_of
+from policies.values.tolerances import CurvePoint, Service, Tolerances
+from sources.kube.tolerances import TOLERANCES, encode_tolerances
+from sources.snapshots.masking import mask
+from sources.snapshots.reading import read_snapshot
+from sources.snapshots.snapshot import Snapshot, dump_snapshot, write_snapshot
+from tests.builders import make_cluster, make_node, make_pod
+from tests.raw import raw_node, raw_object, raw_workload
+
+POD = make_pod("secret-0", node="secret-node")
+WEB = Service(objective="p99 <= 250ms", worst="p99 410 ms against 250", tolerates=0.7, curve=(CurvePoint(0.8, 0.5, 3),))
+KNOWN = Tolerances(
+    services={workload_of(POD): WEB, "secret/labels": Service(objective="secret", worst="secret", problem="secret")},
+    suspects={"secret-node": 5.0},
+    slow_since={"secret-node": 1.0},
+)
+SNAPSHOT = Snapshot(cluster=make_cluster([make_node("secret-node")], [POD]), tolerances=KNOWN)
+
+
+def test_they_are_saved_and_read(tmp_path):
+    write_snapshot(SNAPSHOT, tmp_path / "saved")
+
+    assert read_snapshot(tmp_path / "saved").tolerances == KNOWN
+
+
+def test_masked_they_belong_to_the_same_pods_and_nodes():
+    masked = mask(SNAPSHOT, salt="salt")
+
+    (pod,) = masked.cluster.pods.values()
+    assert masked.tolerances.services[workload_of(pod)] == WEB
+    assert masked.tolerances.suspects == {pod.node: 5.0}
+    assert b"secret" not in dump_snapshot(masked)
+
+
+def test_they_are_found_in_the_output_of_kubectl(tmp_path):
+    report = raw_object("bayplan.dev/v1alpha1", "DeschedulerReport", "descheduler")
+    report["metadata"]["annotations"] = {TOLERANCES: encode_tolerances(KNOWN)}
+    items = [raw_node("n1"), *raw_workload("web", nodes=("n1",)), report]
+    (tmp_path / "all.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
+
+    assert read_snapshot(tmp_path / "all.json").tolerances == KNOWN
