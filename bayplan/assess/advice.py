@@ -9,7 +9,7 @@ from itertools import count
 from pathlib import Path
 from typing import Final
 
-from bayplan.assess.assessment import PRESET, Assessment
+from bayplan.assess.assessment import PRESET, Assessment, preset_to_write
 from bayplan.assess.fitting.distribution import minor_of
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
@@ -45,8 +45,8 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     if layout.name is Layout.ALONE:
         yield f"preset: standalone  # {layout.why}"
         return
-    minor = minor_of(layout.version)
-    yield f"preset: {PRESET}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
+    minor, preset = minor_of(layout.version), preset_to_write(assessment.judged_by)
+    yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
     yield from _layout_lines(layout)
     yield from _kubelet_lines(layout) if layout.signals.url is None else _prometheus_lines(layout.signals, prometheus)
 

@@ -25,6 +25,7 @@ from bayplan.terminal import Task, progress
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
+from policies.model.presets import builds_on
 from policies.model.policy import Policy
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.values.cluster import PDBS, WorkloadRef
@@ -45,6 +46,12 @@ _EXPLAINED: Final = 20  # overloads whose causes are looked up
 def default_choice() -> ChosenPolicy:
     """Return the policy by which a cluster without an installation is judged."""
     return ChosenPolicy(load_preset(PRESET), Origin.PRESET, PRESET)
+
+
+def preset_to_write(chosen: ChosenPolicy) -> str:
+    """Return the preset of the advised policy: the user's own if it builds on the default, so that nothing is lost."""
+    name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
+    return name if name and builds_on(name, PRESET) else PRESET
 
 
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for
@@ -191,7 +198,7 @@ class _Assessor:
 
     def _propose_settings(self) -> Proposals:
         """Propose for the preset of the policy that is written, whichever policy the cluster is judged by."""
-        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else PRESET
+        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else preset_to_write(self._chosen)
         if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, name):
             return propose_settings(self._verdicts)
         return propose_settings(self._judge_pods(ChosenPolicy(load_preset(name), Origin.PRESET, name)))

@@ -13,7 +13,7 @@ import click
 from click.core import ParameterSource
 
 from bayplan.assess.advice import Invocation, next_commands
-from bayplan.assess.assessment import PRESET, Assessment, assess_cluster
+from bayplan.assess.assessment import PRESET, Assessment, assess_cluster, preset_to_write
 from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
 from bayplan.assess.inputs import AssessInputs
@@ -151,7 +151,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     invocation = _invocation(files, kubeconfig, prometheus, past=past, layout=layout)
     looking = _looking_commands(assessment, chosen, invocation, namespace)
     commands = looking or next_commands(assessment, write_policy, invocation)
-    if (write_policy or not looking) and chosen.name != PRESET:
+    if (write_policy or not looking) and chosen.name != preset_to_write(chosen):
         echo(f"warning: this assessment is for {chosen}, but --write-policy writes another policy", err=True)
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:

@@ -10,13 +10,14 @@ image:
   pullSecrets: []  # names of Secrets
 
 # Reads load from the kubelets instead of Prometheus, and makes recommended the default preset.
+# Latencies still come from policy.signals.prometheus.
 # verified: their serving certificates must be signed by the cluster's CA.
 # unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet gets Bayplan's token.
 kubelets: ""
 
 # The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace unless
 # written as {add: [...]}, and null drops an entry. RBAC is derived from the result.
-# Begin with recommended, which also installs `surge` and `enrolment`; `bayplan policy preset` lists all.
+# Begin with recommended, or with recommended-v2 to protect services; `bayplan policy preset` lists all.
 preset: ""  # default: standalone in the layout descheduler, recommended in webhook and with `kubelets`, else kubelet-psi
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
@@ -63,8 +64,8 @@ commonLabels: {}  # on every object
 fixedUser: true  # false lets the cluster assign user and group IDs (OpenShift)
 criticalPodsQuota: false  # a ResourceQuota that admits the system priority classes (GKE)
 
-# These two are on with preset: recommended, where they can work, and off otherwise. true or false overrides that.
-# In the layouts descheduler and webhook, surge follows the policy.
+# These two are on with the presets recommended and recommended-v2, where they can work, and off otherwise.
+# true or false overrides that. In the layouts descheduler and webhook, surge follows the policy.
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
   enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
   fence: basic  # extended grants more, so that surges get along with drains, autoscalers, Cilium and OpenShift (docs/surge.md)

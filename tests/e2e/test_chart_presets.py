@@ -1,9 +1,11 @@
-"""The chart picks the presets that docs/concepts.md says it does."""
+"""The chart picks the presets that docs/concepts.md says it does, and reads one that builds on another."""
 
 import pytest
 
+from policies.model.loading import load
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS
-from tests.e2e.charts import render
+from tests.e2e.charts import CHART, copy_with_installed, helm, render
+from tests.manifests import NAMESPACE
 
 CASES = [(one, "") for one in LAYOUT_COLUMNS] + [(one, "verified") for one in LAYOUT_COLUMNS if one != "descheduler"]
 
@@ -17,3 +19,38 @@ def test_chart_picks_the_preset_of_the_table(layout, kubelets):
 
     (policy,) = [raw["data"]["policy.yaml"] for raw in objects if "policy.yaml" in raw.get("data", {})]
     assert policy.splitlines()[0] == f"preset: {told}"
+
+
+def take_policy(objects, namespace=NAMESPACE):
+    return load(objects.pop(("ConfigMap", namespace, "bayplan-policy"))["data"]["policy.yaml"], file="policy.yaml")
+
+
+@pytest.mark.parametrize(
+    ("key", "values"),
+    [
+        ("preset", {}),
+        ("preset", {"namespace": "tools", "kubelets": "verified", "policy": {"eviction": {"mode": "enforce"}}}),
+        ("preset", {"layout": "descheduler"}),
+        ("preset", {"layout": "control-plane-host"}),
+        ("policyText", {}),
+        ("policyText", {"layout": "webhook", "drains": {"enabled": True}}),
+    ],
+)
+def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(key, values):
+    prefix = "preset: " if key == "policyText" else ""
+    added = {"rules": {"objectives"}, "objectives": True}
+
+    old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
+
+    before, after = (take_policy(one, values.get("namespace", NAMESPACE)) for one in (old, new))
+    assert new == old
+    assert after.policy.model_dump(exclude=added) == before.policy.model_dump(exclude=added)
+    assert after.policy.protects_services == (values.get("layout") != "descheduler")
+    assert not before.policy.protects_services
+
+
+def test_switch_of_layout_names_an_installed_preset_with_a_digit(tmp_path):
+    chart = copy_with_installed(CHART, tmp_path, "preset: recommended-v2")
+
+    with pytest.raises(RuntimeError, match="Choose with --set preset=recommended-v2 or"):
+        helm("template", "bayplan", chart, "--is-upgrade", "--kube-version=1.37.2", "--set=layout=webhook")

@@ -12,6 +12,7 @@ from pydantic.alias_generators import to_snake
 from bayplan.policy import load_preset, preset_names, preset_text
 from policies.model.loading import content_hash
 from policies.model.policy import Policy, adaptive_queries, rate_window, with_rate_windows
+from policies.model.presets import builds_on
 from policies.model.signals import Prometheus, Signals
 from sources.signals.queries import CLUSTER_LABELS, duplicate_objects_query, recent_labels_query, selectors
 
@@ -125,6 +126,12 @@ def test_recommended_v2_is_recommended_with_objectives() -> None:
 
     assert policy("recommended-v2").model_dump(exclude=added) == policy("recommended").model_dump(exclude=added)
     assert [name for name in preset_names() if policy(name).protects_services] == ["recommended-v2"]
+
+
+def test_a_preset_builds_on_itself_and_on_the_one_that_it_names() -> None:
+    found = [name for name in (None, *preset_names()) if builds_on(name, "recommended")]
+
+    assert found == ["recommended", "recommended-v2"]
 
 
 def test_paper_has_none_of_our_guards() -> None:

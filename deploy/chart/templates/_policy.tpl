@@ -41,6 +41,28 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
   {{- $name -}}
 {{- end -}}
 
+{{/* All settings of the preset .name, as JSON. A preset may name another, and have only what differs. */}}
+{{- define "bayplan.presetSettings" -}}
+  {{- $settings := .root.Files.Get (printf "files/presets/%s.yaml" .name) | fromYaml -}}
+  {{- with $settings.preset -}}
+    {{- $patch := omit $settings "preset" -}}
+    {{- $settings = include "bayplan.presetSettings" (dict "root" $.root "name" .) | fromJson -}}
+    {{- $definitions := ($.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
+    {{- include "bayplan.expandLists" (dict "patch" $patch "base" $settings "schema" $definitions.Policy "definitions" $definitions) -}}
+    {{- include "bayplan.merge" (dict "into" $settings "patch" $patch) -}}
+  {{- end -}}
+  {{- toJson $settings -}}
+{{- end -}}
+
+{{/* The name of the whole policy that the preset .name builds on, which may be itself. */}}
+{{- define "bayplan.basePreset" -}}
+  {{- with (.root.Files.Get (printf "files/presets/%s.yaml" .name) | fromYaml).preset -}}
+    {{- include "bayplan.basePreset" (dict "root" $.root "name" .) -}}
+  {{- else -}}
+    {{- .name -}}
+  {{- end -}}
+{{- end -}}
+
 {{/* The preset where none is named. kubelet-psi has rules for measured load only, which layout=descheduler cannot apply. */}}
 {{- define "bayplan.defaultPreset" -}}
   {{- if eq .Values.layout "descheduler" }}standalone{{ else if or .Values.kubelets (eq .Values.layout "webhook") }}recommended{{ else }}kubelet-psi{{ end -}}
@@ -56,7 +78,7 @@ default, and stood for bayplan.defaultPreset, but the user may also have named i
   {{- $text := dig "data" "policy.yaml" "" $installed -}}
   {{- $unchanged := eq (dig "metadata" "annotations" "bayplan.dev/preset-value" "kubelet-psi" $installed) "kubelet-psi" -}}
   {{- $alike := or (eq $default "standalone") (regexMatch "(?m)^  source: kubelet$" $text) -}}
-  {{- $name := regexFind "^preset: [-a-z]+" $text | trimPrefix "preset: " -}}
+  {{- $name := regexFind "^preset: [-a-z0-9]+" $text | trimPrefix "preset: " -}}
   {{- if and $unchanged $alike (eq (splitList "\n" $text | first) (print "preset: " $default)) -}}
     {{- $default -}}
   {{- else if and $text $unchanged (eq .Values.layout "webhook") (ne $name "kubelet-psi") -}}
@@ -86,7 +108,7 @@ another policy, which moves pods that the installed one protects.
 {{- define "bayplan.layoutPatch" -}}
   {{- $patch := dict -}}
   {{- with include "bayplan.preset" . -}}
-    {{- $preset := $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
+    {{- $preset := include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}
     {{- $own := dict -}}
     {{- range include "bayplan.policyDocuments" $ | fromJsonArray -}}
       {{- include "bayplan.merge" (dict "into" $own "patch" .) -}}
@@ -140,7 +162,7 @@ mistakes; it is never deployed.
 {{- define "bayplan.effectivePolicy" -}}
   {{- $policy := dict -}}
   {{- with include "bayplan.preset" . -}}
-    {{- $policy = $.Files.Get (printf "files/presets/%s.yaml" .) | fromYaml -}}
+    {{- $policy = include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}
   {{- end -}}
   {{- $patches := list (include "bayplan.layoutPatch" . | fromJson) (.Values.policy | default dict) -}}
   {{- $definitions := (.Files.Get "policy.schema.json" | fromJson).definitions -}}
@@ -189,9 +211,10 @@ mistakes; it is never deployed.
   {{- end -}}
 {{- end -}}
 
-{{/* "true" if the preset is recommended, by `policyText` or else by `preset`. */}}
+{{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
 {{- define "bayplan.recommended" -}}
-  {{- if eq (include "bayplan.preset" . | default .Values.preset) "recommended" }}true{{ end -}}
+  {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}
+  {{- if eq (include "bayplan.basePreset" (dict "root" . "name" $name)) "recommended" }}true{{ end -}}
 {{- end -}}
 
 {{/* "true" if the component surge is installed. */}}

@@ -55,7 +55,7 @@
   {{- $switches := ne (eq .Values.layout "webhook") (eq (include "bayplan.steeringInstalled" .) "true") -}}
   {{- if and .Release.IsUpgrade $switches (not (or .Values.preset .Values.policyText)) -}}
     {{- $text := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "" -}}
-    {{- $installed := regexFind "^preset: [-a-z]+" $text | trimPrefix "preset: " -}}
+    {{- $installed := regexFind "^preset: [-a-z0-9]+" $text | trimPrefix "preset: " -}}
     {{- $default := include "bayplan.defaultPreset" . -}}
     {{- if and $installed (ne $installed $default) -}}
       {{- fail (printf "preset: %s is installed, but layout=%s defaults to %s. Choose with --set preset=%s or --set preset=%s" $installed .Values.layout $default $installed $default) -}}

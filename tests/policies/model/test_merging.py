@@ -209,3 +209,24 @@ def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning()
     text = "preset: standalone\neviction: {limits: [{scope: cluster, max: 9, window: 1m}]}"
 
     assert "drops the limit per workload, namespace, node" in str(load(text, file="policy.yaml").warnings)
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        "signals: {source: kubelet}",
+        "signals: {source: metrics-server}",
+        "signals: {source: none}",
+        "rules: {memory: null}",
+        "scope: {namespaces: {exclude: {add: [pay]}}}",
+        "eviction: {limits: [{scope: cluster, max: 3, window: 10m}]}",
+    ],
+)
+def test_changes_to_a_derived_preset_reach_the_settings_of_its_base(changes: str) -> None:
+    added = {"rules": {"objectives"}, "objectives": True}
+
+    base, derived = (loaded(f"preset: {name}\n{changes}") for name in ("recommended", "recommended-v2"))
+
+    assert derived.policy.model_dump(exclude=added) == base.policy.model_dump(exclude=added)
+    assert set(base.warnings) <= set(derived.warnings)
+    assert (derived.preset, "objectives" in derived.policy.rules) == ("recommended-v2", True)

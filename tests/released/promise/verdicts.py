@@ -120,4 +120,10 @@ def recorded():
 def presets_in(checkout):
     """Return the comparable settings of each preset of a checkout."""
     files = sorted(Path(checkout, "policies/presets").glob("*.yaml"))
-    return {file.stem: comparable(parse_yaml_document(file.read_text(), file=file.name).data) for file in files}
+    written = {file.stem: parse_yaml_document(file.read_text(), file=file.name).data for file in files}
+
+    def whole(name):
+        own = written[name]
+        return merged(whole(own["preset"]), own | {"preset": None}) if "preset" in own else own
+
+    return {name: comparable(whole(name)) for name in written}

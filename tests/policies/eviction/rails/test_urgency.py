@@ -39,7 +39,8 @@ def test_only_moves_for_memory_load_and_waiting_pods_are_urgent():
     rules = {name for name, kind in RULE_TYPES.items() if not kind.urgency.can_wait}
     plans = {one.name for one in PURPOSES if make_policy().urgency_of(one.name) is Urgency.LOAD}
 
-    assert (rules, plans) == ({"memory", "soft-slo", "buoyancy", "expectedOverload"}, {"plan", "relief", "swap"})
+    assert rules == {"memory", "objectives", "soft-slo", "buoyancy", "expectedOverload"}
+    assert plans == {"plan", "relief", "swap"}
 
 
 @pytest.mark.parametrize(("most", "others"), [(0, 0), (1, 1), (2, 1), (3, 2), (5, 3), (10, 8), (40, 32)])

@@ -41,8 +41,8 @@ def test_the_paper_preset_evicts_when_all_replicas_breach_on_idle_nodes() -> Non
     assert victims(all_breach(preset("paper"), idle={}).proposals()) == [["web-2"]]
 
 
-@pytest.mark.parametrize("name", sorted(PRESETS.keys() - {"paper", "metrics-server"}))
-def test_every_other_preset_calls_that_no_placement_problem(name: str) -> None:
+@pytest.mark.parametrize("name", sorted(PRESETS.keys() - {"paper", "metrics-server", "recommended-v2"}))
+def test_every_other_preset_that_goes_by_soft_slo_calls_that_no_placement_problem(name: str) -> None:
     proposals = all_breach(preset(name), idle={}).proposals()
 
     assert victims(proposals) == []
