@@ -25,8 +25,8 @@ from bayplan.terminal import Task, progress
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
-from policies.model.presets import builds_on
 from policies.model.policy import Policy
+from policies.model.presets import builds_on
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.values.cluster import PDBS, WorkloadRef
 from policies.values.consolidation import Consolidation

@@ -6,6 +6,7 @@ import os
 import shlex
 from collections.abc import Sequence
 from contextlib import ExitStack
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, Literal
 
@@ -149,9 +150,11 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
     policy = write_policy_text(assessment, prometheus)
     invocation = _invocation(files, kubeconfig, prometheus, past=past, layout=layout)
+    if (preset := preset_to_write(chosen)) != PRESET:
+        invocation = replace(invocation, arguments=[*invocation.arguments, "--policy", preset])
     looking = _looking_commands(assessment, chosen, invocation, namespace)
     commands = looking or next_commands(assessment, write_policy, invocation)
-    if (write_policy or not looking) and chosen.name != preset_to_write(chosen):
+    if (write_policy or not looking) and chosen.name != preset:
         echo(f"warning: this assessment is for {chosen}, but --write-policy writes another policy", err=True)
     try:  # files first, so that a closed pipe does not lose them
         if write_policy is not None:

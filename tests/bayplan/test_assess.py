@@ -174,6 +174,15 @@ def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(asses
     assert "mine.yaml exists" in assess(TROUBLED, "--write-policy", "mine.yaml", code=2)
 
 
+def test_the_next_command_writes_the_preset_that_was_assessed(assess):
+    again, *_ = assess(HEALTHY, "-ojson", "--policy=recommended-v2")["next"]
+
+    text = assess(HEALTHY, *shlex.split(again)[3:])
+
+    assert load(Path("policy.yaml").read_text(), file="policy.yaml").preset == "recommended-v2"
+    assert "another policy" not in text
+
+
 def test_markup_stays_text_on_the_screen_and_in_the_report(assess):
     text = assess([*TROUBLED, raw_node(MARKUP)], "--html", "report.html")
 

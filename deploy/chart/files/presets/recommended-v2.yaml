@@ -5,3 +5,5 @@
 preset: recommended  # only what differs follows
 rules:  # besides those of recommended
   objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
+objectives:  # what services need
+  namespaces: ["*"]  # any workload in scope may say so: bayplan.dev/latency: "p99 <= 250ms", or sensitive
