@@ -19,6 +19,7 @@ from descheduler.cycle.state import (
     history_scope,
     inventory_of,
     settling_time,
+    slack_after_moves,
     use_by_uid,
     without_signals,
 )
@@ -74,7 +75,7 @@ _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go b
 class CycleSignals:
     """Builds a cycle's state from the signals.
 
-    `timed` returns a context manager that times the named step of the cycle.
+    `timed` returns a context manager that times the named step of the cycle. `learn` adds what services tolerate.
     """
 
     def __init__(
@@ -84,7 +85,9 @@ class CycleSignals:
         rules: Iterable[Rule],
         timed: Callable[[str], AbstractContextManager[None]],
         pause: Callable[[float], object] = lambda _: None,
+        learn: Callable[[CycleState], CycleState] = lambda state: state,
     ) -> None:
+        self._learn = learn
         self._open_reader = open_reader
         self._timed = timed
         self._pause = pause
@@ -125,6 +128,7 @@ class CycleSignals:
             state = replace(state, samples=samples)
         with self._timed("evaluate"):
             state = replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
+            state = self._learn(state) if policy.learns_tolerances else state
         return self._with_pod_pressure(state, loaded)
 
     def _note_outage(self, state: CycleState) -> str | None:
@@ -376,7 +380,10 @@ def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -
         for name, signal in policy.signals.resources.items()
         if signal.additive and policy.signals.measure_pods(name)
     }
-    judged = benefit.judge_moves(moves, use, cluster=cluster, policy=policy)
+    slack = slack_after_moves(state)
+    judged = benefit.judge_moves(
+        [benefit.with_newest_slack(one, slack) for one in moves], use, cluster=cluster, policy=policy
+    )
     return tuple((record, replace(record.verification, benefit=found)) for record, found in judged)
 
 

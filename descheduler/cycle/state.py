@@ -193,7 +193,7 @@ class CycleState:
         standings = _standings(self.analysis, expected, turns, arrivals=arrivals or {}, records=self.ledger.records)
         samples = replace(
             self.samples,
-            saturation=self.analysis.saturation,
+            saturation=analysis.present_saturation(self.analysis),
             rate_windows=analysis.arithmetic(self.policy.signals).rate_windows,
             since=self.cluster.now - self.policy.signals.stale_after,
             assumed={turn.pod.uid for turn in turns},
@@ -340,9 +340,22 @@ def measure_landed(state: CycleState) -> Landed:
     rooms = {node: state.analysis.contention.headroom_of(node) for node in _nodes_of(waiting)}
     figures = verifying.HeadroomAndSlack(
         headroom={node: room for node, room in rooms.items() if room is not None},
-        slack=objectives.slack_by_pod(state.analysis.objectives),
+        slack=slack_after_moves(state),
     )
     return verifying.measure(waiting, figures)
+
+
+def slack_after_moves(state: CycleState) -> Mapping[str, float]:
+    """Return the slack by which moves are judged, by pod UID. A workload's own series counts for each of its pods."""
+    if state.analysis is None:
+        return {}
+    slack = dict(objectives.slack_by_pod(state.analysis.objectives))
+    for objective in state.analysis.objectives:
+        if objective.slo.per == "workload" and state.policy.protects_services:
+            for subject, average in zip(objective.subjects, objective.verdicts.average.tolist(), strict=True):
+                pods = () if np.isnan(average) else subject.pods
+                slack |= {pod.uid: min(average, slack.get(pod.uid, average)) for pod in pods}
+    return slack
 
 
 def _unmeasured(state: CycleState) -> Sequence[EvictionRecord]:

@@ -33,6 +33,7 @@ from descheduler.cycle.state import (
 )
 from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycle, status_of
 from descheduler.cycle.surges import CycleMoves
+from descheduler.cycle.tolerances import ToleranceKeeper
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
 from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
@@ -139,7 +140,7 @@ def _has_waits(policy: Policy) -> bool:
 
 
 class Cycle:
-    """Runs descheduling cycles. Between cycles it keeps only caches, sightings and a record of what it has logged."""
+    """Runs descheduling cycles. Between cycles it keeps only caches, what the report stores, and what it has logged."""
 
     def __init__(self, deps: CycleDependencies) -> None:
         self.moves = CycleMoves(deps)
@@ -158,7 +159,10 @@ class Cycle:
         self._violations = ViolationRequests(deps.ask)
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._signals = CycleSignals(deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause)
+        self._tolerances = ToleranceKeeper(deps.reporter)
+        self._signals = CycleSignals(
+            deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
+        )
         self._shared = SharedSignals(self._signals, deps)
         self._shares = False
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
@@ -445,7 +449,12 @@ class Cycle:
         record_cycle(deps.metrics, state, result, context=context)
         if deps.leads():
             sightings = self._sightings.encode(outcomes) if _has_waits(state.policy) else ""
-            deps.reporter.write(result, consolidating=state.policy.plan.consolidation.enabled, sightings=sightings)
+            deps.reporter.write(
+                result,
+                consolidating=state.policy.plan.consolidation.enabled,
+                sightings=sightings,
+                tolerances=self._tolerances.annotation if state.policy.learns_tolerances else "",
+            )
 
     @contextmanager
     def _timed(self, step: str) -> Iterator[None]:

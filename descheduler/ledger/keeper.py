@@ -484,7 +484,7 @@ class LedgerKeeper:
     def write_benefit(self, record: EvictionRecord, verification: Verification) -> bool:
         """Write what a move has achieved. Return False on failure; the next run tries again."""
         try:
-            stored = self._patch(replace(record, verification=verification), frozenset({"benefit"}))
+            stored = self._patch(replace(record, verification=verification), frozenset({"benefit", "after"}))
         except api.ApiError as error:
             _LOG.warning("failed to update record %s with the move's benefit: %s", record.name, error)
             return False

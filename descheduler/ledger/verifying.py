@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
 from descheduler.ledger import keeper
+from policies.eviction.benefit import OBSERVE_FOR, beneficiary
 from policies.eviction.rails.failed_starts import LandingTimes, never_ready, recovered_at, why_broken
 from policies.eviction.rules.departures import has_left
 from policies.values import cluster
@@ -96,11 +97,16 @@ def unmeasured(records: Iterable[EvictionRecord], *, now: float, settled_after: 
         for record in records
         if (seen := record.verification).landing in landed
         and seen.before
-        and not seen.after
+        and (not seen.after or _awaits_slack(record, now=now - settled_after))
         and seen.ready_at is not None
         and now - max(seen.ready_at, record.effective_at if record.surge or record.has_long_grace else 0.0)
         >= settled_after
     )
+
+
+def _awaits_slack(record: EvictionRecord, *, now: float) -> bool:
+    """Return whether a service that a move was for may yet be measured: a new pod needs enough requests first."""
+    return "slack" not in record.verification.after and now - record.at < OBSERVE_FOR and bool(record.for_services)
 
 
 def measure(
@@ -114,7 +120,7 @@ def measure(
     for record in records:
         seen = record.verification
         after = {name: figure for name, figure in _after(record, figures).items() if name in seen.before}
-        if after:
+        if after.keys() - seen.after.keys():
             found.append((record, replace(seen, after=after)))
     return tuple(found)
 
@@ -124,7 +130,7 @@ def _after(record: EvictionRecord, figures: HeadroomAndSlack) -> dict[str, float
     nodes = {record.node, record.verification.node or record.node}
     rooms = [figures.headroom[node] for node in nodes if node in figures.headroom]
     headroom = min(rooms) if len(rooms) == len(nodes) else None
-    slack = figures.slack.get(record.verification.replacement_uid or "")
+    slack = figures.slack.get(beneficiary(record))
     both = {"headroom": headroom, "slack": slack}
     return {name: figure for name, figure in both.items() if figure is not None}
 

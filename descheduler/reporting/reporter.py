@@ -25,12 +25,14 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.sightings import Sightings
 from policies.values.status import State, Status
+from policies.values.tolerances import Tolerances
 from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.consolidation_report import encode_closed, encode_consolidation
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
 from sources.kube.sightings import MISPLACED_SINCE, decode_sightings
+from sources.kube.tolerances import TOLERANCES, decode_tolerances
 from sources.runtime import Clock, SystemClock
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
@@ -38,6 +40,7 @@ NAME: Final = "descheduler"
 MOST_DECISIONS: Final = 100
 _LONGEST_TEXT: Final = 512
 _CONSOLIDATION: Final = "consolidation"
+_MOST_NOTED: Final = 240 * 1024  # an object's annotations may have 256 KiB
 _TRIES: Final = 3
 # A report is stale after three missed runs. A CronJob does not know its schedule, so the last interval is used.
 _MISSED_RUNS: Final = 3
@@ -63,17 +66,29 @@ class Reporter:
         Raises:
             ApiError: the report cannot be read.
         """
-        path = custom_resources.reports_path(self._namespace, NAME)
-        try:
-            return decode_sightings(self._api.request("GET", path, timeout=5.0).body)
-        except api.NotFound:
-            return Sightings()
+        return decode_sightings(self._read())
 
-    def write(self, result: CycleResult, *, consolidating: bool = True, sightings: str = "") -> bool:
+    def read_tolerances(self) -> Tolerances:
+        """Return what the last run, of any process, knew about services.
+
+        Raises:
+            ApiError: the report cannot be read.
+        """
+        return decode_tolerances(self._read())
+
+    def _read(self) -> Mapping[str, Any]:
+        try:
+            return self._api.request("GET", custom_resources.reports_path(self._namespace, NAME), timeout=5.0).body
+        except api.NotFound:
+            return {}
+
+    def write(
+        self, result: CycleResult, *, consolidating: bool = True, sightings: str = "", tolerances: str | None = None
+    ) -> bool:
         """Replace the last run and update the totals. Return False if the write failed, which is not fatal.
 
         Unless `consolidating` is set, what an earlier policy found about consolidation is removed. `sightings` comes
-        from `encode_sightings`.
+        from `encode_sightings`, and `tolerances` from `encode_tolerances`; None keeps the stored ones.
         """
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
@@ -82,7 +97,9 @@ class Reporter:
             kept = {name: value for name, value in status.items() if consolidating or name != _CONSOLIDATION}
             return kept | run | state
 
-        return self._change(change, sightings)
+        return self._change(
+            change, {MISPLACED_SINCE: sightings} | ({} if tolerances is None else {TOLERANCES: tolerances})
+        )
 
     def write_status(self, new: Status) -> bool:
         """Update only the state, when there is no run to report. Return False if the write failed."""
@@ -121,11 +138,13 @@ class Reporter:
 
         return self._change(change)
 
-    def _change(self, change: Callable[[dict[str, Any]], dict[str, Any]], sightings: str | None = None) -> bool:
+    def _change(
+        self, change: Callable[[dict[str, Any]], dict[str, Any]], notes: Mapping[str, str] | None = None
+    ) -> bool:
         """Read, modify and write the report, retrying on conflicts: cycles and plans write it from separate threads."""
 
         def edit(report: dict[str, Any]) -> dict[str, Any]:
-            report = report if sightings is None else _with_sightings(report, sightings)
+            report = report if notes is None else _annotated(report, notes)
             return report | {"status": change(report.get("status") or {})}
 
         try:
@@ -169,10 +188,12 @@ class Reporter:
         }
 
 
-def _with_sightings(report: dict[str, Any], text: str) -> dict[str, Any]:
+def _annotated(report: dict[str, Any], notes: Mapping[str, str]) -> dict[str, Any]:
+    """Set annotations, or remove those that are empty. Sightings give up their end if both do not fit."""
     metadata = dict(report.get("metadata") or {})
-    others = {key: one for key, one in (metadata.pop("annotations", None) or {}).items() if key != MISPLACED_SINCE}
-    annotations = others | ({MISPLACED_SINCE: text} if text else {})
+    merged = {**(metadata.pop("annotations", None) or {}), **notes}
+    merged[MISPLACED_SINCE] = merged[MISPLACED_SINCE][: _MOST_NOTED - len(merged.get(TOLERANCES, ""))]
+    annotations = {key: text for key, text in merged.items() if text or key not in notes}
     return report | {"metadata": metadata | ({"annotations": annotations} if annotations else {})}
 
 

@@ -26,6 +26,7 @@ _FEWEST_SECONDS: Final = 900.0  # of samples, before a move that removed nothing
 _MIN_REMOVED: Final = 0.6  # node-seconds: 1% of a node for a minute
 _LEAST_SHOWN: Final = 0.001  # of a node; less would be printed as 0%
 _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
+_SOFT_SLO: Final = "soft-slo"
 _PLANS_FOR_LOAD: Final = frozenset({RELIEF})
 _FAILED: Final = frozenset({Landing.RETURNED, Landing.TIMED_OUT})
 
@@ -39,14 +40,44 @@ def verdict_of(record: EvictionRecord) -> Verdict:
         return Verdict.IN_VAIN
     if seen.landing is not Landing.MOVED or not seen.before.keys() & seen.after.keys():
         return Verdict.UNKNOWN
+    if _is_for_objective(record) and "slack" not in seen.after:
+        return Verdict.UNKNOWN
     return Verdict.IN_VAIN if is_no_better(record) else Verdict.HELPED
 
 
 def is_no_better(record: EvictionRecord) -> bool:
-    """Return whether headroom or slack was measured before and after a move, and neither clearly improved."""
+    """Return whether headroom or slack was measured before and after a move, and neither clearly improved.
+
+    A move for an objective must have brought the service within it.
+    """
     before, after = record.verification.before, record.verification.after
+    if _is_for_objective(record):
+        return "slack" in after and not _is_cured(record)
     both = before.keys() & after.keys()
     return bool(both) and not any(after[name] > before[name] + _MIN_IMPROVEMENT for name in both)
+
+
+def _is_for_objective(record: EvictionRecord) -> bool:
+    return "slack" in record.verification.before and (record.rule == _SOFT_SLO or bool(record.for_services))
+
+
+def _is_cured(record: EvictionRecord) -> bool:
+    """Return whether the service is within its objective. If it was moved ahead of a miss, it must have gained."""
+    before, after = record.verification.before["slack"], record.verification.after.get("slack", -math.inf)
+    return after >= 0 if before < 0 else after > before + _MIN_IMPROVEMENT
+
+
+def beneficiary(record: EvictionRecord) -> str:
+    """Return the UID of the pod whose slack shows a move's effect: the neighbour it was for, or the replacement."""
+    return next(iter(record.sufferers), record.verification.replacement_uid or "")
+
+
+def with_newest_slack(record: EvictionRecord, slack: Mapping[str, float]) -> EvictionRecord:
+    """Return a move with its beneficiary's present slack until that is cured, which may take further moves."""
+    seen = record.verification
+    if not _is_for_objective(record) or _is_cured(record) or (now := slack.get(beneficiary(record))) is None:
+        return record
+    return replace(record, verification=replace(seen, after={**seen.after, "slack": now}))
 
 
 def is_for_load(record: EvictionRecord) -> bool:
@@ -163,7 +194,7 @@ def _with_sample(record: EvictionRecord, sample: Mapping[str, float], *, now: fl
 
 
 def _verdict(record: EvictionRecord, benefit: Benefit, policy: Policy) -> Verdict:
-    if math.fsum(benefit.removed.values()) >= _MIN_REMOVED:
+    if math.fsum(benefit.removed.values()) >= _MIN_REMOVED and not _is_for_objective(record):
         return Verdict.HELPED
     before, after = record.verification.before, record.verification.after
     for_objective = "slack" in before and (
@@ -171,7 +202,7 @@ def _verdict(record: EvictionRecord, benefit: Benefit, policy: Policy) -> Verdic
     )
     if for_objective and "slack" not in after:
         return Verdict.UNKNOWN
-    if for_objective and after["slack"] > before["slack"] + _MIN_IMPROVEMENT:
+    if for_objective and _is_cured(record):
         return Verdict.HELPED
     return Verdict.IN_VAIN if benefit.final and benefit.seconds >= _FEWEST_SECONDS else Verdict.UNKNOWN
 

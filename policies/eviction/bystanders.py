@@ -44,6 +44,8 @@ class ReliefCheck:
         if self.overload is None or isinstance(answer, Refusal):
             return answer
         share = self.overload.share(answer.candidate)
+        if self.overload.for_objective and not answer.candidate.sufferers:
+            return answer  # the pod that misses needs no relief of its node
         if self._too_small is not None and not above(share, self._too_small[0]):
             return self._too_small[1]
         answer = check_relief(answer, self.overload, self.forecast.context, check=self.check, forecast=self.forecast)
@@ -80,6 +82,9 @@ def check_relief(
         if not below(closed, needed):
             return _in_set(victim, count=count, outstanding=needed - own)
     who = f"the {count} pods that can be evicted within an hour" if count > 1 else f"evicting {candidate.pod}"
+    if overload.for_objective:
+        short = f"{who} would free {closed:.0%} of {candidate.node}, but the service there needs {needed:.0%}"
+        return Refusal(BYSTANDER, short, Scope.NODE)
     wanted = format_share(context.policy.eviction.min_relief)
     text = f"remove {format_share(closed / overload.gap)} of the excess load, eviction.minRelief is {wanted}"
     if shortfall is not None:

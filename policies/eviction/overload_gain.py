@@ -2,13 +2,14 @@
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, ClassVar, Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules.departures import split_by_grace
+from policies.eviction.services.residents import MissCosts
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
@@ -17,8 +18,9 @@ from policies.scoring.expected_use import expected_use
 from policies.scoring.overload import NodeLoads, RiskModel
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
-from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
 from policies.values.formatting import format_share
+from policies.values.resources import CPU
 from policies.values.signals import Floats
 
 if TYPE_CHECKING:
@@ -51,6 +53,7 @@ class OverloadGain:
     Arrays by node have the rows of `forecast.occupancy.rows`.
     """
 
+    counts_cures: ClassVar[bool] = False  # towards the price; objectives must not make the relief of nodes dearer
     resource: str
     model: RiskModel
     pressure: Mapping[str, float] = field(default_factory=dict, repr=False)
@@ -72,11 +75,20 @@ class OverloadGain:
 
     def at_most(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return the gain less the price for pods of one node, if they added nothing to their destinations."""
-        source = forecast.occupancy.rows.row[candidates[0].node]
-        relief = overload.relief(
-            self.nodes(forecast), source, np.stack([self.use(one, forecast) for one in candidates])
-        )
-        return np.asarray(relief - [self.price(one, forecast) for one in candidates])
+        return np.asarray(self.relief(candidates, forecast) - [self.price(one, forecast) for one in candidates])
+
+    def relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
+        """Return what a node gains without each of these pods of it."""
+        source, uses = forecast.occupancy.rows.row[candidates[0].node], [self.use(one, forecast) for one in candidates]
+        relief, costs = overload.relief(self.nodes(forecast), source, np.stack(uses)), self.miss_costs(forecast)
+        return relief if costs is None else relief + np.array([*map(costs.relief, candidates, uses)])
+
+    def miss_costs(self, forecast: "ClusterForecast") -> MissCosts | None:
+        """Return the cost of missed objectives, if it counts."""
+        if not (forecast.context.tolerances.services and self.resource == CPU):
+            return None
+        counts = forecast.context.policy.protects_services
+        return forecast.memo((self, MissCosts), lambda: MissCosts(forecast, self.nodes(forecast))) if counts else None
 
     def by_node(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         """Return the gain less the price for each destination.
@@ -130,11 +142,22 @@ class OverloadGain:
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
-        moved = _recently_moved(context) | {
-            one.candidate.pod.uid for one in context.victims if one.candidate.overload_gain is not None
-        }
+        chosen = (one.candidate for one in context.victims)
+        moved = self._recently_moved(context) | {one.pod.uid for one in chosen if self._raises_price(one)}
         pods = len(context.cluster.pods)
         return overload.move_price(self.model, recent_moves=len(moved - {candidate.pod.uid}), pods=pods)
+
+    def _raises_price(self, move: Candidate | EvictionRecord) -> bool:
+        return move.overload_gain is not None and (self.counts_cures or not move.for_services)
+
+    def _recently_moved(self, context: EvictionContext) -> frozenset[str]:
+        """Return the UIDs of the pods whose move within `PRICE_WINDOW` raises the price."""
+
+        def find() -> frozenset[str]:
+            recent = (record for record in context.records if record.at > context.now - overload.PRICE_WINDOW)
+            return frozenset(one.pod_uid for one in recent if self._raises_price(one) and context.counts(one))
+
+        return context.view.memo((type(self), context.observing, context.hypothetical), find)
 
     def _time_over(self, candidate: Candidate, forecast: "ClusterForecast", node: str, *, sign: int) -> tuple[str, str]:
         """Return a node's expected time above the limit before and after the pod comes (1) or goes (-1), as text."""
@@ -146,7 +169,12 @@ class OverloadGain:
     def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         def compute() -> Floats:
             source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
-            return overload.move_gains(self.nodes(forecast), source, use[None]).ravel()
+            nodes, costs = self.nodes(forecast), self.miss_costs(forecast)
+            gains = overload.move_gains(nodes, source, use[None]).ravel()
+            if costs is None:
+                return gains
+            added = overload.added_overload(nodes, use) + costs.added(candidate, use)
+            return np.where(np.isfinite(gains), self.relief([candidate], forecast) - added, -np.inf)
 
         return forecast.memo((self, candidate.pod.uid), compute)
 
@@ -171,16 +199,6 @@ class OverloadGain:
             deviation=context.expected.resident_deviations(self.resource, [node.name for node in nodes]),
             pods=np.array([len(residents.get(node.name, ())) for node in nodes], np.intp),
         )
-
-
-def _recently_moved(context: EvictionContext) -> frozenset[str]:
-    """Return the UIDs of the pods that were moved for their expected overload within `PRICE_WINDOW`."""
-
-    def find() -> frozenset[str]:
-        recent = (record for record in context.records if record.at > context.now - overload.PRICE_WINDOW)
-        return frozenset(one.pod_uid for one in recent if one.overload_gain is not None and context.counts(one))
-
-    return context.view.memo((_recently_moved, context.observing, context.hypothetical), find)
 
 
 def best_first(

@@ -149,6 +149,10 @@ class _Facts:
     grace = _Figure("grace")  # the pod's grace period, in seconds
     outstanding = _Figure("set.outstanding")  # the load that the rest of a set of evictions must still remove
     is_backup = _Flag("backup")  # a pod that is already surging off its node would relieve it too
+    for_services = _Figures("forService.")  # the service whose miss the move is to cure, as `service_keys` names it
+    sufferers = _Figures("sufferer.")  # the UID of the pod that misses, if a neighbour moves; `slack` is that pod's
+    tolerated_use = _Figure("use.tolerated")  # the node's CPU use up to which that service is well
+    excess_use = _Figure("use.excess")  # the share of the node's CPU that neighbours must free
     overload_gain = _Figure("overload.gain")
     overload_price = _Figure("overload.price")
     destination_headroom = _Figure("destination.headroom")  # of the best destination, after the move
@@ -233,7 +237,7 @@ class Overload:
 
     `gap` is how far `score` exceeds the lower of the threshold and 1. `needed` is how much of the score a move must
     remove. `pressure` is the part of `score` that comes from pressure rather than usage. `leverage` is how far the
-    score falls per unit of usage removed.
+    score falls per unit of usage removed. If it is `for_objective`, nothing short of `needed` is of use.
     """
 
     resource: str
@@ -245,6 +249,7 @@ class Overload:
     leverage: float = 1.0
     pods: tuple[Candidate, ...] = ()
     unmeasured: tuple[Pod, ...] = ()
+    for_objective: bool = False
 
     def share(self, candidate: Candidate) -> float:
         """Return a candidate's score for the node's most contended resource."""
@@ -256,7 +261,7 @@ class Overload:
 
     def suffices(self, candidate: Candidate) -> bool:
         """Return whether evicting this candidate alone would relieve the node enough."""
-        large = self.additive and self.share(candidate) >= _LARGE_SHARE
+        large = self.additive and not self.for_objective and self.share(candidate) >= _LARGE_SHARE
         return large or self.relief(candidate) >= self.needed - 1e-9  # scores are sums of floats
 
 

@@ -7,6 +7,7 @@ from typing import Final, NamedTuple
 
 # No neighbour is moved off or kept off a node below this CPU use, so that no objective can claim a node for itself.
 SHARED_UP_TO: Final = 0.5
+MARGIN: Final = 0.02  # of a node; the noise in its use, which moves keep away from a limit
 
 
 class CurvePoint(NamedTuple):

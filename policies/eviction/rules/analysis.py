@@ -235,13 +235,14 @@ def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
 def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the resources whose per-pod usage the rules need: the most contended resource of each source node.
 
-    CPU is among them if a pod that misses its objective may be throttled.
+    CPU is among them if a pod that misses its objective may be throttled, or may have its neighbour moved.
     """
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
     short = (MEMORY,) if short_of_memory(analysis.contention, analysis.policy) else ()
     lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
-    limited = (CPU,) if CPU in signals.resources and any(pod.limits[CPU] for pod in lasting) else ()
+    cures = analysis.policy.protects_services
+    limited = (CPU,) if CPU in signals.resources and any(cures or pod.limits[CPU] for pod in lasting) else ()
     return frozenset(name for name in (*contested, *short, *limited) if name is not None and signals.measure_pods(name))
 
 

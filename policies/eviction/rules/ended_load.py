@@ -19,7 +19,9 @@ from policies.scoring.contention import evaluations_over, without_departed
 from policies.scoring.resource_scores import below, compute_saturation
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_share
+from policies.values.resources import CPU
 from policies.values.signals import Floats, SignalHistory
+from policies.values.tolerances import MARGIN
 
 _AS_DEEP: Final = 0.1  # of a node; dips that differ by less are alike
 _FEWEST_SWINGS: Final = 2  # one earlier dip is no pattern
@@ -29,7 +31,7 @@ def nodes_to_confirm(candidates: Iterable[Candidate], analysis: SignalAnalysis) 
     """Return, by resource, the nodes whose load is the reason for moving these pods."""
     found: dict[str, set[str]] = {}
     for one in candidates:
-        if _limit(one.rule, analysis.policy) is not None and (resource := analysis.contention.contested_on(one.node)):
+        if _limit(one, analysis.policy) is not None and (resource := _resource(one, analysis)):
             found.setdefault(resource, set()).add(one.node)
     return found
 
@@ -38,8 +40,8 @@ def check_load_lasts(
     candidate: Candidate, analysis: SignalAnalysis, newest: Mapping[str, SignalHistory]
 ) -> Refusal | None:
     """Refuse a move whose reason has passed. `newest` holds, by node, the rates between successive samples."""
-    node, signals, limit = candidate.node, analysis.policy.signals, _limit(candidate.rule, analysis.policy)
-    if limit is None or node not in newest or (resource := analysis.contention.contested_on(node)) is None:
+    node, signals, limit = candidate.node, analysis.policy.signals, _limit(candidate, analysis.policy)
+    if limit is None or node not in newest or (resource := _resource(candidate, analysis)) is None:
         return None
     leaving = (one for one in analysis.evictions.departures if one.at == math.inf)
     measured = compute_saturation(newest[node], signals, nodes=[node])
@@ -73,8 +75,15 @@ def without_ended_load(
         yield from (replace(proposal, candidates=(), overload=None, refusal=why) for why in ended.values())
 
 
-def _limit(rule: str, policy: Policy) -> float | None:
+def _resource(candidate: Candidate, analysis: SignalAnalysis) -> str | None:
+    return analysis.contention.contested_on(candidate.node) if candidate.tolerated_use is None else CPU
+
+
+def _limit(candidate: Candidate, policy: Policy) -> float | None:
     """Return the score that a node must exceed for a rule to move its pods; None if the rule rests on no rate."""
+    if candidate.tolerated_use is not None:
+        return candidate.tolerated_use - MARGIN
+    rule = candidate.rule
     if rule == buoyancy.NAME or isinstance(policy.rules.get(rule), ExpectedOverloadRule):
         return 1.0 - policy.buoyancy.deschedule_below
     headroom = policy.eviction.only_if_node_below

@@ -48,9 +48,14 @@ def propose(given: RuleInput, *, settings: ExpectedOverloadRule) -> Iterator[Pro
 
 
 def _gain(analysis: SignalAnalysis, resource: str, model: RiskModel) -> OverloadGain:
+    return OverloadGain(resource, model, pressure=pressure_by_node(analysis, resource))
+
+
+def pressure_by_node(analysis: SignalAnalysis, resource: str) -> dict[str, float]:
+    """Return the part of each node's score that is pressure."""
     saturation = present_saturation(analysis)
     pressure = np.nan_to_num(saturation.pressure[saturation.resources.index(resource), :, -1])
-    return OverloadGain(resource, model, pressure=dict(zip(saturation.nodes, pressure.tolist(), strict=True)))
+    return dict(zip(saturation.nodes, pressure.tolist(), strict=True))
 
 
 def _check_capacity(given: RuleInput, resource: str, model: RiskModel) -> Refusal | None:

@@ -10,6 +10,7 @@ from policies.eviction.rules import (
     expected_overload,
     low_utilization,
     memory,
+    missed_objectives,
     soft_placement,
     soft_slo,
     stuck,
@@ -21,6 +22,7 @@ from policies.model.policy import Policy
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
+from policies.model.rules.objectives import ObjectivesRule
 from policies.model.rules.soft import LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.values.evictions import Candidate
@@ -39,6 +41,7 @@ RULES: Final = (
 BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
     MemoryRule: memory.build,
     ExpectedOverloadRule: expected_overload.build,
+    ObjectivesRule: missed_objectives.build,
     # Placement that is no longer allowed.
     **dict.fromkeys(violations.CHECKS, violations.build),
     # Stuck pods.

@@ -12,6 +12,7 @@ from typing import Final
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, check_memory_known
 from policies.eviction.rules.objectives import Objective, SloReading
+from policies.eviction.services.replicas import lacks_another_resource
 from policies.model.slos import Slo
 from policies.scoring.resource_scores import above, below, round_to_tolerance
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
@@ -43,6 +44,10 @@ def _of_objective(analysis: SignalAnalysis, objective: Objective) -> Iterator[Pr
             yield replace(empty, refusal=_no_history(analysis, objective.slo))
             continue
         lasting = [reading for reading in readings if reading.breaching and reading.trouble]
+        if analysis.policy.protects_services:  # the rule `objectives` has the others
+            lasting = [
+                one for one in lasting if any(lacks_another_resource(analysis, pod.node or "") for pod in one.pods)
+            ]
         if not lasting:
             continue
         refusal = _whole_workload(analysis, objective.slo, readings)

@@ -26,11 +26,13 @@ from policies.eviction.verdict.intents import (
     intent_of,
 )
 from policies.eviction.verdict.nodes import closed_nodes, last_resorts
+from policies.eviction.verdict.tolerance import intolerable_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
 from policies.feasibility.preferences import preference_costs
 from policies.feasibility.replacement import beside_original
+from policies.scope import sick_nodes
 from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.scoring.resource_scores import below
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
@@ -143,6 +145,9 @@ def _search(
             break
     measured = useful.open & forecast.whole
     headroom = _keep_with_headroom(candidate, intent, forecast, useful)
+    if forecast.context.tolerances.services and useful.open.any() and not _may_slow(candidate, intent, forecast):
+        for rejected in intolerable_nodes(candidate, intent, forecast):
+            useful.close(rejected.rows, rejected.reason)
     if gains is None:  # a gain for load is costly, and so comes last
         gains = _keep_gainful(candidate, forecast, useful)
     costs = _costs(candidate, intent, forecast, headroom, gains) if np.count_nonzero(useful.open) > 1 else ()
@@ -152,6 +157,12 @@ def _search(
         useless=useful.reasons,
         afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
     )
+
+
+def _may_slow(candidate: Candidate, intent: Intent, forecast: ClusterForecast) -> bool:
+    """Return whether a pod must leave even at the cost of an objective: its node is failing, or out of memory."""
+    source = forecast.context.cluster.nodes.get(candidate.node)
+    return intent.may_slow_services or bool(source and sick_nodes({source.name: source}, forecast.context.policy))
 
 
 def _keep_gainful(candidate: Candidate, forecast: ClusterForecast, useful: RemainingNodes) -> Floats:
@@ -206,7 +217,7 @@ def _keep_with_headroom(
         after = move_effects(moves, keep=keep)
         useful.close(_unseen(moves, candidate, forecast), "waiting for samples after an earlier move")
         useful.close(~after.fits, f"less than {format_share(keep + UNCOUNTABLE_MARGIN)} headroom before the move")
-        if policy.eviction.net_gain == "required":
+        if policy.eviction.net_gain == "required" and not intent.cures:
             useful.close(~after.gains | _takes_nothing(candidate, moves.contested), "no net gain")
     return headroom
 
@@ -220,6 +231,10 @@ def _costs(
     """
     context, occupancy = forecast.context, forecast.occupancy
     yield below(headroom, context.policy.buoyancy.filter_below)
+    if context.tolerances.services:
+        if _may_slow(candidate, intent, forecast):
+            yield from (rejected.rows for rejected in intolerable_nodes(candidate, intent, forecast))
+        yield occupancy.rows.named(context.tolerances.suspects)
     yield last_resorts(candidate.pod, intent, forecast)
     overrides = intent is not OPTIONAL and intent.reserves and context.is_reserved(candidate.pod)
     if overrides:

@@ -44,6 +44,7 @@ class Nodes(Flag):
     RELIEVED = auto()
     OTHER_PLATFORM = auto()
     FAILED_THERE = auto()
+    SUSPECT = auto()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -57,6 +58,10 @@ class Intent:
     last_resort: Nodes = Nodes.NONE
     # Whether the source must be measured too, and the busier of the two nodes must end up less loaded.
     for_load: bool = False
+    # Whether it is for a service, whose cure counts in place of the busier node's load.
+    cures: bool = False
+    # Whether it may take a node over what a service tolerates, if no other is left.
+    may_slow_services: bool = False
     # Whether it waits while no node at all is measured, although the policy has signals.
     needs_signals: bool = False
     # Whether the pod may congest a node as a last resort, if that is not oversubscribed or hotter than the source.
@@ -73,7 +78,10 @@ class Intent:
 LOAD: Final = Intent(
     for_load=True, needs_signals=True, ignores=Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM | Nodes.FAILED_THERE
 )
-MEMORY: Final = replace(LOAD, last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED)
+MEMORY: Final = replace(
+    LOAD, may_slow_services=True, last_resort=LOAD.last_resort | Nodes.LEFT_LATELY | Nodes.RELIEVED | Nodes.SUSPECT
+)
+_CURE: Final = replace(LOAD, cures=True)
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
@@ -89,7 +97,7 @@ _BY_URGENCY: Final = {Urgency.MEMORY: MEMORY, Urgency.LOAD: LOAD, Urgency.REPAIR
 _PLANNED: Final = Nodes.STEERED | Nodes.UNSIZED | Nodes.CAUSING_REPAIRS
 PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
-    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED | Nodes.FAILED_THERE,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED | Nodes.FAILED_THERE | Nodes.SUSPECT,
 )
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM)
@@ -122,6 +130,8 @@ def intent_for(rule: str, action: Action, policy: Policy) -> Intent:
 
 def intent_of(candidate: Candidate, policy: Policy) -> Intent:
     """Return the intent of a single move. Its gain tells whether it is for load, also for a rule of another program."""
+    if isinstance(candidate.gain, OverloadGain) and candidate.gain.counts_cures:
+        return _CURE
     intent = intent_for(candidate.rule, candidate.action, policy)
     for_load = candidate.gain is None or isinstance(candidate.gain, OverloadGain)
     return intent if intent.for_load is for_load else LOAD if for_load else REPAIR

@@ -36,9 +36,11 @@ from policies.eviction.verdict.intents import (
 )
 from policies.eviction.verdict.method import surge_or_evict
 from policies.eviction.verdict.nodes import closed_nodes, nodes_with_kept_room, why_closed
+from policies.eviction.verdict.tolerance import check_tolerated
 from policies.feasibility.pod_filters import why_infeasible
 from policies.values.evictions import Action, Candidate, Refusal, Scope, Victim
 from policies.values.formatting import format_share
+from policies.values.resources import CPU
 from policies.values.signals import NodeStanding
 
 GONE = "gone"
@@ -109,7 +111,9 @@ def check_move(
                 f"and the pod adds {added.get(name, 0.0):.0%}"
             )
             return Refusal(NO_HEADROOM, message, Scope.NODE)
-    return None
+    if not forecast.context.tolerances.services:
+        return None
+    return check_tolerated(candidate, node, intent, forecast, shift=shift.get(CPU, 0.0), freed=freed.get(CPU, 0.0))
 
 
 def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:

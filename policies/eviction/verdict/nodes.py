@@ -19,7 +19,7 @@ from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.model.rules.violations import PodAffinityRule, TopologySpreadRule
-from policies.scope import sick_nodes, steered_nodes
+from policies.scope import sick_nodes, steered_nodes, workload_of
 from policies.values.evictions import Action, Candidate, Urgency
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
@@ -165,6 +165,12 @@ def _failed_there(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes
         yield RejectedNodes("where an earlier replacement did not start", forecast.occupancy.rows.named(failed))
 
 
+def _suspect(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    known = forecast.context.tolerances
+    if known.suspects and workload_of(pod) in known.services:
+        yield RejectedNodes("suspected of slowing services", forecast.occupancy.rows.named(known.suspects))
+
+
 def nodes_with_kept_room(pod: Pod, forecast: ClusterForecast) -> Sequence[str]:
     """Return the nodes where a pod, or its replacement, would take room that is kept for larger pods."""
     if not forecast.context.policy.plan.keep_room:
@@ -210,6 +216,7 @@ _BY_NODE: Final[Mapping[Nodes, Callable[[ClusterForecast], RejectedNodes]]] = {
 _BY_POD: Final[Mapping[Nodes, Callable[[Pod, ClusterForecast], Iterable[RejectedNodes]]]] = {
     Nodes.OTHER_PLATFORM: _other_platforms,
     Nodes.FAILED_THERE: _failed_there,
+    Nodes.SUSPECT: _suspect,
     Nodes.CAUSING_REPAIRS: nodes_that_cause_repairs,
     Nodes.STEERED: _steered,
     Nodes.LEFT_LATELY: _left_lately,

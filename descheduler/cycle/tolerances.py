@@ -1,0 +1,58 @@
+"""Remembers what services tolerate: between cycles in memory, and between processes in the report."""
+
+import logging
+from collections import deque
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from descheduler.cycle.state import CycleState
+from descheduler.reporting.reporter import Reporter
+from policies.eviction.services.learning import learn
+from policies.eviction.services.replicas import cpu_use
+from policies.values.resources import CPU
+from policies.values.tolerances import NO_TOLERANCES
+from sources.kube.api import ApiError
+from sources.kube.tolerances import encode_tolerances
+
+_LOG: Final = logging.getLogger("descheduler.reporting")
+_LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
+
+
+class ToleranceKeeper:
+    """Learns once in each rate window, so that no two samples of a pod overlap.
+
+    `annotation` is what the report must keep. It is None until the report has been read, which then stays as it is.
+    """
+
+    def __init__(self, reporter: Reporter) -> None:
+        self.annotation: str | None = None
+        self._reporter = reporter
+        self._known = NO_TOLERANCES
+        self._earlier_use = deque[Mapping[str, float]](maxlen=_LOOKS_COMPARED)
+
+    def add_to(self, state: CycleState) -> CycleState:
+        """Return the state with what is known, after learning from it if a sample is due."""
+        if (seen := state.analysis) is None:
+            return state
+        signals, age = state.policy.signals, abs(state.cluster.now - self._known.at)
+        window = max(signals.resources[CPU].rate_window, signals.step)
+        if self.annotation is None or age > (_LOOKS_COMPARED + 1) * window:
+            self._read_stored()
+        is_due = abs(state.cluster.now - self._known.at) > window - signals.step / 2
+        if is_due and state.mixed is None:
+            self._known = learn(self._known, seen, earlier_use=self._earlier_use)
+            self._earlier_use.append(cpu_use(seen.saturation))
+            if self.annotation is not None:
+                self.annotation = encode_tolerances(self._known)
+        return replace(state, analysis=replace(seen, tolerances=self._known))
+
+    def _read_stored(self) -> None:
+        try:
+            stored = self._reporter.read_tolerances()
+        except ApiError as error:
+            _LOG.warning("failed to read from the report what services tolerate: %s", error)
+            return
+        if self.annotation is None or stored.at > self._known.at:
+            self._known, self.annotation = stored, encode_tolerances(stored)
+            self._earlier_use.clear()

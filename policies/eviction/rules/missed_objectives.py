@@ -1,0 +1,133 @@
+"""The rule `objectives`: where load makes a pod miss its objective, move that pod or a neighbour.
+
+The rule finds the misses that a move can cure. Which pod goes, and where, is left to the candidates' `CureGain`.
+"""
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+
+from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
+from policies.eviction.rules import buoyancy
+from policies.eviction.rules.analysis import SignalAnalysis, build_candidate, check_memory_known
+from policies.eviction.rules.expected_overload import pressure_by_node
+from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.rules.soft_slo import NOT_PLACEMENT
+from policies.eviction.services.attempts import MOST_NEIGHBOURS, service_keys
+from policies.eviction.services.cure_gain import CureGain
+from policies.eviction.services.replicas import (
+    Replica,
+    cpu_use,
+    lacks_another_resource,
+    replicas_by_service,
+    unexplained_misses,
+)
+from policies.model.rules.objectives import ObjectivesRule
+from policies.scope import workload_of
+from policies.scoring.overload import risk_model
+from policies.values.evictions import Candidate, Overload, Proposal, Refusal
+from policies.values.pods import Pod
+from policies.values.resources import CPU
+from policies.values.tolerances import MARGIN, SHARED_UP_TO, Service
+
+
+def build(settings: ObjectivesRule) -> Rule:
+    """Return the rule for these settings."""
+    return Rule(propose=partial(_propose, settings=settings))
+
+
+def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal]:
+    """Yield a proposal for each node with a curable miss, and a refusal for each service with another."""
+    seen = given.signals
+    if not given.policy.protects_services or not any(any(one.lasting()) for one in seen.objectives):
+        return
+    by_node, trials = dict[str, list[Replica]](), set[str]()
+    for name, replicas in sorted(replicas_by_service(seen).items()):
+        refused: dict[str, Proposal] = {}
+        for one, refusal in _judge_misses(seen, seen.tolerances.services.get(name, Service()), replicas):
+            if refusal is None:
+                by_node.setdefault(one.node, []).append(one)
+            else:
+                trouble, workload = f"{name} misses its objective", seen.bound_pods.workload(one.pod)
+                refused.setdefault(refusal.rail, Proposal(rule="", trouble=trouble, workload=workload, refusal=refusal))
+        yield from refused.values()
+        if all(one.misses for one in replicas):
+            trials.update(service_keys(name))
+    model = replace(risk_model(given.policy.buoyancy), price=settings.price)
+    gain = CureGain(CPU, model, pressure=pressure_by_node(seen, CPU), trials=trials)
+    use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen) or check_memory_known(seen)
+    for node, sufferers in sorted(by_node.items(), key=lambda each: (-len(each[1]), -each[1][0].use, each[0])):
+        # Without the load that has left, since its effect on latency shows later.
+        present = [replace(one, use=use[node]) for one in sufferers if node in use]
+        if left := [one for one in present if node in seen.tolerances.suspects or one.is_over(_limit(seen, one))]:
+            proposal = _proposal(seen, left, gain)
+            if blind is not None:
+                proposal = replace(proposal, candidates=(), overload=None, refusal=blind)
+            yield from buoyancy.without_slow_followers(seen, proposal, CPU)
+
+
+def _judge_misses(
+    seen: SignalAnalysis, service: Service, replicas: Sequence[Replica]
+) -> Iterator[tuple[Replica, Refusal | None]]:
+    """Yield each replica with a lasting miss, the slowest first, and why no move would cure it."""
+    lasting = [one for one in replicas if one.lasting and not lacks_another_resource(seen, one.node)]
+    unexplained = unexplained_misses(replicas, service.curve) if lasting else {}
+    everywhere = all(one.misses for one in replicas) and len({one.node for one in replicas}) > 1
+    for one in sorted(lasting, key=lambda one: one.slack):
+        if throttled := describe_throttling(seen, one.pod) or describe_unknown_use(seen, one.pod):
+            yield one, Refusal(OWN_LIMIT, f"{one}, but {throttled}")
+        elif one.node in seen.tolerances.suspects and not everywhere:
+            yield one, None
+        elif why := unexplained.get(one.pod.uid) or _why_not_crowded(one, service):
+            message = f"{one.pod} has {one} on {one.node} at {one.use:.0%} CPU, but {why}"
+            yield one, Refusal(NOT_PLACEMENT, message)
+        else:
+            yield one, None
+
+
+def _why_not_crowded(replica: Replica, service: Service) -> str | None:
+    if service.tolerates is None:
+        return "no node would be quiet enough" if service.curve else "what this service tolerates is not known yet"
+    return None if replica.is_over(service.tolerates) else f"this service is usually well below {service.tolerates:.0%}"
+
+
+def _limit(seen: SignalAnalysis, replica: Replica) -> float:
+    return seen.tolerances.own_limit(workload_of(replica.pod))
+
+
+def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain) -> Proposal:
+    """Offer a node's pods that miss, and the neighbours that could cure the one that needs least."""
+    easiest, scores = max(sufferers, key=partial(_limit, seen)), seen.pod_scores.get(CPU, {})
+    own = [_candidate(seen, one.pod, one, gain) for one in sufferers if str(one.pod) in scores]
+    node, limit, taken = easiest.node, _limit(seen, easiest), {one.pod.uid for one in sufferers}
+    empty = Proposal(rule="", trouble=f"{workload_of(easiest.pod)} misses its objective on {node}", node=node)
+    if not own:
+        message = f"{easiest.pod} has {easiest}, but no fresh, verified measurement of its cpu"
+        return replace(empty, refusal=Refusal("no-candidate", message))
+    if node in seen.tolerances.suspects or easiest.use <= SHARED_UP_TO:
+        return replace(empty, candidates=tuple(own))
+    excess = max(0.0, easiest.use - limit) + MARGIN
+    # A series of moves stops at the use that every service must share.
+    least = excess / MOST_NEIGHBOURS if limit >= SHARED_UP_TO else excess
+    pods = [pod for pod in seen.bound_pods.on(node) if pod.uid not in taken and scores.get(str(pod), 0.0) >= least]
+    neighbours = tuple(
+        _candidate(seen, pod, easiest, gain).noting(sufferers={easiest.pod.uid: 1.0}, excess_use=excess)
+        for pod in sorted(pods, key=lambda pod: (-scores[str(pod)], str(pod)))
+    )
+    overload = Overload(
+        resource=CPU, additive=True, score=easiest.use, gap=excess, needed=0.0, pods=neighbours, for_objective=True
+    )
+    return replace(empty, candidates=(*own, *neighbours), overload=overload)
+
+
+def _candidate(seen: SignalAnalysis, pod: Pod, sufferer: Replica, gain: CureGain) -> Candidate:
+    limit = None if sufferer.node in seen.tolerances.suspects else _limit(seen, sufferer)
+    cause = (
+        f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"
+        if limit is None
+        else f"this service is well below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
+    )
+    who = "it" if pod is sufferer.pod else f"its neighbour {pod}, which uses {seen.pod_scores[CPU][str(pod)]:.0%}"
+    reason = f"{sufferer.pod} has {sufferer}; {cause}; moving {who}"
+    candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)
+    return candidate.noting(for_services=service_keys(workload_of(sufferer.pod)), tolerated_use=limit)

@@ -1,0 +1,76 @@
+"""What earlier moves for a service allow: one trial at a time, a wait after one in vain, and few neighbours a day."""
+
+import hashlib
+from collections.abc import Mapping, Sequence
+from itertools import takewhile
+from typing import Final
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.history import IN_FLIGHT
+from policies.eviction.rails.limits import LIMITS
+from policies.eviction.verdict.destinations import MOVED_IN_VAIN
+from policies.scoring.latency_curve import log_ratio
+from policies.values.evictions import Candidate, EvictionRecord, Refusal
+from policies.values.formatting import format_count, format_duration
+
+MOST_NEIGHBOURS: Final = 6  # that leave one node in a day for the services of one namespace
+_DAY: Final = 86400.0
+_MEASURED_WITHIN: Final = 600.0  # seconds after a move
+_FIRST_WAIT: Final = 3600.0
+_FASTER: Final = 0.1  # in the logarithm of latency; more than its noise
+
+
+def service_keys(workload: str) -> dict[str, float]:
+    """Return how a record names a service and its namespace: by digests, which a masked snapshot may keep."""
+    names = workload.partition("/")[0], workload
+    return {".".join(hashlib.blake2s(name.encode(), digest_size=5).hexdigest() for name in names): 1.0}
+
+
+def check_attempts(candidate: Candidate, context: EvictionContext, *, is_trial: bool) -> Refusal | None:
+    """Refuse a move for a service because of the earlier ones. In a trial, no replica shows that it can be well."""
+    (key,) = candidate.for_services
+    namespace = [one for one in _moves(context).get(key.partition(".")[0], ()) if one.pod_uid != candidate.pod.uid]
+    own = [one for one in namespace if key in one.for_services]
+    unmeasured: list[Candidate | EvictionRecord] = [
+        *(one for one in own if "slack" not in one.verification.after and context.now - one.at < _MEASURED_WITHIN),
+        *(one.candidate for one in context.victims if key in one.candidate.for_services),
+    ]
+    if any(is_trial or one.node == candidate.node for one in unmeasured):
+        return Refusal(IN_FLIGHT, "waiting to see whether the last move for this service has helped")
+    neighbours = sum(one.node == candidate.node and bool(one.sufferers) for one in namespace)
+    if candidate.sufferers and neighbours >= MOST_NEIGHBOURS:
+        return Refusal(
+            LIMITS, f"{neighbours} neighbours have left {candidate.node} for that namespace's services within a day"
+        )
+    return _check_in_vain(own, now=context.now)
+
+
+def _moves(context: EvictionContext) -> Mapping[str, Sequence[EvictionRecord]]:
+    """Return the last day's moves for services by their namespace's digest, newest first."""
+
+    def find() -> dict[str, list[EvictionRecord]]:
+        found: dict[str, list[EvictionRecord]] = {}
+        for record in sorted(context.records, key=lambda one: -one.at):
+            for key in record.for_services if record.at > context.now - _DAY and context.counts(record) else ():
+                found.setdefault(key.partition(".")[0], []).append(record)
+        return found
+
+    return context.view.memo((_moves, context.observing, context.hypothetical), find)
+
+
+def _check_in_vain(moves: Sequence[EvictionRecord], *, now: float) -> Refusal | None:
+    """Refuse after moves that should have cured the service, and did not even make it faster."""
+    measured = (one for one in moves if "slack" in one.verification.after)
+    failed = [
+        one
+        for one in takewhile(lambda one: one.verification.after["slack"] < 0, measured)
+        if one.outstanding is None
+        if log_ratio(one.verification.after["slack"]) > log_ratio(one.slack or 0.0) - _FASTER
+    ]
+    if not failed or (left := failed[0].at + _FIRST_WAIT * 2 ** (len(failed) - 1) - now) <= 0:
+        return None
+    return Refusal(
+        MOVED_IN_VAIN,
+        f"this service is no faster after {format_count(len(failed), 'move')}, so load may not be the cause; "
+        f"the next try is in {format_duration(left)}",
+    )

@@ -1,0 +1,55 @@
+"""Weighs a move for a missed objective: as any move for load, but it must also be expected to cure the miss."""
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+from typing import ClassVar
+
+import numpy as np
+
+from policies.eviction.forecast import ClusterForecast
+from policies.eviction.overload_gain import NOT_WORTH_MOVING, OverloadGain
+from policies.eviction.services.attempts import check_attempts
+from policies.values.evictions import Candidate, Refusal, Victim
+from policies.values.resources import CPU
+from policies.values.signals import Floats
+
+
+@dataclass(frozen=True, eq=False)
+class CureGain(OverloadGain):
+    """`trials` has the keys of the services of which no replica is well."""
+
+    counts_cures: ClassVar[bool] = True
+    trials: Collection[str] = ()
+
+    def check_worth(self, candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+        """Refuse a pod whose leaving would not pay wherever it went, or that must wait for earlier moves."""
+        is_trial = any(key in self.trials for key in candidate.for_services)
+        if refusal := check_attempts(candidate, forecast.context, is_trial=is_trial):
+            return refusal
+        if candidate.node not in forecast.occupancy.rows.row:
+            return None
+        net, price = self.at_most([candidate], forecast)[0], self.price(candidate, forecast)
+        message = (
+            f"by the last day's load of {candidate.node}, the move gains {max(0.0, net + price):.3f}, "
+            f"but after that day's moves it must gain {price:.3f}"
+        )
+        return Refusal(NOT_WORTH_MOVING, message) if net <= 0 else None
+
+    def shortfall(self, candidate: Candidate, forecast: ClusterForecast) -> float | None:  # noqa: ARG002  # as the base class
+        """Return the share of its node that must leave for a cure; None for the pod that misses."""
+        return candidate.excess_use
+
+    def explain(self, victim: Victim, forecast: ClusterForecast) -> Victim:
+        """Return the victim with its gain and price as evidence. Its reason has the numbers that matter."""
+        noted = super().explain(victim, forecast).candidate
+        return replace(victim, candidate=replace(noted, reason=victim.candidate.reason))
+
+    def relief(self, candidates: Sequence[Candidate], forecast: ClusterForecast) -> Floats:
+        """Return what the pods' node gains without each. A neighbour that is too small gets its share of the cure."""
+        alone, costs = super().relief(candidates, forecast), self.miss_costs(forecast)
+        shared = np.zeros(len(candidates))
+        for at, one in enumerate(candidates):
+            if costs is not None and one.excess_use is not None and one.scores[CPU] < one.excess_use:
+                count = np.ceil(one.excess_use / one.scores[CPU])
+                shared[at] = costs.relief(one, count * self.use(one, forecast)) / count
+        return np.maximum(alone, shared)

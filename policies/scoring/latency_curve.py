@@ -1,0 +1,104 @@
+"""A service's latency as a rising function of its node's CPU use, fitted to its replicas' samples.
+
+Latency is `ln(measured / objective)`. Use is stretched to `-ln(1 - use)`, over which a queue's delay is a straight
+line. docs/design/objectives.md gives the reasons for the constants.
+"""
+
+import math
+from collections.abc import Iterable, Sequence
+from itertools import pairwise
+from typing import Final
+
+import numpy as np
+
+from policies.values.tolerances import CurvePoint
+
+_STEP: Final = 0.05  # of use; the samples within one step are averaged
+_MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
+_LEAST_WEIGHT: Final = 0.5  # for a step to count
+_FORGOTTEN: Final = 0.05
+_HALF_LIFE: Final = 12 * 3600.0  # seconds; yesterday's peak is still known today
+_STEEPEST: Final = 1.5  # assumed beyond the samples; a single queue's mean delay has 1
+_WIDE: Final = 0.15  # of use; samples this far apart show a slope
+_FULL: Final = 0.97
+_QUIETEST: Final = 0.2  # a service that needs a quieter node is not slowed by its neighbours
+_FASTEST, _SLOWEST = 0.25, 20.0  # times the objective; bounds what one sample can say
+
+
+def log_ratio(slack: float) -> float:
+    """Return a slack as a point's latency."""
+    return math.log(min(_SLOWEST, max(_FASTEST, 1.0 - slack)))
+
+
+def faded(curve: Iterable[CurvePoint], seconds: float) -> tuple[CurvePoint, ...]:
+    """Return the points with the weight that is left after some time."""
+    left = 0.5 ** (seconds / _HALF_LIFE)
+    return tuple(CurvePoint(use, ratio, weight * left) for use, ratio, weight in curve if weight * left > _FORGOTTEN)
+
+
+def with_samples(curve: Iterable[CurvePoint], samples: Iterable[CurvePoint]) -> tuple[CurvePoint, ...]:
+    """Return the points after more samples, one for each step of use and in its order."""
+    steps: dict[int, CurvePoint] = {}
+    for point in (*curve, *samples):
+        step = int(min(point.use, _FULL) / _STEP)
+        steps[step] = _pooled(steps[step], point) if step in steps else point
+    return tuple(CurvePoint(use, ratio, min(weight, _MOST_WEIGHT)) for use, ratio, weight in sorted(steps.values()))
+
+
+def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
+    """Return the use at which the service begins to miss; None if it is unknown, or no node would be quiet enough."""
+    if not (points := _rising(curve)):
+        return None
+    first, last = points[0], points[-1]
+    if last.log_ratio <= 0:
+        return _crossing(last, _STEEPEST)
+    if first.log_ratio <= 0:
+        well, missing = next(pair for pair in pairwise(points) if pair[1].log_ratio > 0)
+        return _crossing(well, _slope(well, missing))
+    return _crossing(first, min(_STEEPEST, _slope(first, last)) if last.use - first.use >= _WIDE else _STEEPEST)
+
+
+def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -> float:
+    """Return the latency at a use; infinity if that is more than `reach` above all samples."""
+    points = _rising(curve)
+    if not points or use > points[-1].use + reach:
+        return math.inf
+    uses = [_stretched(one.use) for one in points]
+    within = float(np.interp(_stretched(use), uses, [one.log_ratio for one in points]))
+    return within + _STEEPEST * max(0.0, _stretched(use) - uses[-1])
+
+
+def _rising(curve: Iterable[CurvePoint]) -> Sequence[CurvePoint]:
+    """Return the isotonic regression of the points that count: neighbours in the wrong order share their mean."""
+    points = [one for one in curve if one.weight >= _LEAST_WEIGHT]
+    pools: list[tuple[CurvePoint, int]] = []
+    for point in points:
+        mean, count = point, 1
+        while pools and pools[-1][0].log_ratio > mean.log_ratio:
+            before, more = pools.pop()
+            mean, count = _pooled(before, mean), count + more
+        pools.append((mean, count))
+    ratios = (mean.log_ratio for mean, count in pools for _ in range(count))
+    return [CurvePoint(one.use, ratio, one.weight) for one, ratio in zip(points, ratios, strict=True)]
+
+
+def _pooled(one: CurvePoint, other: CurvePoint) -> CurvePoint:
+    weight = one.weight + other.weight
+    share = other.weight / weight
+    return CurvePoint(
+        one.use + share * (other.use - one.use), one.log_ratio + share * (other.log_ratio - one.log_ratio), weight
+    )
+
+
+def _stretched(use: float) -> float:
+    return -math.log(1.0 - min(use, _FULL))
+
+
+def _slope(low: CurvePoint, high: CurvePoint) -> float:
+    return (high.log_ratio - low.log_ratio) / max(1e-6, _stretched(high.use) - _stretched(low.use))
+
+
+def _crossing(point: CurvePoint, slope: float) -> float | None:
+    """Return the use at which a line through a point meets the objective."""
+    stretched = _stretched(point.use) - point.log_ratio / slope if slope > 0 else -math.inf
+    return round(1.0 - math.exp(-stretched), 3) if stretched >= _stretched(_QUIETEST) else None
