@@ -96,6 +96,7 @@ class WatchDispatcher:
             self.memory.plans.leader(change.after, now=self.clock.monotonic())
         elif change.kind == REPORTS:
             self.memory.reports.put(change.after or {})
+            self.memory.board.tolerances = self.memory.reports.status.tolerances
 
     def _pod(self, before: Pod | None, after: Pod | None) -> None:
         now = self.clock.now()

@@ -34,9 +34,12 @@ from policies.scoring.node_scores import (
 )
 from policies.scoring.ranking import Ratings, RiskRanking, rate_all, rate_node
 from policies.scoring.resource_scores import Measured, compute_saturation
+from policies.scoring.service_costs import placement_tolerances
 from policies.values.evictions import EvictionRecord, Landing
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory
+from policies.values.tolerances import NO_TOLERANCES
 
 T = TypeVar("T")
 _MOST_VICTIMS_KEPT: Final = 16  # on one node; bounds the memory that requests can take
@@ -91,6 +94,7 @@ class NodeScoreCache:
         self.table = NodeTable()
         self.readings = NOTHING_READ
         self.coverage = Measured()
+        self.tolerances = NO_TOLERANCES  # as last reported; they apply from the next poll
         self._measured: frozenset[str] = frozenset()
         self._cache = cache
         self._compiled_policies = compiled_policies
@@ -157,7 +161,7 @@ class NodeScoreCache:
         return computed.by_name.setdefault(node, computed.standings[node])
 
     def congests(self, pod: Pod, node: str, *, records: Iterable[EvictionRecord] = ()) -> bool:
-        """Return whether a pod's load would leave a measured node without its headroom.
+        """Return whether a pod's load would leave a measured node without its headroom, or over a service's limit.
 
         That is its expected load, or that of a predecessor among its workload's `records` if this was busier.
         """
@@ -169,6 +173,9 @@ class NodeScoreCache:
             if record.counts and record.verification.landing is Landing.PENDING and node in nodes:
                 had = load_moved_to(nodes[node], record, nodes)
                 added = {name: max(share, had.get(name, 0.0)) for name, share in added.items()}
+        ranking = self.ratings.ranking
+        if ranking is not None and not ranking.is_tolerated(pod, node, share=added.get(CPU, 0.0)):
+            return True
         return bool(lacks_headroom(standing.scores, added, self._compiled_policies.current.policy))
 
     def least_buoyant(self, most: int) -> list[NodeStanding]:
@@ -265,10 +272,10 @@ class NodeScoreCache:
                 saturation=saturation, signals=policy.signals, nodes=nodes, ratios=use.ratios, replicas=use.replicas
             )
             loads = expected.of_all(self._cache.all_turns(now=now))
-            include = policy.buoyancy.include_slack
+            include = policy.included_slack
             standings = score_nodes(saturation, include_slack=include, slacks=self.readings.slacks, loads=loads)
             ratings = rate_all(standings, filter_below=policy.buoyancy.filter_below)
-            ranking = self._rank(standings, expected, policy)
+            ranking = self._rank(standings, expected, policy, now=now)
             self._rated(
                 replace(ratings, left_out=left_out, sick=sick_nodes(nodes, policy), ranking=ranking), tuple(nodes)
             )
@@ -276,11 +283,13 @@ class NodeScoreCache:
             self._computed = _Computed(standings, expected, {})
             self.coverage = self.coverage.after(saturation)
 
-    def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy) -> RiskRanking | None:
-        """Rank the nodes by risk if the policy reads a history of use."""
-        if not policy.signals.with_history:
+    def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy, *, now: float) -> RiskRanking | None:
+        """Rank the nodes by risk if the policy reads a history of use, or services have limits."""
+        tolerances = placement_tolerances(self.tolerances, policy, now=now)
+        if not policy.signals.with_history and not tolerances.services:
             return None
-        ranking = RiskRanking(standings, expected, self._cache.workloads_on(standings.nodes), policy.buoyancy)
+        workloads = self._cache.workloads_on(standings.nodes)
+        ranking = RiskRanking(standings, expected, workloads, policy.buoyancy, tolerances=tolerances)
         return ranking if ranking.usable else None
 
     def _rated(self, ratings: Ratings, nodes: tuple[str, ...]) -> None:

@@ -8,6 +8,7 @@ import threading
 from collections import Counter, deque
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any, TypeAlias
 
 from policies.model.policy import Policy
@@ -18,9 +19,11 @@ from policies.values.evictions import EvictionRecord
 from policies.values.handover import ConsolidationReport
 from policies.values.pods import Pod
 from policies.values.status import STALE
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.kube.consolidation_report import decode_consolidation
 from sources.kube.decode_fields import unix_seconds_or_none
 from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections
+from sources.kube.tolerances import TOLERANCES, decode_tolerances
 
 PodDecoder: TypeAlias = Callable[[Mapping[str, Any]], Pod]
 
@@ -239,6 +242,7 @@ class ReportStatus:
     cause: str = ""
     stale_at: float | None = None
     consolidation: ConsolidationReport | None = None
+    tolerances: Tolerances = NO_TOLERANCES
 
     def state_at(self, now: float) -> str | None:
         """Return the descheduler's reported state, or None if there is none. An overdue report gives `stale`."""
@@ -281,7 +285,13 @@ def decode_report(raw: Mapping[str, Any]) -> ReportStatus:
         cause=status.get("cause") or "",
         stale_at=unix_seconds_or_none(status.get("staleAt")),
         consolidation=decode_consolidation(status),
+        tolerances=_tolerances(((raw.get("metadata") or {}).get("annotations") or {}).get(TOLERANCES)),
     )
+
+
+@lru_cache(maxsize=1)  # a report changes more often than this annotation
+def _tolerances(text: str | None) -> Tolerances:
+    return decode_tolerances({"metadata": {"annotations": {TOLERANCES: text}}})
 
 
 def decode_totals(raw: Mapping[str, Any]) -> Mapping[str, int]:

@@ -282,7 +282,7 @@ def _standings(
         loads = np.fmax(loads, others + load_to_come(records, arrivals, seen))
     return score_nodes(
         analysis.present_saturation(seen),
-        include_slack=seen.policy.buoyancy.include_slack,
+        include_slack=seen.policy.included_slack,
         slacks=objectives.node_slacks(seen.objectives),
         loads=analysis.with_memory_growth(seen, loads),
     )

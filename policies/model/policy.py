@@ -126,6 +126,12 @@ class Policy(Section):
         return self.protects_services or (guarded and self._adds_up_cpu)
 
     @property
+    def included_slack(self) -> Literal["off", "score", "filter"]:
+        """`buoyancy.includeSlack` in force. Tolerances replace `score`, by which any miss keeps pods off its node."""
+        include = self.buoyancy.include_slack
+        return "off" if include == "score" and self.protects_services else include
+
+    @property
     def _adds_up_cpu(self) -> bool:
         return CPU in self.signals.resources and self.signals.resources[CPU].additive
 

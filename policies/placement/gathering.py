@@ -4,6 +4,7 @@ The choice is only a score, so it never keeps a pod pending, and the pod's own p
 """
 
 import heapq
+import math
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
@@ -72,4 +73,7 @@ def emptiest_zones(
 
 def _has_room_at_peak(pod: Pod, node: str, ratings: Ratings) -> bool:
     expected = {} if ratings.ranking is None else ratings.ranking.describe(node, pod)
-    return all(load["peak"] <= load["limit"] for load in expected.values())
+    return all(
+        load["peak"] <= min(load["limit"], load.get("tolerated", math.inf)) and "suspect" not in load
+        for load in expected.values()
+    )

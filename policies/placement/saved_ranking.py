@@ -14,6 +14,7 @@ from policies.scoring.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUs
 from policies.scoring.node_scores import NodeSlacks, score_nodes
 from policies.scoring.ranking import RiskRanking
 from policies.scoring.resource_scores import Saturation
+from policies.scoring.service_costs import placement_tolerances
 from policies.values.pods import Pod
 from policies.values.signals import Freshness, NodeStanding
 
@@ -39,17 +40,19 @@ def rank_snapshot(
 ) -> RiskRanking | None:
     """Return the ranking of a snapshot's nodes, or None if the policy does not rank them."""
     policy, cluster = context.policy, context.cluster
-    if not policy.signals.with_history:
+    tolerances = placement_tolerances(context.tolerances, policy, now=cluster.now)
+    if not policy.signals.with_history and not tolerances.services:
         return None
     nodes = tuple(name for name in standings if name not in context.view.left_out)
     saturation = _saturation([standings[name] for name in nodes], policy, now=cluster.now)
     slacks = NodeSlacks(any={name: slack for name in nodes if (slack := standings[name].slack) is not None})
     replicas = saved_replica_use(cluster.pods, use=use, deviations=deviations)
     ranking = RiskRanking(
-        score_nodes(saturation, include_slack=policy.buoyancy.include_slack, slacks=slacks),
+        score_nodes(saturation, include_slack=policy.included_slack, slacks=slacks),
         LoadEstimator(saturation=saturation, signals=policy.signals, nodes=cluster.nodes, replicas=replicas),
         [[*map(workload_of, context.view.pods_on.get(name, ()))] for name in nodes],
         policy.buoyancy,
+        tolerances=tolerances,
     )
     return ranking if ranking.usable else None
 

@@ -1,14 +1,14 @@
 """Rates nodes for a new pod: by buoyancy, and by the overload that it is expected to add in additive resources.
 
 Everything that does not depend on the pod is computed at each poll, and for one node when a pod comes or goes. A
-request then costs one product of a matrix and a vector.
+request then costs one product of a matrix and a vector, and a lookup in `ServiceCosts` if services have limits.
 """
 
 import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import repeat
-from typing import Final, TypedDict
+from typing import Final, NotRequired, TypedDict
 
 import numpy as np
 from numpy.typing import NDArray
@@ -29,22 +29,35 @@ from policies.scoring.overload import (
     time_over_limit,
 )
 from policies.scoring.resource_scores import Flags, below
+from policies.scoring.service_costs import ServiceCosts
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 from policies.values.signals import Confidence, Floats, NodeStanding
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 UNRANKED: Final = -1
 _UNRANKED_BYTE: Final = np.int8(UNRANKED).tobytes()
 _SCENARIOS: Final = 1 + HISTORY_POINTS
 _UNCONTENDED_SCORE: Final = 2  # a buoyancy above 0.25
 _LEAST_SHARE: Final = 0.001  # of a typical node; a pod that is expected to use nothing still prefers a safe node
+_UNKNOWN_SHARE: Final = 0.05  # of a typical node; beside a service, a pod without history counts as at least this
+_NOTABLE_COST: Final = 0.4  # pods on an overloaded node; a service's pod that misses for a twelfth of the time
+_HARMLESS_SCORE: Final = 3  # 120 points, more than kube-scheduler gives a node for having no requests
+_RUNNERS_UP: Final = 5
+_BURST: Final = 4  # pods that kube-scheduler may place before the first is seen bound
 
 
 class ExpectedLoad(TypedDict):
-    """A node's expected load of one resource: its peak, and the share of time above `limit`. All are shares."""
+    """A node's expected load of one resource: its peak, and the share of time above `limit`. All are shares.
+
+    `tolerated` is the lowest limit among the new pod and the node's services. A new pod avoids a `suspect` node.
+    """
 
     peak: float
     limit: float
     timeOverLimit: float
+    tolerated: NotRequired[float]
+    suspect: NotRequired[bool]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -70,13 +83,19 @@ class RiskRanking:
     """
 
     def __init__(
-        self, standings: Standings, estimator: LoadEstimator, workloads: Sequence[Sequence[str]], buoyancy: Buoyancy
+        self,
+        standings: Standings,
+        estimator: LoadEstimator,
+        workloads: Sequence[Sequence[str]],
+        buoyancy: Buoyancy,
+        *,
+        tolerances: Tolerances = NO_TOLERANCES,
     ) -> None:
         """Rank the nodes of `standings`. `workloads` lists, for each of them, the workload of each of its pods."""
         count = len(standings.nodes)
         self.row = standings.row
         self._standings, self._estimator, self._buoyancy = standings, estimator, buoyancy
-        self._model = risk_model(buoyancy)
+        self._model, self._tolerances = risk_model(buoyancy), tolerances
         self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
         self._resources = self._ranked_resources()
         ranked = {one.index for one in self._resources}
@@ -85,6 +104,10 @@ class RiskRanking:
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
         self._unknown_pod_scores = self._ceilings.copy()
+        self._cpu = next((one for one in self._resources if one.name == CPU), None)
+        self._services: ServiceCosts | None = None
+        if tolerances.services:
+            self._services = ServiceCosts(tolerances, standings.nodes, model=self._model, scenarios=_SCENARIOS)
         self._fill(slice(count), standings.loads, workloads)
 
     @property
@@ -104,16 +127,61 @@ class RiskRanking:
     def scores(self, pod: Pod, rows: NDArray[np.intp]) -> NDArray[np.int8]:
         """Return the pod's score on each of the nodes, or `UNRANKED` for a node that is not fully measured."""
         workload = workload_of(pod)
-        if not any(self._estimator.has_history(workload, one.name) for one in self._resources):
+        if self._services is not None and self._cpu is not None:
+            scores = self._ceilings.take(rows)
+            if (ranked := scores != UNRANKED).any():
+                found = self._scores_among_services(pod, rows[ranked], services=self._services, cpu=self._cpu)
+                scores[ranked] = np.minimum(scores[ranked], found)
+            return scores
+        if not self._has_history(workload):
             return self._unknown_pod_scores.take(rows)
-        use, weights, ceilings = self._use(pod), self._weights, self._ceilings.take(rows)
-        # Copying a row costs more than multiplying it.
-        added = weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
+        added, ceilings = self._added_overload(self._use(pod), rows), self._ceilings.take(rows)
         if _UNRANKED_BYTE not in ceilings.tobytes():
             return np.minimum(ceilings, placement_scores(added))
         ranked = ceilings != UNRANKED
         ceilings[ranked] = np.minimum(ceilings[ranked], placement_scores(added[ranked]))
         return ceilings
+
+    def _has_history(self, workload: str) -> bool:
+        return any(self._estimator.has_history(workload, one.name) for one in self._resources)
+
+    def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
+        weights = self._weights
+        # Copying a row costs more than multiplying it.
+        return weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
+
+    def _scores_among_services(
+        self, pod: Pod, rows: NDArray[np.intp], *, services: ServiceCosts, cpu: _Resource
+    ) -> NDArray[np.int8]:
+        """Score measured nodes by overload and missed objectives. One that costs notably more than the best gets 0.
+
+        The runners-up are raised if kube-scheduler's own scores might otherwise choose such a node, or if a burst would
+        make the best node one. It counts the pods that it has just placed, so it spreads a burst over close scores.
+        """
+        workload, use, pods = workload_of(pod), self._use(pod), max(self._pods_per_node, 1.0)
+        cores, known = use[cpu.columns], self._has_history(workload)
+        if not known:
+            cores = np.maximum(cores, cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
+        cost = services.added(workload, rows, cores) + self._added_overload(use, rows) * (pods / self._model.penalty)
+        for one in self._resources:
+            if one is not cpu:  # no objective is worth a node that runs out of memory
+                short = one.load[rows, 0] + use[one.columns.start] / one.capacity.take(rows) > self._model.limit
+                cost[short] += cost.max() + _NOTABLE_COST
+        scores = placement_scores(cost) if known else self._unknown_pod_scores.take(rows)
+        harmful = cost >= cost.min() + _NOTABLE_COST
+        if harmful.any() or services.added(workload, rows[[cost.argmin()]], _BURST * cores)[0] > _NOTABLE_COST:
+            last = min(_RUNNERS_UP, len(cost) - 1)
+            scores[(cost <= np.partition(cost, last)[last]) & (scores < _HARMLESS_SCORE)] = _HARMLESS_SCORE
+            scores[harmful] = 0
+        return scores
+
+    def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
+        """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""
+        if self._services is None:
+            return True
+        rows = self.rows_of([node])
+        present = self._services.load(rows, np.zeros(1, np.float32))[0, 0]
+        return bool(present + share <= self._services.limits(workload_of(pod), rows)[0])
 
     def describe(self, node: str, pod: Pod | None = None) -> Mapping[str, ExpectedLoad]:
         """Return a node's expected load by resource, with a new pod on it if one is given."""
@@ -122,12 +190,18 @@ class RiskRanking:
             load = one.load[row] + (0.0 if pod is None else self._use(pod)[one.columns] / one.capacity[row])
             over = float(time_over_limit(load, self._model))
             found[one.name] = ExpectedLoad(peak=float(load.max()), limit=self._model.limit, timeOverLimit=over)
+        if self._services is not None and CPU in found:
+            workload, rows = "" if pod is None else workload_of(pod), self.rows_of([node])
+            if math.isfinite(limit := self._services.limits(workload, rows).item()):
+                found[CPU]["tolerated"] = limit
+            if self._services.shuns(workload, rows).item():
+                found[CPU]["suspect"] = True
         return found
 
     def fits_at_peak(self, pod: Pod, nodes: Sequence[str], coming: Mapping[str, Sequence[Pod]]) -> Flags:
         """Return which nodes stay within the limit in every scenario, with a pod and those that are `coming` to each.
 
-        Twice the forecast's error is left free, since packing fills nodes right up to that line.
+        Services lower the limit. Twice the forecast's error is left free, since packing fills nodes up to that line.
         None fits if the pod's peak is unknown, and no node that is contended in another way or not fully measured.
         """
         rows = self.rows_of(nodes)
@@ -140,6 +214,13 @@ class RiskRanking:
         for one in self._resources:
             load = one.load.take(rows, axis=0) + use[:, one.columns] / one.capacity.take(rows)[:, None]
             fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
+            if self._services is not None and one is self._cpu:
+                limits = self._services.limits(workload_of(pod), rows)
+                for node, pods in coming.items():
+                    there = rows == self.row.get(node)
+                    limits[there] = np.minimum(limits[there], self._tolerances.node_limit(map(workload_of, pods)))
+                fits &= load.max(axis=1) <= limits - 2 * self._model.error
+                fits &= ~self._services.shuns(workload_of(pod), rows)
         return fits
 
     def _knows_peak(self, pod: Pod) -> bool:
@@ -176,8 +257,11 @@ class RiskRanking:
         for one in self._resources:
             capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
             present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
-            use = expected_use(present, self._estimator.node_deviations(one.name, workloads))
-            nodes = NodeLoads(use=use, capacity=capacity, model=self._model)
+            changes = self._estimator.node_deviations(one.name, workloads)
+            if self._services is not None and one is self._cpu:  # limits are learned without pressure
+                use = expected_use((scores[one.index] - pressure) * capacity, changes)
+                self._services.fill(rows, workloads, use=use, capacity=capacity)
+            nodes = NodeLoads(use=expected_use(present, changes), capacity=capacity, model=self._model)
             one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
             raised[one.index] += (nodes.load.max(axis=1) - nodes.load[:, 0]) / 2

@@ -33,9 +33,9 @@ def pod(workload, name=None, *, node=None, **changes):
 class Extender:
     """Nodes of 4 cores, where n1 runs a pod that is busy by day and n2 one that is busy by night."""
 
-    def __init__(self, cpu, *, llc=None, past=PAST):
+    def __init__(self, cpu, *, llc=None, past=PAST, policy=POLICY):
         self.cache = PodAndNodeCache()
-        self.policy = CompiledPolicy.of(POLICY, digest="", own_namespace="bayplan-system")
+        self.policy = CompiledPolicy.of(policy, digest="", own_namespace="bayplan-system")
         self.board = NodeScoreCache(self.cache, CompiledPolicyCache(self.policy), freed=threading.Event())
         self.cache.nodes.update({name: make_node(name) for name in (*cpu, "silent")})
         pods = [pod("day", node="n1"), pod("night", node="n2"), pod("shop", node="elsewhere")]

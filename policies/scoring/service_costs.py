@@ -1,0 +1,113 @@
+"""What a new pod costs on each node in missed objectives, its own and the residents'.
+
+A limit is a step, which a slope at the present load does not see. So each node has a table of its cost by CPU use.
+"""
+
+import math
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import chain, repeat
+from typing import Final, cast
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.model.policy import Policy
+from policies.scoring.overload import RiskModel, expected_misses, time_over_limit
+from policies.scoring.resource_scores import Flags
+from policies.values.signals import Floats
+from policies.values.tolerances import NO_TOLERANCES, SHARED_UP_TO, Tolerances
+
+_VALID_FOR: Final = 3 * 3600.0  # seconds; outlasts two missed runs of an hourly CronJob
+_STEP: Final = 0.01
+_USES: Final = SHARED_UP_TO + _STEP * np.arange(81)  # the columns of the tables
+
+
+def placement_tolerances(known: Tolerances, policy: Policy, *, now: float) -> Tolerances:
+    """Return the tolerances by which new pods are placed: none if the policy does not ask for it, or they are old."""
+    if not policy.protects_services or abs(now - known.at) > _VALID_FOR:
+        return NO_TOLERANCES
+    suspects = {node: until for node, until in known.suspects.items() if until > now}
+    if not suspects and all(one.tolerates is None for one in known.services.values()):
+        return NO_TOLERANCES
+    return replace(known, suspects=suspects)
+
+
+class ServiceCosts:
+    """The cost of each node by its CPU use, in pods on an overloaded node. One thread may `fill` while others read.
+
+    Pods without an objective count too, above the common limit, or sparing one service could overload a whole node.
+    The extra last row stands for all unknown nodes.
+    """
+
+    def __init__(self, known: Tolerances, nodes: Sequence[str], *, model: RiskModel, scenarios: int) -> None:
+        self._known, self._model = known, model
+        limits = {name: known.node_limit([name]) for name, one in known.services.items() if one.tolerates is not None}
+        # Workloads with the same limit are of one kind. Kind 0 has none.
+        self._kind_limits = np.array([math.inf, *{round(limit, 2) for limit in limits.values()}])
+        kind_of = {limit: kind for kind, limit in enumerate(self._kind_limits.tolist())}
+        self._kinds = {name: kind_of[round(limit, 2)] for name, limit in limits.items()}
+        uses = _USES[:, None]
+        self._kind_costs = expected_misses(uses, self._kind_limits[:, None], model) + time_over_limit(uses, model)
+        self._chances = model.weights(scenarios).astype(np.float32)
+        count = len(nodes) + 1
+        self._suspect: Flags = np.array([*map(known.suspects.__contains__, nodes), False])
+        self._limits = np.full(count, math.inf)
+        self._load = np.zeros((count, scenarios), np.float32)
+        self._per_core = np.zeros(count, np.float32)
+        self._tables = np.zeros((count, len(_USES)), np.float32)
+        self._present = np.zeros(count, np.float32)
+
+    def fill(self, rows: slice, workloads: Sequence[Sequence[str]], *, use: Floats, capacity: Floats) -> None:
+        """Set some nodes from the workload of each of their pods, and their expected use and capacity in cores."""
+        count, kinds = len(workloads), len(self._kind_limits)
+        cells = np.repeat(kinds * np.arange(count), np.fromiter(map(len, workloads), np.intp, count))
+        cells += np.fromiter(map(self._kinds.get, chain.from_iterable(workloads), repeat(0)), np.intp)
+        pods = np.bincount(cells, minlength=count * kinds).reshape(count, kinds)
+        self._limits[rows] = np.where(pods, self._kind_limits, math.inf).min(axis=1)
+        self._tables[rows] = pods @ self._kind_costs
+        # Unmeasured nodes are not ranked, but their rows must be valid places in the tables.
+        self._load[rows], self._per_core[rows] = np.fmax(use / capacity[:, None], 0.0), np.fmax(1 / capacity, 0.0)
+        self._present[rows] = self._cost(np.arange(*rows.indices(len(self._limits))), self._load[rows])
+
+    def load(self, rows: NDArray[np.intp], use: NDArray[np.float32]) -> NDArray[np.float32]:
+        """Return the nodes' expected CPU use, as shares, with so many more cores in each scenario."""
+        load: NDArray[np.float32] = self._load.take(rows, axis=0)
+        load += self._per_core.take(rows)[:, None] * use
+        return load
+
+    def added(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> NDArray[np.float32]:
+        """Return the cost that a pod of a workload adds to each node, if it uses so many cores in each scenario."""
+        load = self.load(rows, use)
+        added: NDArray[np.float32] = self._cost(rows, load) - self._present.take(rows)
+        if math.isfinite(limit := self._known.own_limit(workload)):
+            # Single precision is several times quicker.
+            added += expected_misses(cast("Floats", load), cast("float", np.float32(limit)), self._model)
+        if self._known.suspects:
+            added[self.shuns(workload, rows)] += expected_misses(np.ones(1), 0.0, self._model)
+        return added
+
+    def limits(self, workload: str, rows: NDArray[np.intp]) -> Floats:
+        """Return the CPU use that both a new pod of a workload and each node's residents tolerate."""
+        return np.minimum(self._limits.take(rows), self._known.own_limit(workload))
+
+    def shuns(self, workload: str, rows: NDArray[np.intp]) -> Flags:
+        """Return which of the nodes a workload avoids, because it has an objective and they are suspect."""
+        service = self._known.services.get(workload)
+        return self._suspect.take(rows) & (service is not None and not service.problem)
+
+    def _cost(self, rows: NDArray[np.intp], load: NDArray[np.float32]) -> NDArray[np.float32]:
+        """Interpolate in the nodes' tables, in place where possible: a request may name 5,000 nodes."""
+        at = load - SHARED_UP_TO
+        at *= 1 / _STEP
+        at.clip(0, len(_USES) - 2, out=at)
+        whole = np.floor(at)
+        at -= whole
+        cells = whole.astype(np.intp)
+        cells += rows[:, None] * len(_USES)
+        flat = self._tables.ravel()
+        low, rise = flat.take(cells, mode="clip"), flat[1:].take(cells, mode="clip")
+        rise -= low
+        rise *= at
+        rise += low
+        return np.asarray(rise @ self._chances, np.float32)
