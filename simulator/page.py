@@ -25,6 +25,7 @@ from sources.signals.reader import Inventory
 
 MAX_FRAMES: Final = 500
 MAX_NODE_ROWS: Final = 200_000  # in all frames of a run: about 20 MB
+_ROWS_PER_SERVICE: Final = 4  # by size
 # an eviction's id, and the fields that change after it is recorded
 _OUTCOME_KEYS: Final = ("id", "kind", "answer", "outcome")
 
@@ -96,7 +97,8 @@ class PageRecorder:
 
     def _keep(self, frame: Json) -> None:
         """Drop frames to stay within the limits, keeping the newest frame and evenly spaced earlier ones."""
-        limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, len(frame["nodes"]))))
+        rows = len(frame["nodes"]) + _ROWS_PER_SERVICE * len((frame["objectives"] or {}).get("services", ()))
+        limit = max(2, min(MAX_FRAMES, MAX_NODE_ROWS // max(1, rows)))
         while sum(number % self._stride == 0 for number in self._frames) >= limit:
             self._stride *= 2
         self._frames = {number: one for number, one in self._frames.items() if number % self._stride == 0}

@@ -13,6 +13,7 @@ from bayplan.explain.inputs import Inputs, Json
 from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
+from bayplan.explain.services import explain_services
 from bayplan.explain.steering import explain_steering
 from descheduler.reporting.reporter import in_shares, top_users
 from policies.eviction.benefit import describe_benefit, verdict_of
@@ -51,6 +52,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     answer["heldEvictions"] = inputs.holds(lambda one: pod.uid in {one.pod_uid, one.replacement_uid})
     if pod.node is None:
         rules = replacement_differences(pod, cluster, scheduler)
+        answer["objectives"] = explain_services(inputs, cluster, [pod], node=None)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
     case = inputs.case([pod], [pod.node], placement)
     answer |= _placing(inputs, pod, placement, case)
@@ -61,6 +63,8 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
     findings = ServiceFindings(inputs, case, placement)
     return answer | {
         "load": findings.load_of(pod.node) or _latest_scores(case, pod.node),
+        "pressure": findings.pressure_of(pod.node),
+        "objectives": explain_services(inputs, case.context.cluster, [pod], node=pod.node),
         "eviction": findings.complete(_eviction(case, pod), pod)
         | {"whatIf": [asdict(one) for one in nearest_changes(case, pod.uid)]},
         "ownLimits": limit_troubles(pod, _cores(inputs, case, pod)),
@@ -107,13 +111,15 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         users = users or reported_users(inputs.report, name, resource, pods=pods, policy=policy, now=case.context.now)
         if users:
             inputs.missing.pop("usage of pods", None)
-    answer = _policy(inputs)
+    answer, findings = _policy(inputs), ServiceFindings(inputs, case, scores)
     if policy.plan.consolidation.enabled:
         from bayplan.explain.consolidation import explain_emptying  # noqa: PLC0415  # imports the solver, which is slow
 
         answer["consolidation"] = explain_emptying(inputs, case.context, name)
     return answer | {
         "load": load,
+        "pressure": findings.pressure_of(name),
+        "objectives": explain_services(inputs, cluster, pods, node=name),
         "overloaded": above(load[resource], 1 - policy.buoyancy.filter_below) if load else None,
         "fullAt": full_shares(policy),
         "loadWithoutEvicted": _scores_without_evicted(case, name),
@@ -122,7 +128,7 @@ def explain_node(inputs: Inputs, name: str) -> Json:
         "drain": explain_drain(inputs, case, pods),
         "heldEvictions": inputs.holds(lambda one: one.node == name),
         "leftOut": case.context.view.left_out.get(name),
-        "pods": _evictions(case, pods, ServiceFindings(inputs, case, scores)),
+        "pods": _evictions(case, pods, findings),
         "series": list(_node_series(case, name, pod=None, traces={})),
         "lastRun": _last_run(inputs, "node", name),
         "records": _records(one for one in inputs.records if name in {one.node, one.verification.node}),
@@ -168,6 +174,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
     return _policy(inputs) | {
         **_placing(inputs, newest, placement, None if pending else case),
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
+        "objectives": explain_services(inputs, cluster, pods, node=None),
         "pods": _evictions(case, bound, ServiceFindings(inputs, case, placement)) if case else [],
         "series": [one for pod in bound for one in _slack_series(case, pod)] if case else [],
         "lastRun": _last_run(inputs, "workload", str(refs[0]), around=case.measured if case else ()),

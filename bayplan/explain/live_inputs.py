@@ -42,6 +42,7 @@ from policies.values.resources import CPU, MEMORY
 from policies.values.sightings import Sightings
 from policies.values.signals import Traces
 from policies.values.status import State
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube import listing
 from sources.kube.api import ApiError, Forbidden, NotFound
@@ -52,6 +53,7 @@ from sources.kube.enrolment import EnrolmentReader
 from sources.kube.leases import heartbeat_prefix, read_controls
 from sources.kube.related import ObjectQuery, RelatedObjects, named
 from sources.kube.sightings import decode_since
+from sources.kube.tolerances import decode_tolerances
 from sources.kube.workloads import ScaleReader, controller_refs
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowedQueryRunner
@@ -62,7 +64,13 @@ Json: TypeAlias = dict[str, Any]
 
 
 def eviction_context(
-    cluster: Cluster, policy: Policy, records: tuple[EvictionRecord, ...], namespace: str, *, measured: Container[str]
+    cluster: Cluster,
+    policy: Policy,
+    records: tuple[EvictionRecord, ...],
+    namespace: str,
+    *,
+    measured: Container[str],
+    tolerances: Tolerances = NO_TOLERANCES,
 ) -> EvictionContext:
     """Return the context in which the descheduler would judge this cluster."""
     observing = policy.eviction.mode == "observe"
@@ -72,7 +80,7 @@ def eviction_context(
         observing=observing,
         records=records,
         own_namespace=namespace,
-        load=KnownLoad(measured=measured),
+        load=KnownLoad(measured=measured, tolerances=tolerances),
     )
 
 
@@ -119,6 +127,11 @@ class LiveInputs:
     @cached_property
     def _whole_report(self) -> Json:
         return self._get("descheduler's report", reports_path(self.namespace, reporter.NAME))
+
+    @cached_property
+    def tolerances(self) -> Tolerances:
+        """What the descheduler has learned about services, if the policy goes by that."""
+        return decode_tolerances(self._whole_report) if self.loaded.policy.learns_tolerances else NO_TOLERANCES
 
     def _sightings(self, now: float) -> Sightings | None:
         """Return since when the descheduler has seen pods misplaced. For any other pod, the wait would begin now."""
@@ -249,13 +262,17 @@ class LiveInputs:
             else "only the descheduler checks the destination"
         )
         with_series = cluster.nodes.keys() - {row["node"] for row in rows if row.get("leftOut")}
-        context = eviction_context(cluster, policy, records, self.namespace, measured=with_series)
+        context = eviction_context(
+            cluster, policy, records, self.namespace, measured=with_series, tolerances=self.tolerances
+        )
         case = EvictionCase(context=context, measured=measured, siblings_unknown=unknown)
         case = self._with_signals(case, age=time.monotonic() - taken)
         # The extender's verdict comes first: one node's history does not show which series the others have.
         if case.history is not None and not rows:
             with_series -= set(measured) - nodes_with_series(case.history)
-            context = eviction_context(cluster, case.context.policy, records, self.namespace, measured=with_series)
+            context = eviction_context(
+                cluster, case.context.policy, records, self.namespace, measured=with_series, tolerances=self.tolerances
+            )
             case = replace(case, context=context)
         context = replace(case.context, controls=self.controls, sightings=self._sightings(cluster.now))
         return replace(

@@ -6,7 +6,7 @@ from contextlib import closing
 from typing import Any
 
 from policies.model.policy import Policy
-from policies.scoring.resource_scores import compute_saturation, per_unit
+from policies.scoring.resource_scores import Saturation, compute_saturation, per_unit
 from policies.values.cluster import Node
 from policies.values.formatting import format_duration, format_number, format_quantity, format_share
 from policies.values.pods import Pod
@@ -36,14 +36,19 @@ class LoadReader:
         Raises:
             LoadUnreadableError: the source cannot be reached.
         """
+        return newest_scores(self.saturation(nodes, at=at))
+
+    def saturation(self, nodes: Mapping[str, Node], *, at: float) -> Saturation:
+        """Return the nodes' present scores and pressure.
+
+        Raises:
+            LoadUnreadableError: the source cannot be reached.
+        """
         with closing(self._open(Inventory(nodes=nodes))) as reader:
             history = reader.history(at, span=0.0)
         if history.lost:
             raise LoadUnreadableError(history.lost)
-        found = compute_saturation(history, self._policy.signals, nodes=list(nodes))
-        rows = (zip(found.resources, scores, strict=True) for scores in found.scores[:, :, -1].T.tolist())
-        # NaN, which stands for a missing score, fails the comparison.
-        return {node: {name: one for name, one in row if one >= 0} for node, row in zip(nodes, rows, strict=True)}
+        return compute_saturation(history, self._policy.signals, nodes=list(nodes))
 
     def pod_use(self, pods: Sequence[Pod], nodes: Mapping[str, Node], resource: str, *, at: float) -> dict[str, float]:
         """Return the usage of a resource by pod UID, for the pods that have a fresh sample.
@@ -80,13 +85,38 @@ def measured_scores(row: Mapping[str, Any]) -> dict[str, float]:
     return {name: one["score"] - one["assumed"] for name, one in resources if one["score"] is not None}
 
 
+def measured_pressure(row: Mapping[str, Any]) -> dict[str, float]:
+    """Return the part of those scores that is pressure, where there is any."""
+    return {name: one["pressure"] for name, one in row.get("resources", {}).items() if "pressure" in one}
+
+
+def newest_scores(found: Saturation) -> dict[str, dict[str, float]]:
+    """Return each node's fresh scores by resource."""
+    rows = (zip(found.resources, scores, strict=True) for scores in found.scores[:, :, -1].T.tolist())
+    # NaN, which stands for a missing score, fails the comparison.
+    return {node: {name: one for name, one in row if one >= 0} for node, row in zip(found.nodes, rows, strict=True)}
+
+
+def newest_pressure(found: Saturation, node: str) -> dict[str, float]:
+    """Return the part of a node's newest scores that is pressure, where there is any."""
+    if node not in found.row:
+        return {}
+    parts = zip(found.resources, found.pressure[:, found.row[node], -1].tolist(), strict=True)
+    return {name: one for name, one in parts if one > 0}
+
+
 def full_shares(policy: Policy) -> dict[str, float]:
     """Return the share of allocatable at which a resource scores 1, for those whose score is not that share itself."""
     return policy.signals.full_shares()
 
 
-def describe_load(scores: Mapping[str, float], full_at: Mapping[str, float] | None = None) -> str:
-    """Describe a node's scores, the highest first: `cpu 112%, memory 40% (limit 95%)`.
+def describe_load(
+    scores: Mapping[str, float],
+    full_at: Mapping[str, float] | None = None,
+    *,
+    pressure: Mapping[str, float] | None = None,
+) -> str:
+    """Describe a node's scores, the highest first: `cpu 112% (96% use + 16% pressure), memory 40% (limit 95%)`.
 
     A resource in `full_at` is shown as `kubectl top` and the records show it, since memory is never 102% used.
     """
@@ -94,7 +124,9 @@ def describe_load(scores: Mapping[str, float], full_at: Mapping[str, float] | No
     def describe(name: str) -> str:
         if full := (full_at or {}).get(name):
             return f"{name} {format_share(scores[name] * full)} (limit {format_share(full)})"
-        return f"{name} {format_share(scores[name])}"
+        total, use = (round(100 * one) for one in (scores[name], scores[name] - (pressure or {}).get(name, 0.0)))
+        parts = f" ({use}% use + {total - use}% pressure)" if total > use else ""  # rounded so that they add up
+        return f"{name} {format_share(scores[name])}{parts}"
 
     return ", ".join(map(describe, sorted(scores, key=lambda one: -scores[one])))
 

@@ -48,6 +48,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if answer["kind"] == "node":
         yield from _section("Summary", columns([*_node_summary(answer)]))
+    yield from _section("Objectives", _objectives(answer.get("objectives"), most))
     yield from _section("Held evictions", _holds(answer.get("heldEvictions"), most))
     if pending := answer.get("pending"):
         yield from _section(
@@ -85,6 +86,26 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     list_records = _record_titles if answer["kind"] == "node" and not everything else _records
     yield from _section("Evictions", list_records(answer.get("records", ()), most))
     yield from _section("Not known", (f"{what}: {why}" for what, why in answer["missing"].items()))
+
+
+def _objectives(found: _Json | None, most: int | None) -> list[str]:
+    if found is None:
+        return []
+    about_node = (("the node is suspect", found["suspect"]), ("the node's limit", found["nodeLimit"]))
+    lines = [f"{title}: {one['message']}" for title, one in about_node if one]
+    for one in found["services"][:most]:
+        lines.append("{} ({}): {}".format(*service_cells(one)))
+        lines += [f"  evidence: {one['evidence']}"] if one["evidence"] else []
+    if most is not None and len(found["services"]) > most:
+        lines.append(f"and {len(found['services']) - most} more (--all)")
+    return [f"as of {format_duration(found['age'])} ago", *lines] if lines and found["stale"] else lines
+
+
+def service_cells(service: _Json) -> tuple[str, str, str]:
+    """Return a service's name, its state, and its latency with what is being done."""
+    replicas = service["replicas"]
+    state = service["state"] + (f" by {replicas['missing']} of {replicas['measured']}" if replicas["missing"] else "")
+    return service["name"], state, "; ".join(filter(None, (service["message"], service["action"])))
 
 
 def _consolidation(found: _Json | None, most: int | None) -> Iterator[str]:
@@ -161,7 +182,8 @@ def _node_state(answer: _Json) -> str | None:
 def _node_summary(answer: _Json) -> Iterator[tuple[str, str]]:
     """Yield a node's load, who causes it, and what Bayplan can do about it."""
     if answer["load"]:
-        load, after = (describe_load(answer[key], answer["fullAt"]) for key in ("load", "loadWithoutEvicted"))
+        load = describe_load(answer["load"], answer["fullAt"], pressure=answer.get("pressure"))
+        after = describe_load(answer["loadWithoutEvicted"], answer["fullAt"])
         yield "load", load + (f"; without the evicted pods, {after}" if after else "")
     users = columns([(one["pod"], describe_user(one)) for one in answer["topUsers"]])
     yield from (("" if at else "top users", line) for at, line in enumerate(users))
@@ -213,7 +235,8 @@ def _verdict_headline(answer: _Json, subject: str) -> str:
         destination = f"; it could move to {eviction['destination']}" if eviction["destination"] else ""
         return f"{subject} on {answer['node']}: {_verdict(eviction)}{destination}"
     if state := _node_state(answer):
-        return f"{subject}: {state}"
+        suspect = "; suspect, so services avoid it" if (answer.get("objectives") or {}).get("suspect") else ""
+        return f"{subject}: {state}{suspect}"
     if answer["kind"] == "workload" and not answer["pods"] and not answer["pending"]:
         return f"{subject}: it has no pods"
     return f"{subject}: Pending" if answer["kind"] == "pod" else subject
@@ -362,6 +385,7 @@ def _group(row: _Json) -> tuple[int, str]:
 def _node_cells(row: _Json) -> tuple[str, ...]:
     resources = ", ".join(
         f"{name} {one['state'] if one['score'] is None else _number(one['score'])}"
+        + (f" ({one['pressure']:.2f} of it pressure)" if round(one.get("pressure", 0), 2) else "")
         + (f" ({one['assumed']:+.2f} assumed)" if one["assumed"] else "")
         for name, one in row["resources"].items()
     )

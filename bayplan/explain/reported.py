@@ -4,7 +4,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from bayplan.explain.inputs import Inputs, Json
-from bayplan.explain.load import describe_load, full_shares, measured_scores
+from bayplan.explain.load import describe_load, full_shares, measured_pressure, measured_scores, newest_pressure
 from policies.eviction.obstacles import EvictionCase
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.values.pods import Pod
@@ -24,6 +24,12 @@ class ServiceFindings:
     def load_of(self, node: str) -> dict[str, float]:
         """Return a node's scores by resource, as the extender has them."""
         return measured_scores((self._rows or {}).get(node, {}))
+
+    def pressure_of(self, node: str) -> dict[str, float]:
+        """Return the part of each of a node's scores that is pressure; without the extender, from the history."""
+        if self._rows and self.load_of(node):
+            return measured_pressure(self._rows[node])
+        return {} if self._case.analysis is None else newest_pressure(self._case.analysis.saturation, node)
 
     def complete(self, eviction: Json, pod: Pod) -> Json:
         """Return the verdict with the descheduler's decisions for the rules that lacked a history here."""
@@ -54,7 +60,9 @@ class ServiceFindings:
         ]
 
     def _why(self, node: str) -> str:
-        load = describe_load(self.load_of(node), full_shares(self._case.context.policy))
+        load = describe_load(
+            self.load_of(node), full_shares(self._case.context.policy), pressure=self.pressure_of(node)
+        )
         seen = f"its node is at {load}" if load else "its node's load cannot be read from here"
         return (
             seen if self._decisions is None else f"{seen}; the descheduler's last cycle reports no proposal for the pod"

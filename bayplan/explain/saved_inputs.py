@@ -31,6 +31,7 @@ from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.signals import Traces
+from policies.values.tolerances import NO_TOLERANCES
 from sources.runtime import SystemClock
 from sources.snapshots.snapshot import Snapshot
 
@@ -60,8 +61,14 @@ class SavedInputs:
         self.report: Json = {}
         self.controls = Controls()
         self.snapshot = snapshot
+        self.tolerances = snapshot.tolerances if self.loaded.policy.learns_tolerances else NO_TOLERANCES
         self._context = eviction_context(
-            snapshot.cluster, self._policy_to_judge_by(), self.records, namespace, measured=snapshot.standings
+            snapshot.cluster,
+            self._policy_to_judge_by(),
+            self.records,
+            namespace,
+            measured=snapshot.standings,
+            tolerances=self.tolerances,
         )
         if policy is None:
             self.missing["policy"] = "a snapshot has no policy, so defaults are used; pass one with --policy"

@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 
 from bayplan.explain.load import describe_load, describe_user
-from bayplan.explain.printing import columns
+from bayplan.explain.printing import columns, service_cells
 from bayplan.holds import HELD_EVICTIONS
 from bayplan.powers import describe_powers
-from policies.values.formatting import format_count, format_duration, format_share
+from policies.values.formatting import format_count, format_duration, format_share, name_some
 from policies.values.messages import naming
 from policies.values.status import STALE, State
 from sources.kube.decode_fields import unix_seconds, unix_seconds_or_none
@@ -45,6 +45,7 @@ def _lines(status: _Json, most: int, users: int) -> list[str]:
 def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     now = unix_seconds(status["at"])
     yield [*_head(status, now)]
+    yield _objectives(status.get("objectives"), most)
     yield _overloaded_nodes(status["load"], most, users)
     yield [*_under_way(status, now, most), *_last_moves(status["moves"], now, most)]
     yield _held_evictions(status, most)
@@ -98,6 +99,17 @@ def _service(one: _Json) -> str:
     return f"{one['workload']} ({one['ready']}/{one['wanted']} Ready)"
 
 
+def _objectives(found: _Json | None, most: int) -> list[str]:
+    if found is None:
+        return []
+    counts = ", ".join(f"{count} {state}" for state, count in found["counts"].items() if count)
+    age = f", as of {format_duration(found['age'])} ago" if found["stale"] else ""
+    lines = _section(f"Objectives: {counts}{age}", [*map(service_cells, found["services"])], most)
+    if suspects := [one["node"] for one in found["suspects"]]:
+        lines.append(f"  Suspect: {name_some(suspects)}, where services miss their objectives at low load")
+    return lines
+
+
 def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
     if load is None:
         return ["Overloaded nodes: unknown"]
@@ -110,10 +122,12 @@ def _overloaded_nodes(load: _Json | None, most: int, users: int) -> list[str]:
     title += f", {load['unmeasured']} more not measured" if load["unmeasured"] else ""
     if not hot:
         busiest = load["busiestOther"]
-        return [f"{title}; the busiest is {busiest['node']} ({describe_load(busiest['scores'], load['fullAt'])})"]
+        figures = describe_load(busiest["scores"], load["fullAt"], pressure=busiest.get("pressure"))
+        return [f"{title}; the busiest is {busiest['node']} ({figures})"]
     rows = []
     for node in hot[:most]:
-        head = node["node"], describe_load({node["resource"]: node["scores"][node["resource"]]}, load["fullAt"])
+        score = {node["resource"]: node["scores"][node["resource"]]}
+        head = node["node"], describe_load(score, load["fullAt"], pressure=node.get("pressure"))
         tails = [(one["pod"], describe_user(one)) for one in (node["topUsers"] or ())[:users]] or [("", "")]
         rows += [(*(("", "") if at else head), *tail) for at, tail in enumerate(tails)]
     return _section(title + (f" ({len(hot) - most} more in -o json)" if len(hot) > most else ""), rows, None)

@@ -13,7 +13,15 @@ import click
 
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.explain.live_inputs import Json, LiveInputs
-from bayplan.explain.load import LoadUnreadableError, full_shares, measured_scores, reported_users
+from bayplan.explain.load import (
+    LoadUnreadableError,
+    full_shares,
+    measured_pressure,
+    measured_scores,
+    newest_pressure,
+    newest_scores,
+    reported_users,
+)
 from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.installations import has_leader
 from bayplan.powers import powers_of
@@ -23,6 +31,7 @@ from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
 from descheduler.reporting import reporter
 from descheduler.reporting.reporter import in_shares, top_users
+from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_budgets, describe_rule_budgets
 from policies._compat import messages as earlier
 from policies.drains.eligibility import find_drain_halt
@@ -41,6 +50,7 @@ from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject, rfc3339, unix_seconds_or_none
 from sources.kube.extender_proxy import get_page
 from sources.kube.related import ObjectQuery, RelatedObjects
+from sources.kube.tolerances import decode_tolerances
 
 # The state of a descheduler that is not running and will not be started, whatever it last reported.
 _NOT_RUNNING: Final = "not-running"
@@ -68,7 +78,8 @@ class StatusReader:
         installation = self._installation
         installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each part
         services = self._part("services", lambda: _services(installation.containers))
-        report = self._part("state", self._report)
+        stored = self._part("state", self._report)
+        report = None if stored is None else stored.get("status") or {}
         state, now = self._state(report, services), installation.clock.now()
         policy = self._part("policy", self._policy)
         if services == [] and policy is None and state["state"] in {None, _NOT_RUNNING}:
@@ -82,6 +93,7 @@ class StatusReader:
             "judgedBy": policy and self._inputs.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None),
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
+            "objectives": _objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
             "heldEvictions": self._holds(policy, state),
@@ -108,7 +120,7 @@ class StatusReader:
         return None
 
     def _report(self) -> Json:
-        return (self._installation.find(reports_path(self._namespace, reporter.NAME)) or {}).get("status") or {}
+        return self._installation.find(reports_path(self._namespace, reporter.NAME)) or {}
 
     def _policy(self) -> Policy:
         return self._inputs.loaded.policy
@@ -184,8 +196,14 @@ class StatusReader:
         limit = 1 - policy.buoyancy.filter_below
         scores = self._node_scores(policy) if policy.signals.resources else {}
         rows: list[Json] = [
-            {"node": node, "scores": own, "resource": max(own, key=own.__getitem__), "topUsers": None}
-            for node, own in sorted(scores.items())
+            {
+                "node": node,
+                "scores": own,
+                "pressure": pressure,
+                "resource": max(own, key=own.__getitem__),
+                "topUsers": None,
+            }
+            for node, (own, pressure) in sorted(scores.items())
             if own
         ]
         rows.sort(key=lambda row: -row["scores"][row["resource"]])
@@ -200,19 +218,24 @@ class StatusReader:
             "busiestOther": next(iter(rows[len(hot) :]), None),
         }
 
-    def _node_scores(self, policy: Policy) -> Mapping[str, Mapping[str, float]]:
-        """Ask the services, or else the source of signals itself, which needs other rights."""
+    def _node_scores(self, policy: Policy) -> Mapping[str, tuple[dict[str, float], dict[str, float]]]:
+        """Ask the services for scores and pressure, or else the source of signals, which needs other rights."""
         if page := self._inputs.placement(None):
-            return {row["node"]: measured_scores(row) for row in page["nodes"] if not row.get("leftOut")}
+            return {
+                row["node"]: (measured_scores(row), measured_pressure(row))
+                for row in page["nodes"]
+                if not row.get("leftOut")
+            }
         try:
             self._objects.read([ObjectQuery(listing.NODES)])
             cluster = self._cluster()
-            scores = self._inputs.load.node_scores(cluster.nodes, at=cluster.now)
+            found = self._inputs.load.saturation(cluster.nodes, at=cluster.now)
         except (LoadUnreadableError, StatusError) as error:
             causes = self._inputs.missing["node scores" if policy.steers_by_webhook else "node verdicts"], str(error)
             raise LoadUnreadableError(", and ".join(map(_brief, causes))) from error
+        scores = newest_scores(found)
         left_out = left_out_nodes(cluster.nodes, policy, measured={node for node, own in scores.items() if own})
-        return {node: own for node, own in scores.items() if node not in left_out}
+        return {node: (own, newest_pressure(found, node)) for node, own in scores.items() if node not in left_out}
 
     def _add_users(self, rows: Sequence[Json], policy: Policy) -> None:
         self._objects.read_nodes([row["node"] for row in rows])
@@ -239,6 +262,15 @@ class StatusReader:
         if needed in cluster.unreadable:
             raise LoadUnreadableError(cluster.unreadable[needed])
         return cluster
+
+
+def _objectives(report: Json, policy: Policy | None, records: Sequence[EvictionRecord], *, now: float) -> Json | None:
+    if not (known := decode_tolerances(report)).services:
+        return None
+    describer = ServiceDescriber(known, now=now)
+    if policy is not None:
+        describer.add_actions(policy, records, (report.get("status") or {}).get("lastRun") or {})
+    return describer.overview() | {"services": [*describer.services()]}
 
 
 def _last_run(run: Json) -> Json:

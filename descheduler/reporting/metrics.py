@@ -13,8 +13,10 @@ from prometheus_client.exposition import generate_latest
 from policies.values.cluster import WorkloadRef
 from policies.values.drains import EvictionHold, HoldPhase
 from policies.values.handover import ClosedNode
+from policies.values.service_states import ServiceState, state_of
 from policies.values.signals import Freshness
 from policies.values.status import State
+from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 _MOST_WORKLOADS: Final = 1000
 OTHER: Final = "other"
@@ -84,6 +86,8 @@ class Metrics:
         self.detached = gauge("detached_pods", "Pods that are detached from their ReplicaSet.")
         self.holds = gauge("holds", "EvictionHolds, by phase.", "phase")
         self.closed = gauge("consolidation_closed_nodes", "Nodes that are closed, by state.", "state")
+        self.services = gauge("services", "Workloads with an objective, by state.", "state")
+        self.suspects = gauge("suspect_nodes", "Nodes on which services miss their objectives at low load.")
         self.records = gauge("records", "Eviction records in the ledger, by state.", "state")
         self.unreadable = gauge("unreadable", "1 for each resource kind that could not be listed.", "kind")
         self.policy_changes = gauge("policy_changes", "Policy file changes since the process started.", "result")
@@ -100,12 +104,21 @@ class Metrics:
         """Set the gauge of the descheduler's state. `current` is None for a standby replica."""
         for state in State:
             self.state.labels(state).set(float(state is current))
+        if current is None:  # or a former leader's counts would add to the leader's
+            self.show_services(NO_TOLERANCES, now=0.0)
 
     def show_closed(self, nodes: Sequence[ClosedNode], *, overdue: int) -> None:
         """Set the gauge of closed nodes. `overdue` counts those that should be open by now, whoever closed them."""
         emptying = sum(node.pods > 0 for node in nodes)
         for state, count in (("emptying", emptying), ("empty", len(nodes) - emptying), ("overdue", overdue)):
             self.closed.labels(state).set(count)
+
+    def show_services(self, known: Tolerances, *, now: float) -> None:
+        """Set the gauges of services and suspect nodes."""
+        states = [*map(state_of, known.services.values())]
+        for state in ServiceState:
+            self.services.labels(state).set(states.count(state))
+        self.suspects.set(sum(until > now for until in known.suspects.values()))
 
     def show_holds(self, counts: Mapping[HoldPhase, int]) -> None:
         """Set the gauge of holds."""

@@ -11,7 +11,16 @@ from typing import Any, Final
 import orjson
 
 _LIBRARIES: Final = ("vendor/preact.umd.js", "vendor/hooks.umd.js", "vendor/htm.umd.js")
-_SCRIPTS: Final = ("common.js", "nodes.js", "panels.js", "consolidation.js", "drains.js", "details.js", "app.js")
+_SCRIPTS: Final = (
+    "common.js",
+    "nodes.js",
+    "panels.js",
+    "consolidation.js",
+    "drains.js",
+    "services.js",
+    "details.js",
+    "app.js",
+)
 
 
 def render_document(title: str, recording: Mapping[str, Any] | None = None) -> str:

@@ -6,7 +6,7 @@ The format is private to the page, whose script is always shipped with its data.
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import repeat
+from itertools import islice, repeat
 from operator import attrgetter
 from typing import Final, NamedTuple, TypeVar
 
@@ -14,16 +14,20 @@ from extender.memory import ReplicaState
 from extender.page import timeline
 from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
+from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
 from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
-from policies.values.evictions import RecordState
+from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.pods import Pod
+from policies.values.service_states import ServiceState
+from policies.values.tolerances import SHARED_UP_TO
 
 T = TypeVar("T")
 
 MAX_RECORDS: Final = 300
 MAX_PLANS: Final = 5
+_MOST_SERVICES: Final = 200
 _WORK: Final = 0.0003  # seconds; a small part of a filter call
 _REST: Final = 0.0007
 
@@ -45,6 +49,7 @@ class _NodeRow(NamedTuple):
     scores: Sequence[float | str | None] = ()  # by resource: its score, or why it has none
     assumed: Sequence[float | None] = ()
     left_out: str | None = None
+    pressure: Sequence[float | None] = ()
 
 
 class FrameReader:
@@ -73,6 +78,7 @@ class FrameReader:
         records = sorted(memory.ledger.all(), key=attrgetter("at"))
         states = Counter(record.state for record in records)
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
+        objectives = self._objectives(records, now)
         return {
             "at": now,
             "warnings": list(warnings),
@@ -88,9 +94,10 @@ class FrameReader:
             },
             "summary": {
                 "at": now,
-                "load": _busiest_load(self._each(nodes), [full_at.get(name, 1.0) for name in resources]),
+                **_busiest(self._each(nodes), [full_at.get(name, 1.0) for name in resources]),
                 "headroom": _lowest(node.headroom for node in nodes),
                 "slack": _lowest(workload["slack"] for workload in slacks.workloads),
+                "missed": _missed(objectives),
                 "pods": len(memory.cache),
                 "pending": len(memory.cache.pending()),
                 "evicted": states[RecordState.ACCEPTED],
@@ -98,6 +105,7 @@ class FrameReader:
             },
             "nodes": [*map(tuple, self._each(nodes))],
             "workloads": slacks.workloads,
+            "objectives": objectives,
             "cycle": {
                 "at": report.last_run_at,
                 "troubles": report.last_run.get("troubles") or {},
@@ -114,6 +122,18 @@ class FrameReader:
             "consolidation": describe_consolidation(
                 report.consolidation, self._each(known), mode=policy.plan.consolidation.mode
             ),
+        }
+
+    def _objectives(self, records: Sequence[EvictionRecord], now: float) -> Json | None:
+        report = self.memory.reports.status
+        if not (known := report.tolerances).services:
+            return None
+        describer = ServiceDescriber(known, now=now)
+        describer.add_actions(self.memory.compiled_policies.current.policy, self._each(records), report.last_run)
+        return describer.overview() | {
+            "services": [*self._each(islice(describer.services(), _MOST_SERVICES))],
+            "limits": {name: one.tolerates for name, one in known.services.items()},
+            "sharedUpTo": SHARED_UP_TO,
         }
 
     def pods(self) -> Iterator[Pod]:
@@ -145,6 +165,7 @@ class FrameReader:
             congested=node.name in board.ratings.below,
             scores=[_rounded(scores[name]) if name in scores else standing.absent.get(name) for name in resources],
             assumed=[_rounded(standing.assumed.get(name, 0)) for name in resources] if standing.assumed else (),
+            pressure=[_rounded(standing.pressure.get(name, 0)) for name in resources] if standing.pressure else (),
         )
 
     def _each(self, items: Iterable[T]) -> Iterable[T]:
@@ -182,16 +203,28 @@ def _with_pauses(items: Iterable[T]) -> Iterator[T]:
             until = time.perf_counter() + _WORK
 
 
-def _busiest_load(nodes: Iterable[_NodeRow], full_at: Sequence[float]) -> float | None:
-    """Return the busiest node's load as `bayplan status` shows it: without what is assumed for new pods."""
+def _missed(objectives: Json | None) -> int | None:
+    """Return how many services miss their objectives, or None if none is measured."""
+    if objectives is None or objectives["stale"]:
+        return None
+    missed: int = objectives["counts"][ServiceState.MISSED]
+    return missed if missed or objectives["counts"][ServiceState.MET] else None
+
+
+def _busiest(nodes: Iterable[_NodeRow], full_at: Sequence[float]) -> Json:
+    """Return the busiest node, its load without what is assumed for new pods, and the part of that which is use."""
     loads = (
-        (score - (assumed or 0.0), full)
+        (score - (assumed or 0.0), full, pressure or 0.0, node.name)
         for node in nodes
-        for score, assumed, full in zip(node.scores, node.assumed or repeat(0.0), full_at, strict=False)
+        for score, assumed, pressure, full in zip(
+            node.scores, node.assumed or repeat(0.0), node.pressure or repeat(0.0), full_at, strict=False
+        )
         if isinstance(score, float)
     )
-    busiest = max(loads, default=None)
-    return None if busiest is None else busiest[0] * busiest[1]
+    if (busiest := max(loads, default=None)) is None:
+        return {"busiest": None, "load": None, "use": None}
+    score, full, pressure, name = busiest
+    return {"busiest": name, "load": score * full, "use": (score - pressure) * full}
 
 
 def _rounded(value: float | None) -> float | None:

@@ -74,6 +74,7 @@ class EvictionCase:
         signals = self.context.policy.signals.model_copy(update={"min_coverage": 0.0})
         policy = self.context.policy.model_copy(update={"signals": signals})
         seen = analyse_signals(cluster, self.history, records=self.context.records, policy=policy)
+        seen = replace(seen, tolerances=self.context.tolerances)
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
             seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
         failure = past_memory_failure(seen, self.past_memory) or self.pod_memory_failure

@@ -16,15 +16,18 @@ from playwright.sync_api import expect
 from bayplan.explain.load import describe_load, full_shares
 from extender.memory import ReplicaState
 from extender.page.document import render_document
+from extender.page.services import ServiceDescriber
 from extender.page.timeline import describe_plan
 from extender.service import ExtenderService
 from extender.state import CompiledPolicy, ReportStatus
 from launching.browser import chromium
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
+from policies.scope import workload_of
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import ConsolidationReport, StayingNode
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase
+from policies.values.tolerances import Service, Tolerances
 from simulator.clock import ManualClock
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -34,6 +37,7 @@ from tests.builders import make_node, make_pod
 from tests.drains.site import DrainSite
 from tests.pages import MARKUP, POLICY, hot_cluster, live_app, record, served
 from tests.policies.placement.cases import make_standing
+from tests.reported_services import EVIDENCE, WEB, WEB_TEXT
 from tests.steering.site import SteeredSite
 from tests.steering.test_views import start_page
 
@@ -148,6 +152,37 @@ def test_a_node_shows_its_load_as_status_does(page, monkeypatch):
         expect(panel(page, "Key figures")).to_contain_text(re.compile(r"Busiest node97%\s*1 of 4 nodes overloaded"))
         button(page, "new,").click()
         expect(page.get_by_role("row", name="cpu").get_by_role("cell")).to_have_text(["cpu", "30%", "90%"])
+
+
+def test_use_and_pressure_are_two_figures(page, monkeypatch):
+    memory = ReplicaState.under(CompiledPolicy.of(load_preset("recommended").policy, digest="a", own_namespace="ours"))
+    hot = replace(make_standing("hot", -0.11), scores={"cpu": 1.108}, pressure={"cpu": 0.184})
+    memory.cache.nodes["hot"] = make_node("hot")
+    monkeypatch.setattr(memory.board, "standing", lambda _: hot)
+    with served(live_app(memory, ManualClock())) as url:
+        page.goto(url)
+        expect(button(page, describe_load(hot.scores, pressure=hot.pressure))).to_contain_text("92% cpu + 19% pressure")
+        expect(panel(page, "Key figures")).to_contain_text("92% + 19% pressure")
+
+
+@pytest.mark.parametrize("width", [390, 1360])
+def test_services_have_their_latency_and_a_node_its_limit(page, memory, width):
+    pod, clock = make_pod("web-0", node="n2"), ManualClock()
+    services = {workload_of(pod): WEB, "shop/cart": Service(problem=MARKUP)}
+    known = Tolerances(at=clock.now(), services=services, suspects={"n2": clock.now() + 7200})
+    memory.reports.put(ReportStatus(tolerances=known))
+    memory.cache.nodes["n2"] = make_node("n2")
+    memory.cache.put(pod, now=clock.now())
+    page.set_viewport_size({"width": width, "height": 800})
+    with served(live_app(memory, clock)) as url:
+        page.goto(url)
+        for words in (WEB_TEXT, EVIDENCE, MARKUP, "n2 is suspect", "1 missed, 1 disabled"):
+            expect(panel(page, "Services")).to_contain_text(words)
+        assert page.evaluate("document.documentElement.scrollWidth") == width
+        assert_accessible(page)
+        button(panel(page, "Nodes"), "suspect").click()
+        limit = ServiceDescriber(known, now=clock.now()).node_limit(services)
+        expect(page.get_by_role("dialog")).to_contain_text(limit["message"])
 
 
 def test_newer_refusals_do_not_crowd_out_a_move(page, show, recording):

@@ -73,7 +73,7 @@ function Quiet() {
 function Footer({ notes }) {
   const { policy, cycle, consolidation, installed, time } = useContext(View);
   const terms = [
-    policy.resources.length > 0 && "Load is use plus any pressure (time that tasks spend waiting), so it can exceed 100%.",
+    policy.resources.length > 0 && "Pressure is the share of time in which tasks wait. A node's load is its use plus its pressure.",
     ...Object.entries(policy.fullAt).map(([name, full]) => `For the colours, ${name} is full at ${share(full)}.`),
     policy.slos.length > 0 && "Slack is the margin to an objective, as a fraction of it.",
   ];
@@ -110,7 +110,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
       <${KeyFigures} />
       <div class="columns">
         <div>
-          <${Nodes} /><${Workloads} />
+          <${Nodes} /><${ServicesPanel} /><${Workloads} />
           ${installed && html`<${DrainsPanel} /><${ConsolidationPanel} /><${PlanPanel} /><${Budgets} />`}
         </div>
         <div><${Moves} /><${Benefits} /><${Refusals} /></div>

@@ -48,7 +48,8 @@ function PodTable({ by, value }) {
     quantity("memory", pod.requests.memory),
     ...(policy.slos.length ? [signed(podSlack(workloads, pod))] : []),
   ]);
-  return html`<${Section} title="Pods and their requests (${truncated ? "the first " : ""}${count(pods.length)})"
+  return html`${by === "node" && value && html`<${NodeServices} pods=${pods} />`}
+    <${Section} title="Pods and their requests (${truncated ? "the first " : ""}${count(pods.length)})"
     head=${["Pod", by === "node" ? "Status" : "Node", "CPU", "Memory", ...(policy.slos.length ? ["Slack"] : [])]} rows=${rows} />`;
 }
 
@@ -77,6 +78,7 @@ function NodeDetails({ id }) {
   const newPods = byWebhook(policy) ? "other new pods may land here" : "new pods go elsewhere if they can";
   const facts = {
     [node.overloaded ? "Overloaded" : "Avoided"]: node.avoided && `takes no moved pods; ${newPods}`,
+    Suspect: suspectOf(view.objectives, id)?.message,
     Headroom: against(node.headroom, policy.descheduleBelow, "descheduleBelow"),
     Buoyancy: !byWebhook(policy) && against(node.buoyancy, policy.filterBelow, "filterBelow"),
     "Least slack": node.slack != null && signed(node.slack),
@@ -91,13 +93,14 @@ function NodeDetails({ id }) {
 }
 
 function PodDetails({ id }) {
-  const { workloads, at } = useContext(View);
+  const { workloads, objectives, at } = useContext(View);
   const { pods: [pod] = [], status } = usePods("name", id);
   const facts = pod && {
     Status: pod.status,
     Unscheduled: pod.unscheduled,
     Node: link("node", pod.node),
     Workload: link("workload", pod.workload),
+    Service: serviceOf(objectives, pod.workload)?.message,
     Slack: workloads.length > 0 && signed(podSlack(workloads, pod)),
     Requests: Object.entries(pod.requests).map(([name, amount]) => `${name} ${quantity(name, amount)}`).join(", "),
     Priority: pod.priority,
@@ -110,8 +113,12 @@ function PodDetails({ id }) {
 }
 
 function WorkloadDetails({ id }) {
-  const measured = useContext(View).workloads.filter((one) => one.name === id);
-  return html`<ul>${measured.map((one) => html`<${WorkloadRow} workload=${one} />`)}</ul>
+  const { workloads, objectives } = useContext(View);
+  const [measured, service] = [workloads.filter((one) => one.name === id), serviceOf(objectives, id)];
+  return html`<ul>
+      ${service && html`<${ServiceRow} service=${service} />`}
+      ${measured.map((one) => html`<${WorkloadRow} workload=${one} />`)}
+    </ul>
     <${PodTable} by="workload" value=${id} />
     <${RelatedDecisions} test=${(one) => one.workload?.endsWith(` ${id}`)} />`;
 }

@@ -17,41 +17,54 @@ function heatBands(policy) {
 }
 
 /** A node's measured resources as `bayplan status` shows them, the busiest first. Load assumed for new pods is apart. */
-function measuredLoads(scores, assumed, policy) {
+function measuredLoads(scores, assumed, pressure, policy) {
   const loads = policy.resources.flatMap((resource, at) => {
     if (typeof scores[at] !== "number") return [];
     const [added, full] = [assumed[at] ?? 0, policy.fullAt[resource] ?? 1];
     const score = scores[at] - added;
-    return { resource, score, full, use: score * full, assumed: added * full };
+    return { resource, score, full, load: score * full, use: (score - (pressure[at] ?? 0)) * full, assumed: added * full };
   });
   return loads.sort((a, b) => b.score - a.score);
 }
 
 /** The order of a row is that of `_NodeRow` in frames.py. */
-function decodeNodes({ nodes, policy, consolidation }) {
+function decodeNodes({ nodes, policy, consolidation, objectives }) {
+  const suspects = new Set(objectives?.suspects.map((one) => one.node));
   const closedNodes = new Set(consolidation.closed.map((one) => one.name));
   const bands = heatBands(policy);
-  return nodes.map(([name, unusable, signals, headroom, , slack, buoyancy, avoided, scores, assumed, leftOut]) => {
-    const loads = measuredLoads(scores, assumed, policy);
+  return nodes.map(([name, unusable, signals, headroom, , slack, buoyancy, avoided, scores, assumed, leftOut, pressure = []]) => {
+    const loads = measuredLoads(scores, assumed, pressure, policy);
     const above = (bound) => loads.length > 0 && loads[0].score > bound + TOLERANCE;
     const heat = bands.find(([bound]) => above(bound))?.[1] ?? "heat-none";
-    const [overloaded, closed] = [above(overloadedAbove(policy)), closedNodes.has(name)];
-    return { name, unusable, signals, headroom, slack, buoyancy, avoided, scores, leftOut, loads, heat, overloaded, closed };
+    const [overloaded, closed, suspect] = [above(overloadedAbove(policy)), closedNodes.has(name), suspects.has(name)];
+    return { name, unusable, signals, headroom, slack, buoyancy, avoided, scores, leftOut, loads, heat, overloaded, closed, suspect };
   });
 }
 
 const byLoad = (a, b) => (b.loads[0]?.score ?? -1) - (a.loads[0]?.score ?? -1);
 const nodeGroup = (node) => node.loads[0]?.resource ?? NO_DATA[node.signals];
-const usageText = ({ use, full }) => share(use) + (full === 1 ? "" : ` (limit ${share(full)})`);
+
+/** What pressure adds to use, rounded so that both add up to the load; empty if there is none. */
+function pressureText({ load, use }) {
+  const points = Math.round(100 * load) - Math.round(100 * use);
+  return points > 0 ? ` + ${points}% pressure` : "";
+}
+
+function usageText(one) {
+  if (one.full !== 1) return `${share(one.load)} (limit ${share(one.full)})`;
+  return share(one.load) + (pressureText(one) && ` (${share(one.use)} use${pressureText(one)})`);
+}
+
 const loadText = (node) => node.loads.map((one) => `${one.resource} ${usageText(one)}`).join(", ") || nodeGroup(node);
 const nodeRemark = (node) =>
-  node.unusable ?? ["closed", "overloaded", "avoided"].find((state) => node[state]) ?? (node.signals === "partial" && "partial data");
+  node.unusable ?? ["closed", "overloaded", "suspect", "avoided"].find((state) => node[state]) ?? (node.signals === "partial" && "partial data");
 const nodeLabel = (node) => [node.name, loadText(node), node.leftOut, nodeRemark(node)].filter(Boolean).join(", ");
 
 function tileContent(node) {
   const [first, second] = node.loads;
   return html`<span class="name"><bdi>${hostName(node.name)}</bdi></span>
     <span><b>${share(first?.use)}</b> ${nodeGroup(node)}</span>
+    ${first && pressureText(first) && html`<span>${pressureText(first)}</span>`}
     ${first && html`<${Bar} tone="gauge" fraction=${first.use} />`}
     <span>${nodeRemark(node) || (second && `${share(second.use)} ${second.resource}`)}</span>`;
 }
@@ -120,7 +133,7 @@ function Nodes() {
   const size = named.length <= MAX_TILES ? "tiles" : named.length <= MAX_LARGE_CELLS ? "cells" : "cells small";
   const orders = [["name", "By name"], ["load", "By load"]];
   const filters = [...groups.keys()].sort().map((name) => [name, `${name} (${count(groups.get(name).length)})`]);
-  return html`<${Panel} title="Nodes" hint="load of the busiest resource"
+  return html`<${Panel} title="Nodes" hint="use of the busiest resource; colours include pressure"
     tools=${html`<${Switch} label="Order of nodes" options=${orders} value=${order} onChange=${setOrder} />`}>
     ${size !== "tiles" &&
     html`<small class="muted">Busiest</small>

@@ -21,19 +21,20 @@ function Trend({ field }) {
 }
 
 function KeyFigures() {
-  const { summary, other, nodes, policy, workloads, benefits } = useContext(View);
+  const { summary, other, nodes, policy, workloads, benefits, objectives } = useContext(View);
   const observing = policy.mode === "observe";
   const measured = nodes.filter((node) => node.loads.length);
   const overloaded = measured.filter((node) => node.overloaded).length;
   const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
   const total = (verdict) => count(benefits.reduce((sum, one) => sum + one[verdict], 0));
-  const card = (label, field, format, bad, note) => html`<div class="panel key-figure">
+  const card = (label, field, format, bad, note, extra = () => "") => html`<div class="panel key-figure">
     <h2>${label}</h2>
     <b class=${bad && "bad"}>${format(summary[field])}</b>
     <${Trend} field=${field} />
+    ${extra(summary) && html`<p class=${bad && "bad"}>${extra(summary)}</p>`}
     <p class="muted">
-      ${other?.summary
-        ? html`<i class="dashes" />${other.name}: ${format(other.summary[field])}`
+      ${other?.summary?.[field] != null
+        ? html`<i class="dashes" />${other.name}: ${format(other.summary[field])}${extra(other.summary)}`
         : summary[field] == null ? "not measured" : note}
     </p>
   </div>`;
@@ -42,7 +43,9 @@ function KeyFigures() {
   const [label, field] = observing ? ["Would evict", "observed"] : ["Evictions", "evicted"];
   return html`<section class="key-figures" aria-label="Key figures">
     ${policy.resources.length > 0 &&
-    card("Busiest node", "load", share, overloaded > 0, `${count(overloaded)} of ${plural(measured.length, "node")} overloaded`)}
+    card("Busiest node", "use", share, overloaded > 0, `${count(overloaded)} of ${plural(measured.length, "node")} overloaded`, pressureText)}
+    ${objectives &&
+    card("Slow services", "missed", figure, summary.missed > 0, `of ${count(serviceCount(objectives))} with an objective`)}
     ${policy.slos.length > 0 &&
     card("Least slack", "slack", signed, missed > 0, `${plural(missed, "workload")} below the threshold`)}
     ${card(pending, "pending", count, summary.pending > 0, `of ${plural(summary.pending + summary.pods, "pod")} in all`)}

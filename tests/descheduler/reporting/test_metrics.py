@@ -5,6 +5,7 @@ import math
 from descheduler.reporting.metrics import Metrics
 from policies.values.cluster import WorkloadRef
 from policies.values.signals import Freshness
+from tests.reported_services import KNOWN
 
 
 def value(metrics: Metrics, name: str, **labels: str) -> float | None:
@@ -52,3 +53,19 @@ def test_a_signal_shows_its_states_and_an_unknown_age_as_nan() -> None:
     assert value(metrics, "signal_objects", signal="cpu.node", state="missing") == 0
     assert value(metrics, "signal_age_seconds", signal="cpu.node") == 17.5
     assert math.isnan(value(metrics, "signal_age_seconds", signal="llc.node") or 0.0)
+
+
+def test_services_are_counted_by_state_until_the_process_stands_by() -> None:
+    metrics = Metrics()
+
+    metrics.show_services(KNOWN, now=KNOWN.at)
+
+    assert [value(metrics, "services", state=one) for one in ("met", "missed", "disabled", "unmeasured")] == [
+        1,
+        1,
+        1,
+        0,
+    ]
+    assert value(metrics, "suspect_nodes") == 1
+    metrics.show_state(None)
+    assert value(metrics, "services", state="missed") == 0

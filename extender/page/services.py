@@ -1,0 +1,114 @@
+"""Describes services, suspect nodes and nodes' limits for the page, `status` and `explain`, which so agree."""
+
+import math
+import re
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from operator import attrgetter
+from typing import Any, Final
+
+from extender.page.timeline import Json
+from policies.eviction.rules import soft_slo
+from policies.model.policy import Policy
+from policies.model.rules.objectives import ObjectivesRule
+from policies.values.evictions import EvictionRecord, Landing, RecordState
+from policies.values.formatting import format_duration, format_share, name_some
+from policies.values.service_states import ServiceState, describe_evidence, describe_service, state_of
+from policies.values.tolerances import Tolerances
+
+_OLD_AFTER: Final = 600.0  # seconds; five runs of the shipped CronJob
+_RECENT: Final = 600.0  # seconds for which a finished move is still news
+_RANKS: Final = {state: rank for rank, state in enumerate(ServiceState)}
+_NAMES: Final = re.compile(r"[-\w]+/[-\w]+(?:\.[-\w]+)*")
+_LARGEST_LOG: Final = 20.0  # a stored ratio must not overflow
+
+
+class ServiceDescriber:
+    """Describes what the descheduler last reported about services, as of `now`."""
+
+    def __init__(self, known: Tolerances, *, now: float) -> None:
+        self._known, self._now = known, now
+        self._actions: dict[str, str] = {}
+
+    def add_actions(self, policy: Policy, records: Iterable[EvictionRecord], last_run: Mapping[str, Any]) -> None:
+        """Note what is done for each service: its recent move, or else the last cycle's first refusal."""
+        rules = {soft_slo.NAME, *(name for name, one in policy.rules.items() if isinstance(one, ObjectivesRule))}
+        for line in reversed(last_run.get("decisions") or ()):
+            if line.get("rule") in rules and "rail" in line:
+                name = self._service_in(*(line.get(key, "") for key in ("trouble", "reason", "workload")))
+                subject = f"{line['pod']} stays" if "pod" in line else "nothing moves"
+                self._actions[name] = f"{subject} ({line['rail']}: {line.get('message', '')})"
+        for record in sorted((one for one in records if one.rule in rules), key=attrgetter("at")):
+            if verb := self._verb(record):
+                name = self._service_in(record.reason if record.sufferers else str(record.workload))
+                whom = "its neighbour" if record.sufferers else "its pod"
+                self._actions[name] = f"{verb} {whom} {record.namespace}/{record.pod} off {record.node}"
+
+    def _verb(self, record: EvictionRecord) -> str | None:
+        if record.surging or (record.counts and record.verification.landing is Landing.PENDING):
+            return "moving"
+        if self._now - record.at > _RECENT:
+            return None
+        if record.state is RecordState.OBSERVED:
+            return "would move"
+        return "moved" if record.verification.landing is Landing.MOVED else None
+
+    def _service_in(self, *texts: str) -> str:
+        """Return the first service that these texts name, by itself or by one of its pods."""
+        names = (name.rsplit("-", cut)[0] for text in texts for name in _NAMES.findall(text) for cut in range(3))
+        return next((name for name in names if name in self._known.services), "")
+
+    def overview(self) -> Json:
+        """Return the number of services in each state, the suspect nodes, and the age of all that in seconds."""
+        counts = Counter(map(state_of, self._known.services.values()))
+        return self.age() | {
+            "counts": {state.value: counts[state] for state in ServiceState},
+            "suspects": [*filter(None, map(self.suspect, sorted(self._known.suspects)))],
+        }
+
+    def age(self) -> Json:
+        """Return how many seconds ago the services were measured, and whether that is too long."""
+        age = max(0, round(self._now - self._known.at))
+        return {"age": age, "stale": age > _OLD_AFTER}
+
+    def services(self, among: Iterable[str] | None = None, *, curves: bool = False) -> Iterator[Json]:
+        """Yield all services or those among some workloads, the most pressing first."""
+        known = self._known.services
+        names = known.keys() if among is None else known.keys() & among
+        for name in sorted(names, key=lambda name: (_RANKS[state_of(known[name])], -known[name].missing, name)):
+            service = known[name]
+            row: Json = {
+                "name": name,
+                "state": state_of(service).value,
+                "objective": service.objective,
+                "replicas": {"measured": service.measured, "missing": service.missing, "crowded": service.crowded},
+                "tolerates": service.tolerates,
+                "message": describe_service(service),
+                "evidence": describe_evidence(service) or None,
+                "action": self._actions.get(name),
+            }
+            if curves:
+                row["curve"] = [
+                    {"cpu": use, "ofObjective": round(math.exp(min(ratio, _LARGEST_LOG)), 3), "samples": weight}
+                    for use, ratio, weight in service.curve
+                ]
+            yield row
+
+    def suspect(self, node: str) -> Json | None:
+        """Return for how long a node stays suspect, or None if it is not."""
+        left = math.ceil(self._known.suspects.get(node, self._now) - self._now)
+        if left <= 0:
+            return None
+        message = f"services miss their objectives here at low load, and avoid it for another {format_duration(left)}"
+        return {"node": node, "secondsLeft": left, "message": message}
+
+    def node_limit(self, residents: Iterable[str]) -> Json | None:
+        """Return the CPU use up to which a node with these workloads takes other pods, and who sets it."""
+        limits = {name: self._known.own_limit(name) for name in residents}
+        if (limit := self._known.node_limit(limits)) >= 1:
+            return None
+        lowest = min(limits.values())
+        names = sorted(name for name, own in limits.items() if own == lowest)
+        floor = f" (which needs {format_share(lowest)}, but may not claim a node)" if lowest < limit else ""
+        message = f"{format_share(limit)} CPU use, set by {name_some(names)}{floor}"
+        return {"cpu": limit, "setBy": names, "message": message}

@@ -1,0 +1,58 @@
+"""Says how a service stands against its objective, and what is known of its limit. No decision reads this."""
+
+from collections.abc import Sequence
+from enum import StrEnum
+from typing import Final
+
+from policies.values.formatting import format_count, format_share
+from policies.values.tolerances import CurvePoint, Service
+
+_HIGH_USE: Final = 0.995  # rounds to 100%
+
+
+class ServiceState(StrEnum):
+    """A service's state, the most pressing first."""
+
+    MISSED = "missed"
+    DISABLED = "disabled"
+    UNMEASURED = "unmeasured"
+    MET = "met"
+
+
+def state_of(service: Service) -> ServiceState:
+    """Return a service's state. One replica that misses the objective is enough."""
+    if service.measured:
+        return ServiceState.MISSED if service.missing else ServiceState.MET
+    return ServiceState.DISABLED if service.problem else ServiceState.UNMEASURED
+
+
+def describe_service(service: Service) -> str:
+    """Describe the slowest replica and the limit: `p99 410 ms against 250; this service is well below 70% CPU`."""
+    if state_of(service) is ServiceState.DISABLED:
+        return service.problem
+    reading = service.worst if service.measured else f"no replica is measured for {service.objective}"
+    return "; ".join(filter(None, (reading, _limit(service), service.problem)))
+
+
+def _limit(service: Service) -> str:
+    met = any(point.log_ratio <= 0 for point in service.curve)
+    if service.tolerates is None:
+        return "no node is quiet enough" if service.missing and service.curve else "no limit is known yet"
+    if service.tolerates >= _HIGH_USE:
+        limit = "a busy node is not known to slow it"
+    else:
+        limit = f"this service is {'well' if met else 'taken to be well'} below {format_share(service.tolerates)} CPU"
+    return limit + ("; the miss is new, or not due to load" if service.missing and not service.crowded else "")
+
+
+def describe_evidence(service: Service) -> str:
+    """Describe a limit's evidence: `met at 40% to 65% CPU (31 samples), missed at 85% CPU (4 samples)`."""
+    met = [point for point in service.curve if point.log_ratio <= 0]
+    missed = [point for point in service.curve if point.log_ratio > 0]
+    return ", ".join(f"{verb} at {_span(points)}" for verb, points in (("met", met), ("missed", missed)) if points)
+
+
+def _span(points: Sequence[CurvePoint]) -> str:
+    ends = dict.fromkeys(format_share(point.use) for point in (min(points), max(points)))
+    samples = max(1, round(sum(point.weight for point in points)))
+    return f"{' to '.join(ends)} CPU ({format_count(samples, 'sample')})"
