@@ -307,7 +307,7 @@ class RunSandbox:
         return folder
 
     def cgroup(self, hierarchy: Path) -> Path:
-        """Make the run's own group in a cgroup v2 hierarchy; it is removed with the run."""
+        """Make the run's own group in a cgroup hierarchy; it is removed with the run."""
         group = hierarchy / self.folder.name
         self._guard.owns_cgroup(group)
         group.mkdir()

@@ -1,6 +1,8 @@
 """Requests to the web server's Service at a fixed rate, however slowly it answers, and what they show."""
 
+import socket
 import time
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from http import HTTPStatus
@@ -39,6 +41,31 @@ def call(address: str, path: str, *, body: bytes | None = None) -> str | None:
         return None
 
 
+def timed_get(address: str, path: str, due: float) -> Response:
+    """Send a request as `call` does, but with less work for the CPUs that the sender shares with the nodes."""
+    try:
+        with socket.socket() as connection:
+            connection.settimeout(_TIMEOUT)
+            connection.connect((address, PORT))
+            headers = "Host: server\r\nAccept-Encoding: gzip\r\nConnection: close"
+            connection.sendall(f"GET {path} HTTP/1.1\r\n{headers}\r\n\r\n".encode())
+            ok = b"".join(iter(lambda: connection.recv(65_536), b"")).startswith(b"HTTP/1.1 200")
+    except OSError:
+        ok = False
+    return Response(time.monotonic() - due, ok)
+
+
+def send_at_random(request: Callable[[float], Response], seconds: float, *, rate: int, seed: int) -> list[Response]:
+    """Call `request` at random times, each with the time at which it was due, and return all responses."""
+    offsets = np.sort(np.random.default_rng(seed).uniform(0, seconds, round(seconds * rate)))
+    with ThreadPoolExecutor(round(rate * _TIMEOUT)) as pool:
+        began, sent = time.monotonic(), []
+        for due in (began + offsets).tolist():
+            time.sleep(max(0.0, due - time.monotonic()))
+            sent.append(pool.submit(request, due))
+    return [one.result() for one in sent]
+
+
 class RequestGenerator:
     """Sends the requests, and keeps the histogram by pod that a proxy in front of the pods would export."""
 
@@ -52,13 +79,7 @@ class RequestGenerator:
 
     def send(self, seconds: float, *, seed: int) -> list[Response]:
         """Send requests at random times for this long, and return all responses."""
-        offsets = np.sort(np.random.default_rng(seed).uniform(0, seconds, round(seconds * _RATE)))
-        with ThreadPoolExecutor(round(_RATE * _TIMEOUT)) as pool:
-            began, sent = time.monotonic(), []
-            for due in (began + offsets).tolist():
-                time.sleep(max(0.0, due - time.monotonic()))
-                sent.append(pool.submit(self._request, due))
-        return [one.result() for one in sent]
+        return send_at_random(self._request, seconds, rate=_RATE, seed=seed)
 
     def _request(self, due: float) -> Response:
         pod, seconds = call(WEB_ADDRESS, "/page"), time.monotonic() - due

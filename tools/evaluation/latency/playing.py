@@ -1,27 +1,23 @@
 """Plays one episode on two real nodes, each with one CPU of this machine."""
 
-import os
 import time
 from collections import Counter
-from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
-from pathlib import Path
 from typing import Final
 
 from controlplane import objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
 from controlplane.nodes.cluster import RealCluster, real_cluster
-from controlplane.nodes.images import WORKLOAD_IMAGE
 from controlplane.nodes.namespaced import NamespacedShape
-from controlplane.objects import Object, PodShape
+from controlplane.objects import Object
 from controlplane.observer import Observer, is_healthy
 from controlplane.programs.prometheus import scrape
 from controlplane.waiting import wait_until
 from evaluation.experiments import Figures
 from evaluation.latency import arms, servers
 from evaluation.latency.clients import RequestGenerator, call, figures_of
+from evaluation.latency.priority import favoured
 from launching import cluster_objects
 from policies.eviction.rules import soft_slo
 from policies.values.signals import Floats
@@ -33,7 +29,6 @@ _PODS: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
 _QUIET_SECONDS: Final = 40  # before the neighbours begin, for the rates to fill
 _PHASES: Final = (0.0, 7.5, 15.0, 22.5)  # more seconds, so that the load begins at another point of the peer's interval
 _SHAPE: Final = NamespacedShape(pinned=True, kubelet_flags=("--housekeeping-interval=2s",))
-_NICE: Final = 10
 
 
 def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures:
@@ -49,7 +44,7 @@ def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures
         with (
             arms.running(arm, cluster.plane, prometheus.url),
             Observer(cluster.plane.admin, _PODS) as pods,
-            _favoured(),
+            favoured(),
         ):
             quiet = figures_of(generator.send(_QUIET_SECONDS + _PHASES[seed % len(_PHASES)], seed=seed))
             with ThreadPoolExecutor(1) as pool:
@@ -66,25 +61,13 @@ def _pod_count(neighbours: int) -> int:
     return servers.WEB_REPLICAS + 1 + neighbours
 
 
-def _neighbour(number: int) -> Object:
-    container = {
-        "name": "main",
-        "image": WORKLOAD_IMAGE,
-        "args": ["-serve"],
-        "resources": {"requests": {"cpu": "50m", "memory": "16Mi"}},
-        "readinessProbe": {"httpGet": {"path": "/ready", "port": 8080}, "periodSeconds": 2, "timeoutSeconds": 10},
-    }
-    shape = PodShape(scheduler="default-scheduler", spec={"containers": [container]})
-    return objects.deployment(f"neighbour-{number}", 1, shape)
-
-
 def _lay_out(cluster: RealCluster, *, neighbours: int) -> None:
     """Spread the pods evenly, as kube-scheduler does with equal requests, but alike in every arm."""
     plane, nodes = cluster.plane, [*cluster.nodes]
     cluster_objects.install(plane)
     servers.import_images(cluster)
     plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
-    for body in (*servers.web_objects(), *map(_neighbour, range(neighbours))):
+    for body in (*servers.web_objects(), *map(servers.neighbour, range(neighbours))):
         plane.admin.create(objects.collection(body, _NAMESPACE), body)
     wait_until(lambda: len(plane.admin.items(_PODS)) == _pod_count(neighbours), "all pods")
     seen = Counter[str]()
@@ -105,28 +88,6 @@ def _bind(plane: ControlPlane, pod: Object, node: str) -> None:
     name = pod["metadata"]["name"]
     body = {"kind": "Binding", "metadata": {"name": name}, "target": {"kind": "Node", "name": node}}
     plane.admin.create(f"{_PODS}/{name}/binding", body)
-
-
-@contextmanager
-def _favoured() -> Iterator[None]:
-    """Put this process before the pods, and its children behind them. All would have machines of their own.
-
-    Otherwise the requests would measure their sender's wait, and the work of the control plane and the deschedulers.
-    Each program is an autogroup (sched(7)).
-    """
-    tasks = Path("/proc/self/task").glob("*/children")
-    _renice((int(child) for task in tasks for child in task.read_text().split()), _NICE)
-    _renice([os.getpid()], -_NICE)
-    try:
-        yield
-    finally:
-        _renice([os.getpid()], 0)
-
-
-def _renice(processes: Iterable[int], nice: int) -> None:
-    for pid in processes:
-        with suppress(OSError):  # it has just ended, or the kernel has no autogroups
-            Path(f"/proc/{pid}/autogroup").write_text(str(nice))
 
 
 def _follow(episode: Floats, pods: Observer) -> float:

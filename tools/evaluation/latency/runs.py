@@ -5,14 +5,14 @@ from statistics import fmean
 from typing import Final
 
 from bench import peer
-from controlplane.nodes import machine, software
 from evaluation import pages
-from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultsError, ResultSet
+from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import paired_ratio
+from evaluation.latency import curves
 from evaluation.latency.arms import ARMS
 from evaluation.latency.neighbours import draw_episode
 from evaluation.latency.playing import play
-from evaluation.latency.servers import fetch_packages
+from evaluation.latency.servers import prepare_machine
 from evaluation.recorded.traces import load_trace
 
 _ROUNDS: Final = 4
@@ -20,10 +20,7 @@ _RUN_SECONDS: Final = 400
 
 
 def _measure(run: ExperimentRun) -> Figures:
-    if reason := machine.unsupported():
-        raise ResultsError(reason)
-    software.ensure()
-    fetch_packages()
+    prepare_machine()
     peer.ensure_peer()
     return play(str(run.settings["arm"]), draw_episode(load_trace("bitbrains"), run.seed), seed=run.seed)
 
@@ -50,7 +47,7 @@ def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         for arm, label in ARMS.items()
         if (runs := found.where(arm=arm))
     ]
-    return {"latency": pages.table(head, rows)}
+    return {"latency": pages.table(head, rows), **curves.blocks(results)}
 
 
 def _cells(runs: ResultSet, stock: ResultSet) -> list[str]:
@@ -71,4 +68,4 @@ def _cells(runs: ResultSet, stock: ResultSet) -> list[str]:
     ]
 
 
-STUDY: Final = pages.Study(experiments=(EXPERIMENT,), blocks=blocks)
+STUDY: Final = pages.Study(experiments=(EXPERIMENT, curves.EXPERIMENT), blocks=blocks)

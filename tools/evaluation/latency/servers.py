@@ -9,9 +9,10 @@ from typing import Final
 from controlplane import objects
 from controlplane.nodes import software
 from controlplane.nodes.cluster import RealCluster
-from controlplane.nodes.images import ProgramImage
-from controlplane.nodes.machine import execute
+from controlplane.nodes.images import WORKLOAD_IMAGE, ProgramImage
+from controlplane.nodes.machine import execute, unsupported
 from controlplane.objects import Object, PodShape
+from evaluation.experiments import ResultsError
 
 WEB: Final = "web"
 STORE: Final = "store"
@@ -21,6 +22,7 @@ STORE_ADDRESS: Final = "10.96.0.79"
 PORT: Final = 8080
 POD_HEADER: Final = "X-Pod"
 _PAGE_WORDS: Final = 25_000
+_FILE_BYTES: Final = 50_000
 _PROGRAMS: Final = {"nginx": "usr/sbin/nginx", "redis-server": "usr/bin/redis-server", "webdis": "usr/bin/webdis"}
 _PACKAGES: Final = ("nginx", "redis-server", "redis-tools", "webdis")
 _NGINX: Final = f"""\
@@ -31,6 +33,7 @@ http {{
   server {{
     listen {PORT}; add_header {POD_HEADER} $hostname;
     location /ready {{ return 200; }}
+    location /file {{ root /srv; }}
     location /page {{ proxy_pass http://{STORE_ADDRESS}:{PORT}/GET/page.txt; }}
   }}
 }}
@@ -40,17 +43,20 @@ _WEBDIS: Final = (
 )
 
 
-def fetch_packages() -> Path:
-    """Return the folder of the servers' packages. The first call must be outside a cluster's network namespace."""
-    return software.ensure_packages(_PACKAGES)
+def prepare_machine() -> None:
+    """Build and fetch what nodes and servers need. That cannot be done from a cluster's network namespace."""
+    if reason := unsupported():
+        raise ResultsError(reason)
+    software.ensure()
+    software.ensure_packages(_PACKAGES)
 
 
 def import_images(cluster: RealCluster) -> None:
     """Give every node an image of each server."""
-    root = fetch_packages()
+    root = software.ensure_packages(_PACKAGES)
     for name, path in _PROGRAMS.items():
         files = _libraries(root / path, root) | {"etc/nginx.conf": _NGINX.encode(), "etc/webdis.json": _WEBDIS.encode()}
-        image = ProgramImage(_image(name), root / path, files=files)
+        image = ProgramImage(_image(name), root / path, files=files | {"srv/file": page()[:_FILE_BYTES]})
         cluster.import_image(image.write(cluster.plane.run.folder / "image.tar"), image.name)
 
 
@@ -89,6 +95,13 @@ def web_objects() -> list[Object]:
         _service(STORE, STORE_ADDRESS),
         objects.pdb(WEB, app=WEB, maxUnavailable=1),
     ]
+
+
+def neighbour(number: int) -> Object:
+    """Return the Deployment of a single pod that uses as much CPU as it is told to."""
+    probe = {"httpGet": {"path": "/ready", "port": PORT}, "periodSeconds": 2, "timeoutSeconds": 10}
+    container = _container("main", "-serve", image=WORKLOAD_IMAGE, readinessProbe=probe)
+    return objects.deployment(f"neighbour-{number}", 1, PodShape(spec={"containers": [container]}))
 
 
 def _service(app: str, address: str) -> Object:
