@@ -2,7 +2,7 @@
 
 No PromQL is evaluated. A query is recognized by its text in the policy and answered with the simulated metric of the
 same name, such as `cpu.node`. This way any policy's queries work, and the real code handles ages, gaps and staleness.
-Every SLO query returns per-pod latency.
+Every SLO query returns per-pod latency. So does every percentile of Istio's histogram, the only one that is simulated.
 """
 
 import re
@@ -18,6 +18,7 @@ import numpy as np
 
 from extender.polling import SubprocessSignalReader
 from extender.signal_reader import ReadServer
+from policies.model.objectives import RANGES
 from policies.model.policy import Policy
 from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
 from policies.values.pods import Pod
@@ -46,6 +47,7 @@ from simulator.workers import InProcessWorker, Respond, received_policy
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
 from sources.runtime import Clock
+from sources.signals.latency_queries import RANGE_LABEL, title_of
 from sources.signals.prometheus_reader import PrometheusReader
 from sources.signals.queries import (
     QueryFailure,
@@ -62,6 +64,8 @@ from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
 
 LATENCY: Final = "latency"
+_FOR_OBJECTIVES: Final = {"istio": (LATENCY, 1000.0), "cpu.use": (f"{CPU}.pod", 1.0)}
+_LAST_BUCKET: Final = 3_600_000.0  # milliseconds
 _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
 Row = Mapping[str, float]
@@ -273,6 +277,8 @@ class SimulatedPrometheus:
         if self.down:
             raise SourceUnreachable("the simulated Prometheus is down")
         name = self._names.get(query) or self._newest.get(query)
+        if name is None and (title := title_of(query)) is not None:
+            return self._for_objectives(*title.split(), times=times)
         if name is None and query == pod_pressure_query(self.policy):
             return []  # neither simulated nor recorded
         if name is None:
@@ -290,6 +296,20 @@ class SimulatedPrometheus:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
             found = _means(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
+
+    def _for_objectives(self, source: str, what: str, *, times: Floats) -> Sequence[Series]:
+        """Answer a query for objectives in one line. Every service has enough requests for the shortest range."""
+        if source not in _FOR_OBJECTIVES:
+            return []
+        metric, scale = _FOR_OBJECTIVES[source]
+        moments, pods, values = self.scraper.table(metric, after=times[0] - RANGES[1])
+        found = _newest(moments, values * scale, times, taken=what == "times", lookback=RANGES[1])
+        signals = self.policy.signals
+        labels = _labelled(signals.namespace_label[0], signals.pod_label[0], RANGE_LABEL)
+        suffix = f"/{RANGES[0]:g}"
+        return series_of(
+            (labels(pod + suffix) for pod in pods), times, found * 0 + _LAST_BUCKET if what == "bounds" else found
+        )
 
     def _places(self, at: float, window: float) -> Sequence[Series]:
         """Return one series for each (pod, node) pair that was scraped within the window."""

@@ -32,6 +32,7 @@ from policies.eviction.rules.registry import rules_for
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, memory_rules, with_rate_windows
 from policies.scope import next_scheduler, nodes_with_series
+from policies.scoring.goals import find_goals
 from policies.values.cluster import RECORDS, Cluster, Node
 from policies.values.controls import Controls
 from policies.values.drains import EvictionHold
@@ -344,7 +345,12 @@ class LiveInputs:
             self.missing["rules and history"] = why
             return case
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}
-        inventory = Inventory(nodes={name: cluster.nodes[name] for name in case.measured}, pods=live, age=age)
+        inventory = Inventory(
+            nodes={name: cluster.nodes[name] for name in case.measured},
+            pods=live,
+            age=age,
+            goals=find_goals(cluster, policy),
+        )
         residents = [pod for pod, node in live.items() if node in case.measured]
         measured = [*live] if memory_rules(policy) else residents  # a pod's memory is compared with its siblings'
         runner = NarrowedQueryRunner(policy, inventory, residents=measured, replicas=live)

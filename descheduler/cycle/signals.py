@@ -49,6 +49,7 @@ from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
 from policies.scoring.contention import without_departed
+from policies.scoring.goals import Goals, find_goals
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
 from policies.values.formatting import format_duration
@@ -112,7 +113,8 @@ class CycleSignals:
         if not policy.needs_steering:
             return without_signals(cluster, ledger, policy)
         scope = history_scope(cluster, ledger, policy) if self._scoped else None
-        reader = self._reader(cluster, loaded, scope=scope, age=age)
+        goals = find_goals(cluster, policy) if policy.objectives.enabled else None
+        reader = self._reader(cluster, loaded, scope=scope, age=age, goals=goals)
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
@@ -340,11 +342,19 @@ class CycleSignals:
         return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
 
     def _reader(
-        self, cluster: Cluster, loaded: LoadedPolicy, *, scope: HistoryScope | None = None, age: float = 0.0
+        self,
+        cluster: Cluster,
+        loaded: LoadedPolicy,
+        *,
+        scope: HistoryScope | None = None,
+        age: float = 0.0,
+        goals: Goals | None = None,
     ) -> SignalReader:
         """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
-            inventory = Inventory(nodes=cluster.nodes, pods=self._index(cluster)[1], history=scope, age=age)
+            inventory = Inventory(
+                nodes=cluster.nodes, pods=self._index(cluster)[1], history=scope, age=age, goals=goals or {}
+            )
             return self._open_reader(loaded, inventory)
 
     def _index(self, cluster: Cluster) -> tuple[LiveBoundPods, Container[str] | None]:

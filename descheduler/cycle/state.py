@@ -23,6 +23,7 @@ from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
+from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate_use_of, full_capacity, recent_bindings
 from policies.scoring.expected_use import ExpectedUse
@@ -371,6 +372,7 @@ def settling_time(policy: Policy) -> float:
     """Return how many seconds it takes after a move until no query includes samples from before the move."""
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
+    windows += [RANGES[0] + AVERAGED_OVER] if policy.objectives.enabled else []
     return max(windows, default=0.0) + policy.signals.step
 
 

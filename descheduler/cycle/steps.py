@@ -444,7 +444,7 @@ class Cycle:
     def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome]) -> None:
         deps = self._deps
         self._decision_log.log(result)
-        deps.events.tell(decisions.notices(result, state.cluster))
+        deps.events.tell([*decisions.notices(result, state.cluster), *decisions.objective_notices(state.analysis)])
         context = state.context(own_namespace=deps.own_namespace)
         record_cycle(deps.metrics, state, result, context=context)
         if deps.leads():

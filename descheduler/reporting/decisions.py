@@ -4,7 +4,7 @@ import logging
 import math
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Any, Final
 
@@ -13,6 +13,7 @@ from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_benefit
+from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.evictions import (
@@ -250,6 +251,19 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
     for line in result.decisions:
         if line.kind is DecisionKind.REFUSED:
             yield from _refusal_events(line, result.policy_hash, cluster)
+
+
+def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
+    """Yield a warning for each workload whose objective in one line has no effect."""
+    if seen is None:
+        return
+    for name, one in seen.goals.items():
+        if one.pods and (problem := one.problem or seen.unmeasured.get(name)):
+            reason = "ObjectiveIgnored" if one.problem else "ObjectiveNotMeasured"
+            message = problem if one.goal is None else f"the objective '{one.goal}' has no effect: {problem}"
+            pod, key = next(iter(one.pods.values())), f"{one.goal}/{one.problem}"
+            told = _to_workload(seen.bound_pods.workload(pod), seen.cluster.workloads, reason, message, key)
+            yield replace(next(told, events.about_pod(pod, reason=reason, message=message, key=key)), type="Warning")
 
 
 def _refusal_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) -> Iterator[Notice]:

@@ -20,7 +20,7 @@ from policies.values.signals import Floats, Traces
 
 OWN_LIMIT: Final = "own-limit"
 _REACHED_AT: Final = 0.9  # of the limit; the rates of a pod that is always throttled scatter this much
-_NEAR_AT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
+NEAR_LIMIT: Final = 0.75  # on a busy node, such a pod also loses periods to its neighbours; 80% was measured
 _LIMIT_PER_THREAD: Final = 100  # millicores; allows for bursts of ten times the limit
 
 
@@ -52,7 +52,7 @@ def _why_suspect(analysis: SignalAnalysis, pod: Pod) -> str | None:
     if not pod.limits[CPU]:
         return None
     newest, peak = _cores(analysis, pod)
-    if _reaches(pod, peak, _NEAR_AT):
+    if _reaches(pod, peak, NEAR_LIMIT):
         return f"{_describe_use(pod, newest, peak)}, which the kernel reports as pressure; raise the limit"
     return describe_unknown_use(analysis, pod)
 
@@ -92,7 +92,7 @@ def _stalled_cpus(analysis: SignalAnalysis, pod: Pod) -> float:
     peak = _cores(analysis, pod)[1]
     if _reaches(pod, peak, _REACHED_AT) or describe_unknown_use(analysis, pod):
         return math.inf
-    periods = (peak * 1000 / pod.limits[CPU] - _NEAR_AT) / (_REACHED_AT - _NEAR_AT)
+    periods = (peak * 1000 / pod.limits[CPU] - NEAR_LIMIT) / (_REACHED_AT - NEAR_LIMIT)
     return periods * max(1.0, pod.limits[CPU] / _LIMIT_PER_THREAD)
 
 
@@ -121,7 +121,7 @@ def limit_troubles(pod: Pod, cores: float | None) -> list[str]:
         found.append(f"its use is not known; if that reaches {_own_limit(pod)}, it is throttled on any node")
     elif cores is not None and _reaches(pod, cores, _REACHED_AT):
         found.append(f"{_describe_use(pod, cores, cores)}, as it would be on any node; raise the limit")
-    elif cores is not None and _reaches(pod, cores, _NEAR_AT):
+    elif cores is not None and _reaches(pod, cores, NEAR_LIMIT):
         found.append(_describe_use(pod, cores, cores))
     if pod.limits[MEMORY] and pod.health is not None and any(one.out_of_memory for one in pod.health.containers):
         limit = format_quantity(MEMORY, pod.limits[MEMORY])

@@ -9,6 +9,9 @@ from pydantic import AfterValidator, Field
 
 from policies.model.fields import Matchers, Matching, Name, Remark, Section, shown
 
+RANGES: Final = (60.0, 150.0, 300.0)  # seconds; a pod goes by the shortest that holds enough requests and scrapes
+AVERAGED_OVER: Final = 30.0  # seconds; short, since each sample covers a whole range
+_MOST_PRESSURE: Final = 0.1  # share of time for which a sensitive pod may wait for a CPU
 _SENSITIVE: Final = "sensitive"
 _PERCENTILES: Final = (50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.9)  # few, because each in use costs a query
 _ALL: Final = "*"
@@ -35,6 +38,16 @@ class LatencyGoal(NamedTuple):
 
     percentile: float = 0.0
     at_most: float = 0.0
+
+    @property
+    def indicator(self) -> str:
+        """The name of what is measured. No entry of `slos` can have it."""
+        return f"p{self.percentile:g} latency" if self.percentile else "CPU pressure"
+
+    @property
+    def limit(self) -> float:
+        """The highest acceptable value of the indicator."""
+        return self.at_most or _MOST_PRESSURE
 
     def __str__(self) -> str:
         """Return the line in its usual spelling."""

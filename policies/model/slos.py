@@ -1,5 +1,6 @@
 """Service level objectives with soft limits."""
 
+import re
 from collections.abc import Iterator
 from typing import Any, Final, Literal
 
@@ -9,6 +10,11 @@ from policies.model.fields import Name, Namespace, Number, Objective, Query, Rem
 from policies.model.scope import Selector
 
 HYSTERESIS: Final = 0.05  # default margin above the threshold at which a breach clears
+_QUANTILE: Final = re.compile(r"""(?:histogram_quantile\(\s*|quantile=["'])(0?\.[0-9]+)""")
+_TIME_UNIT: Final = re.compile(r"_(seconds|milliseconds|millis|ms)(?:_bucket|_sum|_max)?\b")
+_QUOTED: Final = re.compile(r""""[^"]*"|'[^']*'|#.*""")
+_SCALED: Final = re.compile(r"[*/]\s*[0-9.]|[0-9]\s*\*")
+_MILLISECOND: Final = 1e-3
 
 
 def _above_threshold(data: dict[str, Any]) -> float:
@@ -75,6 +81,29 @@ class Slo(Section):
         "to avoid flapping.",
         json_schema_extra={"x-default": "evictBelow + 0.05"},
     )
+
+    @property
+    def latency_unit(self) -> float | None:
+        """The indicator's unit in seconds, if its text shows that it is a latency; otherwise None."""
+        text = _QUOTED.sub("", self.indicator)
+        if self.at_most is None or not re.search("latency|duration|quantile", text):
+            return None
+        if "_count" in text and "_sum" not in text and "quantile" not in text:  # a rate of requests, or a share of them
+            return None
+        unit = _TIME_UNIT.search(text)
+        if unit is None:
+            return 1.0 if text.strip() == "latency" else None
+        if not _SCALED.search(text):
+            return 1.0 if unit[1] == "seconds" else _MILLISECOND
+        if unit[1] == "seconds":
+            return _MILLISECOND if re.search(r"\*\s*1(000|e3)\b|\b1(000|e3)\s*\*", text) else None
+        return 1.0 if re.search(r"/\s*1(000|e3)\b", text) else None
+
+    @property
+    def measure(self) -> str:
+        """What to call the indicator's value: its percentile, such as `p99`, or else the objective's name."""
+        found = _QUANTILE.search(self.indicator)
+        return self.name if found is None else f"p{float(found[1]) * 100:g}"
 
     def conflicts(self) -> Iterator[Remark]:
         """Require exactly one objective, and a `clearAbove` of at least `evictBelow`."""

@@ -13,8 +13,8 @@ from dataclasses import dataclass
 import numpy as np
 
 from policies.model.signals import samples_wanted
-from policies.scoring.contention import Trigger, breaches_now, in_trouble
-from policies.scoring.resource_scores import TOLERANCE, Flags
+from policies.scoring.contention import Trigger, breaches_now, ends_trouble, in_trouble
+from policies.scoring.resource_scores import TOLERANCE, Flags, below
 from policies.values.signals import Floats
 
 
@@ -104,7 +104,8 @@ class IndicatorSamples:
     """Indicator values, N x T, at evaluation times `step` apart (Unix seconds).
 
     In each row, samples before `since` are unusable because the pod was not Ready yet. Evaluations before `judged_from`
-    are ignored because an eviction has changed the load since.
+    are ignored because an eviction has changed the load since. `ranges` are the seconds that each value covers. If
+    they are given, a breach is sustained only once it shows in two values that share no request.
     """
 
     values: Floats
@@ -112,6 +113,7 @@ class IndicatorSamples:
     step: float
     since: Floats
     judged_from: Floats
+    ranges: Floats | float | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -145,8 +147,23 @@ def evaluate_soft_limit(samples: IndicatorSamples, limit: SoftLimit) -> SoftLimi
     wanted, kept = samples_wanted(limit.window, samples.step), samples_kept(limit.window, samples.step)
     average = average_slack(slack, wanted=wanted, kept=kept)
     judged = np.where(samples.times >= samples.judged_from[:, None], average, np.nan)
+    trouble = in_trouble(judged, limit.trigger)
+    if samples.ranges is not None and trouble.any():
+        # The samples that the last healthy average still took in may be the first of this breach.
+        cleared = np.where(ends_trouble(judged, limit.trigger), samples.times, -np.inf).max(axis=1)
+        since = np.maximum(samples.judged_from, cleared - (wanted - 1) * samples.step)
+        missed = below(slack, limit.trigger.below) & (samples.times >= since[:, None])
+        trouble &= _missed_twice(missed, np.broadcast_to(samples.ranges, missed.shape), step=samples.step)
     return SoftLimitResults(
         average=average[:, -1],
-        trouble=in_trouble(judged, limit.trigger),
+        trouble=trouble,
         breaching=breaches_now(judged, limit.trigger) & np.isfinite(slack[:, -1]),
     )
+
+
+def _missed_twice(missed: Flags, ranges: Floats, *, step: float) -> Flags:
+    """Return for each row whether its newest miss follows another, whose window ended shortly before its own began."""
+    columns = np.arange(missed.shape[1])
+    newest = np.where(missed, columns, 0).max(axis=1, keepdims=True)
+    apart = np.ceil(np.take_along_axis(ranges, newest, axis=1) / step - TOLERANCE)
+    return np.asarray((missed & (columns <= newest - apart) & (columns >= newest - 2 * apart)).any(axis=1))

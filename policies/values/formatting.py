@@ -92,3 +92,8 @@ def name_some(names: Sequence[str], *, most: int = 3) -> str:
 def _format_amount(value: float) -> str:
     """Round to one decimal below 10, and to a whole number otherwise."""
     return format_number(round(value, 1 if abs(value) < _TWO_DIGITS else 0))
+
+
+def format_milliseconds(seconds: float) -> str:
+    """Format a latency as a number of milliseconds, without the unit: `410`, `2.5`, `1,200`."""
+    return f"{float(f'{seconds * 1000:.3g}') if seconds < 1 else round(seconds * 1000, 0):,.10g}"

@@ -122,6 +122,9 @@ class SignalHistory:
     gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
     unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window follows
     the scrape interval.
+
+    `slos` also has the indicators of objectives in one line. For those, `slo_ranges` holds the seconds that each value
+    covers, ending with the newest column, and `unmeasured` says by workload why it has no value.
     """
 
     times: Floats
@@ -131,6 +134,8 @@ class SignalHistory:
     failures: Mapping[str, str] = field(default_factory=dict)
     lost: str = ""
     rate_windows: Mapping[str, float] = field(default_factory=dict)
+    slo_ranges: Mapping[str, Floats] = field(default_factory=dict)
+    unmeasured: Mapping[str, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

@@ -19,6 +19,7 @@ from policies.values.signals import Floats, Traces, Undecided
 from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
+from sources.signals.latency_queries import title_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
 from sources.signals.queries import (
     QueryFailure,
@@ -375,6 +376,8 @@ class NarrowedQueryRunner(ThreadedQueryRunner):
         """Run each query in its narrowed form, or in smaller parts if the server refuses that."""
         if "traces.node" in queries:  # where departed pods ran: only running ones are read here
             return {"traces.node": []}
+        if all(map(title_of, queries.values())):  # those for objectives in one line already name their pods
+            return super().ask(queries, ask)
         selections = {name: self._selection(name) for name in queries}
         narrowed = {name: selections[name].narrow(query) for name, query in queries.items()}
         names = {text: name for name, text in narrowed.items()}

@@ -6,6 +6,7 @@ A failed query affects only its own signal and raises no exception.
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Final, Protocol
 
 import numpy as np
@@ -31,6 +32,8 @@ from sources.signals.grids import (
     tabulate,
 )
 from sources.signals.history import HistoryCache
+from sources.signals.latency import LatencyReader
+from sources.signals.latency_readings import GoalReader, Reading, in_force, with_readings
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
@@ -137,8 +140,16 @@ class PrometheusReader:
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
         found = self._reported(self._read_history(texts, at, span))
-        skew = clock_skew(self._source.dated, at=at, began=began)
-        return self._history(found if skew is None else self._discard_results(found, skew), workloads=False)
+        goals, whole = in_force(self._inventory().goals), self._inventory().history is None
+        readings = self._goal_reader.read(goals, found.times, whole=whole) if goals else {}
+        if (skew := clock_skew(self._source.dated, at=at, began=began)) is not None:
+            found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
+        history = self._history(found, workloads=False)
+        return with_readings(history, goals, readings) if goals else history
+
+    @cached_property
+    def _goal_reader(self) -> GoalReader:
+        return LatencyReader(self._given, self._source, self._asker)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
         """Return some nodes' rates between successive samples."""

@@ -8,6 +8,7 @@ from typing import Final, Protocol, TypeAlias, runtime_checkable
 
 import numpy as np
 
+from policies.scoring.goals import Goals
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, cause_of, with_cause
 from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
@@ -117,6 +118,7 @@ class Inventory:
     set, say which past samples the caller needs, and a reader may omit the rest.
 
     `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
+    `goals` are the objectives in one line that a history is to cover.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
@@ -124,6 +126,7 @@ class Inventory:
     history: HistoryScope | None = None
     traces: TraceScope | None = None
     age: float = 0.0
+    goals: Goals = field(default_factory=dict)
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

@@ -28,6 +28,7 @@ from policies.scoring.contention import (
     evaluations_over,
     without_departed,
 )
+from policies.scoring.goals import Goals, find_goals
 from policies.scoring.resource_scores import (
     Anchors,
     Saturation,
@@ -79,6 +80,8 @@ class SignalAnalysis:
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_pressure: Traces = field(default_factory=Traces)
     tolerances: Tolerances = NO_TOLERANCES
+    goals: Goals = field(default_factory=dict)
+    unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
 
 
 def analyse_signals(
@@ -99,6 +102,7 @@ def analyse_signals(
     evictions = read_ledger(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
+    goals = find_goals(cluster, policy)
     return SignalAnalysis(
         cluster=cluster,
         policy=policy,
@@ -106,7 +110,9 @@ def analyse_signals(
         saturation=saturation,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=seen.step)),
         evictions=evictions,
-        objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions),
+        objectives=evaluate_objectives(seen, bound_pods, policy=policy, evictions=evictions, goals=goals),
+        goals=goals,
+        unmeasured=history.unmeasured,
         page_cache=history.resources[MEMORY].cache if MEMORY in history.resources else None,
         page_cache_failure=history.failures.get(f"{MEMORY}.cache"),
     )
@@ -175,7 +181,7 @@ def without_departed_load(
         seen,
         contention=detect_contention(corrected, buoyancy_trigger(policy, step=saturation.step)),
         objectives=evaluate_objectives(
-            recently, bound_pods, policy=policy, evictions=replace(seen.evictions, last_by_node=last)
+            recently, bound_pods, policy=policy, evictions=replace(seen.evictions, last_by_node=last), goals=seen.goals
         ),
     )
 

@@ -5,22 +5,26 @@ Series that match no live pod or workload are ignored, because a pod's series li
 
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import lru_cache
 from typing import TYPE_CHECKING, TypeAlias, TypeVar
 
 import numpy as np
 
 from policies.eviction.rules.departures import PastEvictions
+from policies.model.objectives import AVERAGED_OVER, LatencyGoal
 from policies.model.policy import Policy
+from policies.model.scope import Selector
 from policies.model.signals import samples_wanted
 from policies.model.slos import Slo
 from policies.scope import workload_of
 from policies.scoring.contention import Trigger
+from policies.scoring.goals import Goals, replicas_by_workload
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
 from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_kept
 from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.formatting import format_slack
+from policies.values.formatting import format_milliseconds, format_share, format_slack
 from policies.values.index import bound_node
 from policies.values.indexer import summarise
 from policies.values.pods import Pod
@@ -114,6 +118,7 @@ class Objective:
 
     `subjects` and `verdicts` are in the same order. `verified` is False if there is no `age` query, in which case the
     SLO causes no eviction. `remembers` is False while the history is too short to show a sustained breach.
+    Objectives in one line that read the same share one `Objective`, which has their `goal`.
     """
 
     slo: Slo
@@ -121,10 +126,30 @@ class Objective:
     verdicts: SoftLimitResults
     verified: bool
     remembers: bool
+    goal: LatencyGoal | None = None
+
+    @property
+    def text(self) -> str:
+        """The objective in words, such as `p99 <= 250ms`."""
+        slo = self.slo
+        if self.goal is not None:
+            return str(self.goal)
+        if slo.at_most is None:
+            return f"{slo.name} >= {slo.at_least:g}"
+        unit = slo.latency_unit
+        return f"{slo.measure} <= {slo.at_most * unit * 1000:g}ms" if unit else f"{slo.name} <= {slo.at_most:g}"
 
     def describe(self, slack: float) -> str:
-        """Put a slack into words."""
-        return f"{self.slo.name} is {format_slack(slack)}"
+        """Put a slack into words, such as `p99 410 ms against 250`."""
+        slo, goal, limit = self.slo, self.goal, self.slo.at_most or 0.0
+        if goal is not None and not goal.percentile:
+            return f"{goal.indicator} {format_share(limit * (1 - slack))} against {format_share(limit)}"
+        what, unit = (slo.measure, slo.latency_unit) if goal is None else (f"p{goal.percentile:g}", 1.0)
+        if unit is None:
+            return f"{slo.name} {format_slack(slack)}"
+        return (
+            f"{what} {format_milliseconds(limit * unit * (1 - slack))} ms against {format_milliseconds(limit * unit)}"
+        )
 
     def lasting(self) -> Iterator[Pod]:
         """Yield the pods with a sustained breach that is still ongoing."""
@@ -163,19 +188,76 @@ class Objective:
 
 
 def evaluate_objectives(
-    history: SignalHistory, bound_pods: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
+    history: SignalHistory,
+    bound_pods: LiveBoundPods,
+    *,
+    policy: Policy,
+    evictions: PastEvictions,
+    goals: Goals | None = None,
 ) -> tuple[Objective, ...]:
-    """Evaluate every objective of the policy against the history."""
-    return tuple(_objective(slo, history, bound_pods, policy=policy, evictions=evictions) for slo in policy.slos)
+    """Evaluate the policy's `slos`, and then the objectives in one line, against the history."""
+    found = []
+    for slo in policy.slos:
+        measured = _workloads if slo.per == "workload" else _pods
+        subjects = tuple(measured(_grid(slo, history), bound_pods, reached=slo_matcher(slo, policy)))
+        found.append(_objective(slo, subjects, history, policy=policy, evictions=evictions))
+    for goal, some in sorted(_subjects_by_goal(goals or {}, history, bound_pods).items()):
+        objective = _objective(_as_slo(goal), tuple(some), history, policy=policy, evictions=evictions)
+        found.append(replace(objective, goal=goal))
+    return tuple(found)
+
+
+def _subjects_by_goal(
+    goals: Goals, history: SignalHistory, bound_pods: LiveBoundPods
+) -> dict[LatencyGoal, list[SloSubject]]:
+    found: dict[LatencyGoal, list[SloSubject]] = {}
+    for one in goals.values():
+        if one.goal is not None and not one.problem and (grid := history.slos.get(one.goal.indicator)) is not None:
+            for name, pod in one.pods.items():
+                if name in grid.row:
+                    found.setdefault(one.goal, []).append(SloSubject(grid.row[name], (pod,), bound_pods.workload(pod)))
+    return found
+
+
+@lru_cache(maxsize=4096)
+def _as_slo(goal: LatencyGoal) -> Slo:
+    """Return the soft limit of an objective in one line. Its selector and query are never used."""
+    slo = Slo(name="line", selector=Selector(), indicator="none", at_most=goal.limit, window=AVERAGED_OVER)
+    return slo.model_copy(update={"name": goal.indicator})
 
 
 def declared_objectives(seen: "SignalAnalysis") -> dict[str, DeclaredObjective]:
     """Return the objectives of each workload (`namespace/name`) that has any."""
-    return {
-        workload_of(subject.pods[0]): DeclaredObjective(f"{one.slo.name} {one.slo.at_most or one.slo.at_least:g}")
-        for one in seen.objectives
-        for subject in one.subjects
+    each = {
+        name: [
+            DeclaredObjective(
+                str(one.goal or "invalid"),
+                one.problem or seen.unmeasured.get(name, "" if one.pods else "it has no pod"),
+            )
+        ]
+        for name, one in seen.goals.items()
     }
+    for objective in seen.objectives:
+        if objective.goal is None:
+            for name, declared in _declared_by_slo(objective, seen):
+                each.setdefault(name, []).append(declared)
+    return {
+        name: DeclaredObjective(", ".join(one.text for one in some), min((one.problem for one in some), key=bool))
+        for name, some in each.items()
+    }
+
+
+def _declared_by_slo(objective: Objective, seen: "SignalAnalysis") -> Iterator[tuple[str, DeclaredObjective]]:
+    """Yield an SLO's workloads. An empty selector leaves it to the query to say which are meant."""
+    slo, text = objective.slo, objective.text
+    measured = dict.fromkeys(workload_of(one.pods[0]) for one in objective.subjects)
+    declared = DeclaredObjective(text, "" if objective.verified else f"{slo.name} has no age query")
+    yield from ((name, declared) for name in measured)
+    if slo.selector.compiled().requirements:
+        reached, lacking = slo_matcher(slo, seen.policy), DeclaredObjective(text, f"{slo.name} has no series for it")
+        for name, (_, newest) in replicas_by_workload(seen.cluster).items():
+            if name not in measured and reached(newest):
+                yield name, lacking
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:
@@ -201,7 +283,7 @@ def possibly_breaching(slo: Slo, history: SignalHistory) -> frozenset[str]:
     This counts all samples, whereas the full evaluation excludes those from before a pod was Ready or before an
     eviction. No breach is missed, because excluding samples can make an average unknown but cannot change its value.
     """
-    grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
+    grid = _grid(slo, history)
     always = np.full(len(grid.objects), -math.inf)
     samples = IndicatorSamples(
         values=fresh_values(grid), times=history.times, step=history.step, since=always, judged_from=always
@@ -223,18 +305,23 @@ def node_slacks(objectives: Iterable[Objective]) -> NodeSlacks:
     return NodeSlacks(any=least, verified=least if len(verified) == len(measured) else _least(_nodes(verified)))
 
 
+def _grid(slo: Slo, history: SignalHistory) -> Grid:
+    return history.slos.get(slo.name) or Grid.empty(len(history.times))
+
+
 def _objective(
-    slo: Slo, history: SignalHistory, bound_pods: LiveBoundPods, *, policy: Policy, evictions: PastEvictions
+    slo: Slo, subjects: tuple[SloSubject, ...], history: SignalHistory, *, policy: Policy, evictions: PastEvictions
 ) -> Objective:
-    grid = history.slos.get(slo.name) or Grid.empty(len(history.times))
-    measured = _workloads if slo.per == "workload" else _pods
-    subjects = tuple(measured(grid, bound_pods, reached=slo_matcher(slo, policy)))
+    grid = _grid(slo, history)
+    samples = _samples(grid, subjects, history, slo=slo, evictions=evictions)
+    if (ranges := history.slo_ranges.get(slo.name)) is not None:
+        samples = replace(samples, ranges=ranges[[one.row for one in subjects], -len(history.times) :])
     limit = soft_limit(slo, consecutive=policy.eviction.consecutive)
     needed = samples_wanted(limit.window, history.step) + limit.trigger.needed - 1
     return Objective(
         slo=slo,
         subjects=subjects,
-        verdicts=evaluate_soft_limit(_samples(grid, subjects, history, slo=slo, evictions=evictions), limit),
+        verdicts=evaluate_soft_limit(samples, limit),
         verified=grid.verified,
         remembers=len(history.times) >= needed,
     )
@@ -285,8 +372,9 @@ def _samples(
         ready = (subject.pods[0].ready_since for subject in subjects)
         since = [math.inf if at is None else at for at in ready]
         judged_from = [_last(evictions.last_by_node, subject.pods[0].node) for subject in subjects]
-    columns = (len(subjects), len(history.times))
-    values = fresh_values(grid)[[subject.row for subject in subjects]] if subjects else np.empty(columns)
+    rows, values = [subject.row for subject in subjects], np.empty((0, len(history.times)))
+    if rows:  # many objectives may share a grid, so only their own rows are touched
+        values = fresh_values(replace(grid, values=grid.values[rows], states=grid.states[rows]))
     return IndicatorSamples(
         values=values,
         times=history.times,

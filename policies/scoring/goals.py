@@ -1,0 +1,80 @@
+"""Finds the workloads that have an objective in one line, from the policy and from their annotations."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from policies.model.objectives import LatencyGoal, parse_goal
+from policies.model.policy import Policy
+from policies.scope import workload_of
+from policies.values.cluster import Cluster
+from policies.values.index import bound_node
+from policies.values.indexer import select, summarise
+from policies.values.pods import LATENCY, Pod
+
+
+@dataclass(frozen=True, slots=True)
+class WorkloadGoal:
+    """A workload's bound pods by `namespace/name`, and its objective, which is None if it cannot be parsed.
+
+    `problem` says why it has no effect.
+    """
+
+    pods: Mapping[str, Pod]
+    goal: LatencyGoal | None
+    problem: str = ""
+
+
+Goals: TypeAlias = Mapping[str, WorkloadGoal]
+
+
+def find_goals(cluster: Cluster, policy: Policy) -> dict[str, WorkloadGoal]:
+    """Return the objectives by `namespace/name`. The policy's line comes first, then the workload's, then its pods'."""
+    annotated = {ref: one.annotations[LATENCY] for ref, one in cluster.workloads.items() if LATENCY in one.annotations}
+    of_pods, of_policy = select(cluster.pods, _is_annotated), policy.objectives.latency
+    if not (annotated or of_pods or of_policy):
+        return {}
+    # A workload without pods is kept, so that what was learned about it outlasts a restart.
+    idle = {f"{ref.namespace}/{ref.name}": line for ref, line in annotated.items()} | of_policy
+    found = {}
+    for name, (pods, newest) in replicas_by_workload(cluster).items():
+        ref, line, top = cluster.workload_of.get(newest.uid), newest.annotations.get(LATENCY), name
+        if ref is not None:
+            line, top = annotated.get(ref, line), f"{ref.namespace}/{ref.name}"
+        granted = of_policy.get(name) or of_policy.get(top)
+        if (line := granted or line) is not None:
+            found[name] = _parsed(name, line, pods, policy, granted=bool(granted))
+            idle.pop(top, None)
+    return {name: _parsed(name, line, {}, policy, granted=name in of_policy) for name, line in idle.items()} | found
+
+
+def replicas_by_workload(cluster: Cluster) -> Mapping[str, tuple[Mapping[str, Pod], Pod]]:
+    """Return each workload's bound pods by name, and one that stands for them."""
+    return summarise(cluster.pods, _live_workload, _replicas)
+
+
+def _parsed(workload: str, line: str, pods: Mapping[str, Pod], policy: Policy, *, granted: bool) -> WorkloadGoal:
+    try:
+        goal, namespace = parse_goal(line), workload.partition("/")[0]
+    except ValueError as error:
+        return WorkloadGoal(pods, None, f"invalid annotation {LATENCY}: {error}")
+    if not policy.scope.namespaces.cover(namespace):
+        return WorkloadGoal(pods, goal, f"the namespace {namespace} is outside the policy's scope")
+    if not (granted or policy.objectives.allows(namespace)):
+        return WorkloadGoal(pods, goal, f"the policy's objectives.namespaces does not list {namespace}")
+    return WorkloadGoal(pods, goal)
+
+
+def _is_annotated(pod: Pod) -> bool:
+    return LATENCY in pod.annotations
+
+
+def _live_workload(pod: Pod) -> str | None:
+    return None if pod.ended else workload_of(pod)
+
+
+def _replicas(pods: Collection[Pod]) -> tuple[dict[str, Pod], Pod]:
+    """Return the bound pods by name, and the one whose annotation counts: during a rollout, the newest."""
+    return {str(pod): pod for pod in pods if bound_node(pod)}, max(
+        pods, key=lambda pod: (_is_annotated(pod), pod.created_at, pod.name)
+    )

@@ -1,0 +1,75 @@
+"""Objectives in one line, from the annotation to a move or an Event, under `recommended-v2` as shipped."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.values.pods import LATENCY
+from simulator.kube.objects import merged
+from simulator.prometheus import SimulatedPrometheus
+from sources.signals.latency_queries import title_of
+from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
+
+pytestmark = pytest.mark.slow
+LINE = "p99 <= 250ms"
+
+
+def crowd(shop, line=None, *, latency=0.03):
+    """Put a service that can move on a node at 84 %."""
+    shop.deploy("base", "n1", uses=5.7, annotations=PINNED)
+    shop.deploy("web", "n1", uses=1, spec=pod_spec(), annotations={LATENCY: line} if line else {})
+    shop.use["web"] = replace(shop.use["web"], latency=latency)
+
+
+def warnings(shop):
+    told = (one for one in shop.server.all("events") if one["reason"].startswith("Objective"))
+    return {one["involvedObject"]["name"]: (one["reason"], one["count"], one["message"]) for one in told}
+
+
+@pytest.mark.parametrize("where", ["template", "workload", "policy"])
+def test_one_line_moves_a_service_that_misses(where):
+    with RecommendedShop() as shop:
+        crowd(shop, LINE if where == "template" else None)
+        if where == "workload":
+            web = next(one for one in shop.server.all("deployments") if one["metadata"]["name"] == "web")
+            shop.server.put(merged(web, {"metadata": {"annotations": {LATENCY: LINE}}}))
+
+        shop.enforce(preset="recommended-v2", objectives={"latency": {"shop/web": LINE} if where == "policy" else {}})
+
+        assert shop.until(shop.records, 240), shop.refusals
+        assert " ms against 250" in shop.records()[0].reason
+        assert not warnings(shop)
+
+
+def test_bad_lines_are_told_once_and_disable_only_themselves():
+    with RecommendedShop() as shop:
+        crowd(shop, LINE)
+        shop.deploy("typo", "n2", uses=0.1, annotations={LATENCY: "p99 <= 250"})
+        shop.deploy("mute", "n2", uses=0.1, annotations={LATENCY: LINE})
+
+        shop.enforce(preset="recommended-v2")
+        shop.wait(180)
+
+        told = warnings(shop)
+        assert {name: one[:2] for name, one in told.items()} == {
+            "typo": ("ObjectiveIgnored", 1),
+            "mute": ("ObjectiveNotMeasured", 1),
+        }
+        assert "expected a latency in ms or s" in told["typo"][2]
+        assert "no latency histogram" in told["mute"][2]
+        assert shop.evicted() == ["web"]
+
+
+@pytest.mark.parametrize("policy", [{}, {"preset": "recommended-v2", "objectives": {"namespaces": ["other"]}}])
+def test_a_namespace_that_is_not_allowed_costs_no_query(policy, monkeypatch):
+    asked, evaluate = [], SimulatedPrometheus._evaluate
+    monkeypatch.setattr(SimulatedPrometheus, "_evaluate", lambda *call: asked.append(call[1]) or evaluate(*call))
+    with RecommendedShop() as shop:
+        crowd(shop, LINE)
+
+        shop.enforce(**policy)
+        shop.wait(60)
+
+        assert "objectives.namespaces does not list shop" in warnings(shop)["web"][2]
+        assert not shop.records()
+        assert set(map(title_of, asked)) == {None}
