@@ -18,7 +18,7 @@ _MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
 _LEAST_WEIGHT: Final = 0.5  # for a step to count
 _FORGOTTEN: Final = 0.05
 _HALF_LIFE: Final = 12 * 3600.0  # seconds; yesterday's peak is still known today
-_STEEPEST: Final = 1.5  # assumed beyond the samples; a single queue's mean delay has 1
+_USUAL_SLOPE, _STEEPEST = 1.5, 3.0  # measured for nginx, with honest CPU requests and with far too low ones
 _WIDE: Final = 0.15  # of use; samples this far apart show a slope
 _FULL: Final = 0.97
 _QUIETEST: Final = 0.2  # a service that needs a quieter node is not slowed by its neighbours
@@ -51,11 +51,11 @@ def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
         return None
     first, last = points[0], points[-1]
     if last.log_ratio <= 0:
-        return _crossing(last, _STEEPEST)
+        return _crossing(last, _slope_beyond(points))
     if first.log_ratio <= 0:
         well, missing = next(pair for pair in pairwise(points) if pair[1].log_ratio > 0)
         return _crossing(well, _slope(well, missing))
-    return _crossing(first, min(_STEEPEST, _slope(first, last)) if last.use - first.use >= _WIDE else _STEEPEST)
+    return _crossing(first, min(_STEEPEST, _slope(first, last)) if last.use - first.use >= _WIDE else _USUAL_SLOPE)
 
 
 def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -> float:
@@ -65,7 +65,13 @@ def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -
         return math.inf
     uses = [_stretched(one.use) for one in points]
     within = float(np.interp(_stretched(use), uses, [one.log_ratio for one in points]))
-    return within + _STEEPEST * max(0.0, _stretched(use) - uses[-1])
+    return within + _slope_beyond(points) * max(0.0, _stretched(use) - uses[-1])
+
+
+def _slope_beyond(points: Sequence[CurvePoint]) -> float:
+    """Return the slope to expect above all samples. A flat curve proves nothing, since its knee may be near."""
+    lower = [one for one in points if points[-1].use - one.use >= _WIDE]
+    return min(_STEEPEST, max(_USUAL_SLOPE, _slope(lower[-1], points[-1]))) if lower else _USUAL_SLOPE
 
 
 def _rising(curve: Iterable[CurvePoint]) -> Sequence[CurvePoint]:
