@@ -75,17 +75,15 @@ def _slope_beyond(points: Sequence[CurvePoint]) -> float:
 
 
 def _rising(curve: Iterable[CurvePoint]) -> Sequence[CurvePoint]:
-    """Return the isotonic regression of the points that count: neighbours in the wrong order share their mean."""
-    points = [one for one in curve if one.weight >= _LEAST_WEIGHT]
-    pools: list[tuple[CurvePoint, int]] = []
+    """Return the centred isotonic regression: neighbours in the wrong order become one point, and the ends are flat."""
+    if not (points := [one for one in curve if one.weight >= _LEAST_WEIGHT]):
+        return ()
+    pools: list[CurvePoint] = []
     for point in points:
-        mean, count = point, 1
-        while pools and pools[-1][0].log_ratio > mean.log_ratio:
-            before, more = pools.pop()
-            mean, count = _pooled(before, mean), count + more
-        pools.append((mean, count))
-    ratios = (mean.log_ratio for mean, count in pools for _ in range(count))
-    return [CurvePoint(one.use, ratio, one.weight) for one, ratio in zip(points, ratios, strict=True)]
+        pools.append(point)
+        while len(pools) > 1 and pools[-2].log_ratio > pools[-1].log_ratio:
+            pools[-2:] = [_pooled(*pools[-2:])]
+    return [pools[0]._replace(use=points[0].use), *pools, pools[-1]._replace(use=points[-1].use)]
 
 
 def _pooled(one: CurvePoint, other: CurvePoint) -> CurvePoint:

@@ -178,3 +178,14 @@ def test_a_move_that_helped_but_left_its_nodes_no_better_still_backs_off():
     assert verdict_of(record) is Verdict.HELPED
     assert history.is_unhelpful(record)
     assert not history.helped(record)
+
+
+@pytest.mark.parametrize("rule", ["soft-slo", "objectives"])
+@pytest.mark.parametrize(("slack", "verdict"), [(-9.9, Verdict.IN_VAIN), (-0.1, Verdict.IN_VAIN), (0, Verdict.HELPED)])
+def test_a_move_for_an_objective_has_helped_only_if_the_service_is_within_it(rule, slack, verdict):
+    record = replace(move(ago=3600, benefit=WATCHED, before={"slack": -10.1}, after={"slack": slack}), rule=rule)
+    record = record.noting(for_services={"web": 1} if rule == "objectives" else None)
+
+    (benefit,) = judged(record, pods={"a": 0.3}, n1=0.8, n2=0.5)
+
+    assert benefit.verdict is verdict

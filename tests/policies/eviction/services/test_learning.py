@@ -1,0 +1,101 @@
+"""What is learned from the signals, and what the rule `objectives` makes of it."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.eviction.services.learning import learn
+from policies.model.scope import Selector
+from policies.values.pods import Owner
+from policies.values.tolerances import NO_TOLERANCES
+from tests.builders import NOW, make_pod
+from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
+
+POLICY = make_policy("cpu", slos=[make_slo(selector=Selector())], rules={"objectives": {}})
+
+
+def look(use, *, batch=(), **slacks):
+    """Return nodes at these uses, a replica of each service for each slack, and batch pods' shares of n0."""
+    places = {(app, at): slack for app, some in slacks.items() for at, slack in enumerate(some)}
+    pods = [make_pod(f"{app}-{at}", node=f"n{at}", owner=Owner("StatefulSet", app, app)) for app, at in places]
+    cores = {pod.name: 0.2 for pod in pods} | {f"batch-{at}": 4 * share for at, share in enumerate(batch)}
+    return Given(
+        policy=POLICY,
+        scores={"cpu": {f"n{at}": steady(one) for at, one in enumerate(use)}},
+        slack={"p99": {f"default/{app}-{at}": steady(slack) for (app, at), slack in places.items()}},
+        use={"cpu": cores},
+        pods=[*pods, *(make_pod(f"batch-{at}", node="n0", owner=None) for at in range(len(batch)))],
+    ).world()
+
+
+def learned(*looks):
+    known = NO_TOLERANCES
+    for minute, seen in enumerate(looks):
+        known = learn(known, replace(seen, cluster=replace(seen.cluster, now=NOW + 60 * minute)))
+    return known
+
+
+def proposed(*looks):
+    given = RuleInput(looks[-1].cluster, POLICY, replace(looks[-1], tolerances=learned(*looks)))
+    return [one for rule in rules_for(POLICY) for one in rule.proposals(given)]
+
+
+def test_the_pod_and_the_neighbours_that_matter_are_offered():
+    proposals = proposed(look([0.81, 0.25], web=[-1.0, 0.74], batch=[0.01, 0.3, 0.05]))
+
+    assert victims(proposals) == [["web-0", "batch-1", "batch-2"]]
+    assert "well below 70% CPU, and n0 is at 81%; moving its neighbour" in proposals[0].candidates[1].reason
+
+
+def test_no_neighbour_leaves_a_node_that_is_half_idle():
+    assert victims(proposed(look([0.48, 0.1], web=[-0.3, 0.5], batch=[0.4]))) == [["web-0"]]
+
+
+@pytest.mark.parametrize(
+    "after",
+    [
+        pytest.param([-1.0], id="a single replica's bad release"),
+        pytest.param([-1.0, -0.1], id="all replicas"),
+        pytest.param([-1.0, 0.6, 0.3], id="a hot key"),
+    ],
+)
+def test_a_miss_at_an_unchanged_load_moves_nothing_and_keeps_the_limit(after):
+    use = [0.75, 0.3, 0.75]
+    looks = [look(use, web=[0.3, 0.6, 0.3][: len(after)])] * 10 + [look(use, web=after, batch=[0.4])] * 10
+
+    assert victims(proposed(*looks)) == []
+    assert rails(proposed(*looks)) == ["not-a-placement-problem"]
+    assert learned(*looks).own_limit("default/web") > 0.75
+
+
+def test_nothing_is_learned_while_a_nodes_load_jumps():
+    known = learn(NO_TOLERANCES, look([0.9], web=[0.5]), earlier_use=[{"n0": 0.3}])
+
+    assert known.services["default/web"].tolerates is None
+
+
+QUIET, WELL, FIRST_SLOW = [0.25] * 3, [0.7] * 3, [-2.0, 0.7, 0.7]
+
+
+@pytest.mark.parametrize(
+    ("web", "api", "looks", "suspects"),
+    [
+        pytest.param(FIRST_SLOW, FIRST_SLOW, 3, ["n0"], id="two services"),
+        pytest.param(FIRST_SLOW, FIRST_SLOW, 2, [], id="not for long"),
+        pytest.param(FIRST_SLOW, WELL, 3, [], id="one service"),
+        pytest.param([-2.0] * 3, [-2.0] * 3, 3, [], id="a slow backend"),
+        pytest.param([-2.0, -2.0, 0.7], [-2.0, -2.0, 0.7], 3, ["n0"], id="a tenth of the nodes at most"),
+    ],
+)
+def test_a_node_is_suspect_if_several_services_miss_only_there(web, api, looks, suspects):
+    known = learned(look(QUIET, web=WELL, api=WELL), *[look(QUIET, web=web, api=api)] * looks)
+
+    assert [*known.suspects] == suspects
+
+
+def test_only_those_that_miss_leave_a_suspect_and_it_is_cleared_when_they_recover():
+    slow = [look(QUIET, web=FIRST_SLOW, api=FIRST_SLOW, cart=WELL, batch=[0.1])] * 3
+
+    assert victims(proposed(*slow)) == [["api-0", "web-0"]]
+    assert not learned(*slow, look(QUIET, web=WELL, api=WELL)).suspects

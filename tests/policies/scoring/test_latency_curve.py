@@ -1,0 +1,52 @@
+"""The use at which a service begins to miss, from samples of its latency."""
+
+import math
+import random
+
+import pytest
+
+from policies.scoring.latency_curve import faded, log_ratio, tolerated_use, with_samples
+from policies.values.tolerances import CurvePoint
+
+
+def curve(times_objective):
+    return with_samples((), [CurvePoint(use, log_ratio(1 - ratio), 1) for use, ratio in times_objective.items()])
+
+
+@pytest.mark.parametrize("slope", [0.7, 1.4, 3])
+@pytest.mark.parametrize("limit", [0.45, 0.7, 0.85])
+def test_the_limit_is_found_in_noisy_samples(slope, limit):
+    rng = random.Random(1)
+    uses = [rng.uniform(0.1, 0.95) for _ in range(300)]
+
+    found = tolerated_use(
+        curve({use: ((1 - limit) / (1 - use)) ** slope * rng.lognormvariate(0, 0.15) for use in uses})
+    )
+
+    assert found == pytest.approx(limit, abs=0.03)
+
+
+@pytest.mark.parametrize(
+    ("samples", "limit"),
+    [
+        pytest.param({}, None, id="no sample"),
+        pytest.param({0.25: 0.0}, 0.70, id="far within its objective on a quiet node"),
+        pytest.param({0.25: 0.9}, 0.30, id="barely within it"),
+        pytest.param({0.2: 0.5, 0.6: 0.5}, 0.75, id="flat so far"),
+        pytest.param({0.2: 0.25, 0.4: 0.6}, 0.49, id="steep so far"),
+        pytest.param({0.81: 2.0}, 0.70, id="only a miss"),
+        pytest.param({0.75: 10}, None, id="hopeless"),
+        pytest.param({0.4: 1.2, 0.8: 1.2}, None, id="misses alike everywhere"),
+        pytest.param({0.4: 1.5, 0.8: 1.1}, None, id="slower on the quieter node"),
+        pytest.param({0.5: 0.5, 1.3: math.inf}, 0.70, id="time-outs on a full node"),
+    ],
+)
+def test_few_samples_give_a_cautious_limit(samples, limit):
+    assert tolerated_use(curve(samples)) == pytest.approx(limit, abs=0.01)
+
+
+def test_yesterdays_peak_is_remembered_and_last_weeks_is_not():
+    peak = with_samples((), [CurvePoint(0.8, 0.3, 1)] * 100)
+
+    assert tolerated_use(faded(peak, 86400)) == tolerated_use(peak)
+    assert faded(peak, 7 * 86400) == ()

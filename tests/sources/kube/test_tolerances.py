@@ -1,0 +1,39 @@
+"""What services tolerate, as the report stores it."""
+
+import base64
+import zlib
+
+import pytest
+
+from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
+from sources.kube import tolerances
+from sources.kube.tolerances import TOLERANCES, decode_tolerances, encode_tolerances
+
+CURVE = (CurvePoint(0.5, -0.25, 3.0),)
+
+
+def decoded(text):
+    return decode_tolerances({"metadata": {"annotations": {TOLERANCES: text}}})
+
+
+def test_everything_is_read_as_it_was_written():
+    web = Service(objective="a", worst="b", measured=3, missing=2, crowded=1, tolerates=0.7, problem="c", curve=CURVE)
+    known = Tolerances(at=5, services={"shop/web": web, "shop/new": Service()}, suspects={"n": 9}, slow_since={"m": 1})
+
+    assert decoded(encode_tolerances(known)) == known
+
+
+@pytest.mark.parametrize("text", ["", "?", "abcd", "ü", base64.b64encode(zlib.compress(b'{"at": "x"}')).decode()])
+def test_a_damaged_annotation_means_that_nothing_is_known(text):
+    assert decoded(text) is NO_TOLERANCES
+
+
+def test_the_most_sensitive_services_are_kept_if_not_all_fit(monkeypatch):
+    monkeypatch.setattr(tolerances, "_MOST_BYTES", 600)
+    services = {f"shop/w{at}": Service(tolerates=1 - at / 300, curve=CURVE) for at in range(200)}
+
+    text = encode_tolerances(Tolerances(services=services))
+
+    assert len(text) <= 600
+    assert "shop/w199" in decoded(text).services
+    assert "shop/w0" not in decoded(text).services
