@@ -14,6 +14,7 @@ from typing import Final
 import numpy as np
 
 from policies.values.signals import Floats
+from simulator.curves import slowdown
 
 CPU: Final = "cpu"
 CACHE: Final = "llc"
@@ -35,7 +36,7 @@ class Profile:
     """The demand of one pod: cores, MB of cache, and memory bandwidth in bytes per second.
 
     `latency` is the p99 latency on an idle node in seconds, None for a pod that serves no requests. `sways` is the
-    relative amplitude with which demand oscillates.
+    relative amplitude with which demand oscillates. `curve` names the measured curve that the latency follows.
     """
 
     cores: float
@@ -43,6 +44,7 @@ class Profile:
     bandwidth: float = 5e8
     latency: float | None = None
     sways: float = _SWAY
+    curve: str | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -72,12 +74,14 @@ class NodeDemand:
         """The fraction of memory loads that miss the cache."""
         return _MISSES + _CROWDED * self.cache**2
 
-    def latency(self, idle: float) -> float:
+    def latency(self, idle: float, curve: str | None = None) -> float:
         """Return the latency of a service that takes `idle` seconds on an idle node.
 
-        Latency rises steeply as the node nears saturation.
+        Without a measured `curve`, latency rises steeply as the node nears saturation.
         """
         worst = max(self.cpu, self.cache, self.bandwidth)
+        if curve is not None:
+            return idle * slowdown(curve, worst)
         return float(idle / (1.0 - min(_BUSIEST, worst)) ** _TAIL)
 
 
@@ -101,6 +105,7 @@ class DemandModel:
             cache=usual.cache * factor + more.cache,
             bandwidth=usual.bandwidth * factor + more.bandwidth,
             latency=usual.latency,
+            curve=usual.curve,
         )
 
     def together(self, pods: Sequence[tuple[str, str]], machine: Machine, moment: float) -> list[Profile]:
@@ -109,7 +114,10 @@ class DemandModel:
         if all(one.latency is None for one in demands):
             return demands
         node = contention(demands, machine)
-        return [one if one.latency is None else replace(one, latency=node.latency(one.latency)) for one in demands]
+        return [
+            one if one.latency is None else replace(one, latency=node.latency(one.latency, one.curve))
+            for one in demands
+        ]
 
 
 def cpu_pressure(demand: Floats) -> Floats:

@@ -32,6 +32,8 @@ from sources.policy_file import read_yaml_text
 from sources.recordings.reading import read_recording
 from sources.snapshots.reading import SnapshotErrors
 
+_SERVICES_PRESET = "recommended-v2"
+
 _compare_option = click.option("--compare", type=POLICY_NAME, help="A second policy to compare with the first.")
 _enforce_option = click.option("--enforce", is_flag=True, help="Enforce what the policy only observes, for this run.")
 _seed_option = click.option(
@@ -49,7 +51,8 @@ _Tried = TypeVar("_Tried", bound=Policy | None)  # None: kube-scheduler alone
 @click.option(
     "--policy",
     type=POLICY_NAME,
-    help=f"Policy file or preset. Default: {PRESET}, enforcing, with plans and, given an autoscaler, consolidation.",
+    help=f"Policy file or preset. Default: {PRESET} or, given a latency, {_SERVICES_PRESET}; enforcing, with "
+    "plans and, given an autoscaler, consolidation.",
 )
 @_compare_option
 @_enforce_option
@@ -89,7 +92,7 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
     first = (
         _named_policy(policy, enforce=enforce)
         if policy
-        else ("Bayplan", _default_policy(consolidates=scales, drains=loaded.has_drains))
+        else ("Bayplan", _default_policy(consolidates=scales, drains=loaded.has_drains, services=loaded.has_services))
     )
     second = _named_policy(compare, enforce=enforce) if compare else ("kube-scheduler alone", None)
     holds = any(one is not None and one.drains.enabled for _, one in (first, second))
@@ -200,8 +203,13 @@ def _consolidating(policy: Policy) -> Policy:
     return policy.model_copy(update={"plan": policy.plan.model_copy(update={"consolidation": consolidation})})
 
 
-def _default_policy(*, consolidates: bool = False, drains: bool = False) -> Policy:
-    policy = _enforcing(load_preset(PRESET).policy, trigger="scheduling-failure")
+def _default_policy(*, consolidates: bool = False, drains: bool = False, services: bool = False) -> Policy:
+    policy = load_preset(PRESET).policy
+    if services:  # still measure the cache and the memory bandwidth, which a scenario's pods may use
+        measured, policy = policy.signals.resources, load_preset(_SERVICES_PRESET).policy
+        signals = policy.signals.model_copy(update={"resources": {**measured, **policy.signals.resources}})
+        policy = policy.model_copy(update={"signals": signals})
+    policy = _enforcing(policy, trigger="scheduling-failure")
     policy = policy.model_copy(update={"drains": Drains(enabled=drains)})
     return _consolidating(policy) if consolidates else policy
 

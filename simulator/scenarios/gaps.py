@@ -3,13 +3,13 @@
 from collections import defaultdict
 
 from simulator.clock import ManualClock
-from simulator.controllers.workloads import DEPLOYMENTS, active
+from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS, active
 from simulator.kube.store import StoreChange
 from simulator.kube.writes import PODS, Writer, is_ready
 
 
 class GapMeter:
-    """Measures how long Deployments have too few Ready pods, matching pods by the label `app: <name>`.
+    """Measures how long workloads have too few Ready pods, matching pods by the label `app: <name>`.
 
     A pod that is detached for a surge still serves traffic, so it counts.
     """
@@ -27,7 +27,7 @@ class GapMeter:
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
         """Record a change in a workload's number of desired or Ready pods."""
         meta = change.now["metadata"]
-        if change.kind is DEPLOYMENTS:
+        if change.kind is DEPLOYMENTS or change.kind is STATEFUL_SETS:
             app = meta["name"]
             self._wanted[app] = change.now["spec"]["replicas"]
         elif change.kind is PODS and (app := (meta.get("labels") or {}).get("app")):

@@ -1,6 +1,6 @@
 """Defines and loads scenario files (see docs/replay.md). Errors are reported in the same format as policy errors."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Annotated, Final, Literal
 
@@ -12,6 +12,7 @@ from policies.model.fields import (
     Flag,
     LabelKey,
     LabelValue,
+    Location,
     Name,
     Namespace,
     Number,
@@ -24,12 +25,24 @@ from policies.model.fields import (
 )
 from policies.model.loading import validate_document
 from policies.values.resources import whole
+from simulator.curves import CURVES
 from sources.policy_file import read_yaml_text
 from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
 _Amount = Annotated[Number, Field(ge=0, le=1e15)]
 
-_ACTIONS: Final = ("scale", "surge", "loseNode", "loseScrapes", "stopExtender", "throttleApi", "changeNode", "drain")
+_ACTIONS: Final = (
+    "scale",
+    "surge",
+    "loseNode",
+    "loseScrapes",
+    "stopExtender",
+    "throttleApi",
+    "changeNode",
+    "drain",
+    "rollOut",
+    "slowDown",
+)
 
 
 class NodePool(Section):
@@ -79,10 +92,16 @@ class PodUsage(Section):
 
 
 class ServiceLatency(Section):
-    """The p99 latency on an idle node, and its objective."""
+    """The p99 latency on an idle node, its objective, and the measured curve that it follows, if any."""
 
     idle: Seconds = Field(gt=0, examples=["30ms"])
     at_most: Seconds = Field(gt=0, examples=["250ms"])
+    curve: str | None = None
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Reject an unknown curve."""
+        if self.curve is not None and self.curve not in CURVES:
+            yield Remark(at=("curve",), message=f"expected one of {', '.join(CURVES)}, got {self.curve!r}")
 
 
 class PodReadiness(Section):
@@ -98,10 +117,12 @@ class PodReadiness(Section):
 
 
 class WorkloadSpec(Section):
-    """A Deployment whose pods are labelled `app: <name>`."""
+    """A workload whose pods are labelled `app: <name>`. Its first pods go to the nodes of `start_on` in turn."""
 
     name: Name = Field(examples=["web"])
     namespace: Namespace = "default"
+    kind: Literal["Deployment", "StatefulSet"] = "Deployment"
+    start_on: tuple[Name, ...] = ()
     replicas: Count = Field(le=MAX_PODS, examples=[1])
     requests: PodRequests = Field(default_factory=PodRequests)
     usage: PodUsage = Field(default_factory=PodUsage)
@@ -117,7 +138,9 @@ class WorkloadSpec(Section):
     annotations: dict[LabelKey, str] = Field(default_factory=dict)
 
     def conflicts(self) -> Iterator[Remark]:
-        """Reject a PDB with both limits, as the API server does."""
+        """Reject a PDB with both limits, and a strategy that the kind does not have, as the API server does."""
+        if self.kind == "StatefulSet" and self.strategy == "Recreate":
+            yield Remark(at=("strategy",), message="expected RollingUpdate for a StatefulSet, got Recreate")
         if self.max_unavailable is not None and self.min_available is not None:
             yield Remark(at=("minAvailable",), message="expected minAvailable or maxUnavailable, got both")
 
@@ -139,6 +162,13 @@ class SurgeAction(PodUsage):
     pods: Count = Field(default=1, gt=0)
     over: Seconds = 0.0
     leak: Quantity = "0"
+
+
+class _SlowDown(Section):
+    """Multiplies the latency of all of a workload's pods, as a bad release or a slow database does."""
+
+    workload: Name = Field(examples=["web"])
+    by: Number = Field(gt=0, le=1000, examples=[3])
 
 
 class NodeChange(Section):
@@ -176,6 +206,8 @@ class ScenarioEvent(Section):
     throttle_api: Literal[True] | None = None
     change_node: NodeChange | None = None
     drain: DrainAction | None = None
+    roll_out: Name | None = None
+    slow_down: _SlowDown | None = None
 
     def conflicts(self) -> Iterator[Remark]:
         """Require exactly one action, and allow `for` only with actions that can end."""
@@ -183,7 +215,7 @@ class ScenarioEvent(Section):
         if len(given) != 1:
             message = f"expected exactly one of {', '.join(_ACTIONS)}, got {' and '.join(given) or 'no action'}"
             yield Remark(at=(), message=message, about=tuple((key,) for key in _ACTIONS))
-        elif self.lasts is not None and (self.scale or self.lose_node):
+        elif self.lasts is not None and (self.scale or self.lose_node or self.roll_out):
             yield Remark(at=("for",), message=f"cannot be used with {given[0]}, which cannot be undone")
 
 
@@ -205,6 +237,11 @@ class ScenarioSpec(Section):
         return any(event.drain for event in self.events)
 
     @property
+    def has_services(self) -> bool:
+        """Whether any workload has a latency."""
+        return any(one.latency for one in self.workloads)
+
+    @property
     def uses_memory(self) -> bool:
         """Whether any pod has a working set."""
         surges = [event.surge for event in self.events if event.surge is not None]
@@ -218,6 +255,9 @@ class ScenarioSpec(Section):
             if workload.name in most:
                 yield Remark(at=("workloads", index, "name"), message=f"duplicate name {workload.name!r}")
             most[workload.name] = workload.replicas
+            yield from self._unknown_nodes(
+                {("workloads", index, "startOn", at): one for at, one in enumerate(workload.start_on)}
+            )
         for index, event in enumerate(self.events):
             yield from self._event_conflicts(event, index)
             if event.scale is not None:
@@ -231,17 +271,25 @@ class ScenarioSpec(Section):
             end = duration_text(self.duration)
             message = f"expected a time before the scenario ends ({end}), got {duration_text(event.at)}"
             yield Remark(at=(*here, "at"), message=message, about=((*here, "at"), ("duration",)))
-        for key, action in (("scale", event.scale), ("surge", event.surge)):
-            if action is not None and action.workload not in names:
-                at = (*here, key, "workload")
+        actions = ("scale", event.scale), ("surge", event.surge), ("slowDown", event.slow_down)
+        named: dict[Location, str | None] = {(*here, key, "workload"): one.workload for key, one in actions if one}
+        named[*here, "rollOut"] = event.roll_out
+        for at, name in named.items():
+            if name is not None and name not in names:
                 about = (at, *(("workloads", number, "name") for number in range(len(names))))
-                yield Remark(at=at, message=f"expected {' or '.join(names)}, got {action.workload!r}", about=about)
-        nodes = {
+                yield Remark(at=at, message=f"expected {' or '.join(names)}, got {name!r}", about=about)
+            elif name is not None and event.slow_down and self.workloads[names.index(name)].latency is None:
+                about = (at, ("workloads", names.index(name), "latency"))
+                yield Remark(at=at, message=f"expected a workload with a `latency`, got {name!r}", about=about)
+        nodes: dict[Location, str | None] = {
             (*here, "loseNode"): event.lose_node,
             (*here, "loseScrapes"): event.lose_scrapes,
             (*here, "changeNode", "node"): None if event.change_node is None else event.change_node.node,
             (*here, "drain", "node"): None if event.drain is None else event.drain.node,
         }
+        yield from self._unknown_nodes(nodes)
+
+    def _unknown_nodes(self, nodes: Mapping[Location, str | None]) -> Iterator[Remark]:
         for path, node in nodes.items():
             if node is not None and node not in self.nodes.names:
                 message = f"expected node-1 to node-{self.nodes.count}, got {node!r}"

@@ -18,8 +18,7 @@ from policies.values.resources import milli, whole
 from simulator import cluster, loads
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.controllers.standard import DisruptionController, Kubelets
-from simulator.controllers.workloads import DEPLOYMENTS, Deployments, ReplicaSets, active
-from simulator.kube.encoding import manifest
+from simulator.controllers.workloads import Deployments, ReplicaSets, StatefulSets, active
 from simulator.kube.objects import Raw, merged
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
@@ -29,6 +28,7 @@ from simulator.scenarios.drains import ScenarioDrains
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.scenarios.nodes import NodeChanges, describe_change
+from simulator.scenarios.objects import change_workload, is_annotated, pool_node, populate
 from simulator.shards import Shard, Shards
 from simulator.trials.outcome import selection_warnings
 from sources.recordings.format import with_queries
@@ -88,12 +88,13 @@ class ScenarioTrial:
         self._workloads = {one.name: one for one in scenario.workloads}
         self._surges: list[_ActiveSurge] = []
         self._events: dict[int, list[str]] = {}  # by step; an event on a step boundary belongs to the later step
+        self._slowdowns: list[tuple[str, float]] = []  # workloads and factors
         self._lost: set[str] = set()
         self._extender_outages = 0
         self.policy, self.duration = _adapted(policy, scenario), scenario.duration
         self.missing_queries: list[str] = []
         self.measures = {"oversubscribedNodeSeconds": 0.0}
-        if any(one.latency for one in scenario.workloads):
+        if scenario.has_services:
             self.measures["missedObjectivePodSeconds"] = 0.0
         self.measures["belowWantedWorkloadSeconds"] = 0.0
         self.cluster = cluster.SimulatedCluster(
@@ -106,10 +107,10 @@ class ScenarioTrial:
         if any(event.change_node for event in scenario.events):
             self.measures["misplacedPodSeconds"] = 0.0
         self._gaps = GapMeter(self.cluster.clock)
-        workloads = _ProbeBlindDeployments(), _NumberingReplicaSets()
+        workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets()
         controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
         self.cluster.server.replace_controllers(*controllers, self.cluster.kube_scheduler)
-        self.cluster.server.put(*_objects(scenario))
+        populate(self.cluster.server, scenario, policy)
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
         self._gaps.take_downtime()
@@ -162,20 +163,37 @@ class ScenarioTrial:
 
     def _inject(self, event: ScenarioEvent) -> None:
         lasts = math.inf if event.lasts is None else event.lasts
+        text = self._change_workload(event, lasts) or self._change_cluster(event, lasts)
+        events = self._events.setdefault(int(event.at // _STEP), [])
+        events.append(text if event.lasts is None else f"{text} for {duration_text(event.lasts)}")
+
+    def _change_workload(self, event: ScenarioEvent, lasts: float) -> str | None:
         if event.scale is not None:
-            key = self._workloads[event.scale.workload].namespace, event.scale.workload
-            with self.cluster.server.writing() as writer:
-                writer.patch(DEPLOYMENTS, key, {"spec": {"replicas": event.scale.replicas}})
-            text = f"{event.scale.workload} is scaled to {event.scale.replicas}"
-        elif event.surge is not None:
+            change_workload(
+                self.cluster.server, self._workloads[event.scale.workload], {"replicas": event.scale.replicas}
+            )
+            return f"{event.scale.workload} is scaled to {event.scale.replicas}"
+        if event.roll_out is not None:
+            template = {"metadata": {"annotations": {"release": duration_text(event.at)}}}
+            change_workload(self.cluster.server, self._workloads[event.roll_out], {"template": template})
+            return f"{event.roll_out} is rolled out"
+        if event.slow_down is not None:
+            slowdown = event.slow_down.workload, event.slow_down.by
+            self._slow_down(slowdown, begins=True)
+            self.cluster.clock.call_after(lasts, partial(self._slow_down, slowdown, begins=False))
+            return f"{event.slow_down.workload} takes {event.slow_down.by:g} times as long"
+        if event.surge is not None:
             surge, clock = event.surge, self.cluster.clock
             growth = MemoryGrowth(
                 since=clock.now(), size=whole(surge.memory), over=surge.over, leak=whole(surge.leak) / 60
             )
             self._surges.append(_ActiveSurge(surge, until=clock.monotonic() + lasts, growth=growth))
             self._assign_surges()
-            text = f"demand surges in {event.surge.pods} pod(s) of {event.surge.workload}"
-        elif event.lose_node is not None:
+            return f"demand surges in {event.surge.pods} pod(s) of {event.surge.workload}"
+        return None
+
+    def _change_cluster(self, event: ScenarioEvent, lasts: float) -> str:
+        if event.lose_node is not None:
             if self.cluster.server.find("nodes", event.lose_node):  # the autoscaler may have removed it
                 self.cluster.lose_node(event.lose_node)
             self._lost.add(event.lose_node)
@@ -196,8 +214,13 @@ class ScenarioTrial:
             self._count_extender_outage(1)
             self.cluster.clock.call_after(lasts, partial(self._count_extender_outage, -1))
             text = "the extender is down"
-        events = self._events.setdefault(int(event.at // _STEP), [])
-        events.append(text if event.lasts is None else f"{text} for {duration_text(event.lasts)}")
+        return text
+
+    def _slow_down(self, slowdown: tuple[str, float], *, begins: bool) -> None:
+        (self._slowdowns.append if begins else self._slowdowns.remove)(slowdown)
+        name, model = slowdown[0], self.cluster.loads
+        factor = math.prod(by for workload, by in self._slowdowns if workload == name)
+        model.profiles = {**model.profiles, name: _profile(self._workloads[name], slower=factor)}
 
     def _count_extender_outage(self, change: int) -> None:
         self._extender_outages += change
@@ -243,8 +266,8 @@ class ScenarioTrial:
         if "misplacedPodSeconds" in self.measures:
             self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:
-            latency = self._workloads[pod.app].latency
-            if latency is not None and nodes[pod.node].latency(latency.idle) > latency.at_most:
+            latency, idle = self._workloads[pod.app].latency, self.cluster.loads.profiles[pod.app].latency
+            if latency and idle and nodes[pod.node].latency(idle, latency.curve) > latency.at_most:
                 self.measures["missedObjectivePodSeconds"] += seconds
 
 
@@ -256,12 +279,13 @@ def _total(usages: Sequence[PodUsage]) -> Profile:
     )
 
 
-def _profile(workload: WorkloadSpec) -> Profile:
+def _profile(workload: WorkloadSpec, *, slower: float = 1.0) -> Profile:
     return Profile(
         cores=milli(workload.usage.cpu or workload.requests.cpu) / 1000,
         cache=workload.usage.cache,
         bandwidth=workload.usage.bandwidth,
-        latency=None if workload.latency is None else workload.latency.idle,
+        latency=None if workload.latency is None else slower * workload.latency.idle,
+        curve=None if workload.latency is None else workload.latency.curve,
     )
 
 
@@ -276,46 +300,13 @@ def _start_autoscaler(simulated: cluster.SimulatedCluster, scenario: ScenarioSpe
     if (spec := scenario.autoscaler) is None:
         return None
     group = NodeGroup(
-        template=partial(_node, scenario),
+        template=partial(pool_node, scenario),
         min_size=spec.min_nodes,
         max_size=spec.max_nodes,
         boot_time=spec.boot_time,
         threshold=spec.threshold,
     )
     return ClusterAutoscaler(simulated.server, group)
-
-
-def _node(scenario: ScenarioSpec, name: str) -> Raw:
-    node = cluster.node(name)
-    node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
-    node["metadata"]["labels"].update(scenario.nodes.labels)
-    return node
-
-
-def _objects(scenario: ScenarioSpec) -> Iterator[Raw]:
-    yield from (_node(scenario, name) for name in scenario.nodes.names)
-    for one in scenario.workloads:
-        container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
-        if one.readiness.probe:
-            delay = math.ceil(one.readiness.after)
-            container["readinessProbe"] = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": delay}
-        spec: Raw = {"containers": [container]}
-        if one.spread:
-            spec |= cluster.spread_over_nodes(one.name)
-        if one.node_selector:
-            spec["nodeSelector"] = one.node_selector
-        if one.priority:
-            spec["priorityClassName"] = f"priority-{one.priority}"
-            yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}
-        deployment = cluster.deployment(
-            one.name, namespace=one.namespace, replicas=one.replicas, cores=0, annotations=one.annotations, spec=spec
-        )
-        yield merged(deployment, {"spec": {"strategy": {"type": one.strategy}}})
-        if one.max_unavailable is not None:
-            yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
-        elif one.min_available is not None:
-            limits = {"maxUnavailable": None, "minAvailable": one.min_available}
-            yield merged(cluster.budget(one.name, namespace=one.namespace), {"spec": limits})
 
 
 def _kept(given: Policy, adapted: Policy) -> Policy:
@@ -329,7 +320,7 @@ def _kept(given: Policy, adapted: Policy) -> Policy:
 
 
 def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
-    """Remove the parts of a policy that are not simulated. If it has no SLOs, add the scenario's SLOs."""
+    """Remove the parts of a policy that are not simulated. If it has no SLOs, add the objectives it would not see."""
     slos = tuple(slo for slo in policy.slos if slo.per == "pod" and slo.at_most is not None)
     if not policy.slos and policy.signals.source == "prometheus":
         slos = tuple(
@@ -342,6 +333,8 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
             )
             for one in scenario.workloads
             if one.latency is not None
+            and not is_annotated(one, policy)
+            and f"{one.namespace}/{one.name}" not in policy.objectives.latency
         )
     signals = with_queries(policy).signals
     resources = {

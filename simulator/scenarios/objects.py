@@ -1,0 +1,81 @@
+"""Creates a scenario's nodes and workloads, and changes its workloads."""
+
+import math
+from collections.abc import Iterator, Mapping
+from itertools import cycle
+from typing import Final
+
+from policies.model.objectives import LatencyGoal
+from policies.model.policy import Policy
+from simulator import cluster
+from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS
+from simulator.kube.encoding import manifest
+from simulator.kube.objects import Raw, merged
+from simulator.kube.server import ApiServer
+from simulator.scenarios.model import ScenarioSpec, WorkloadSpec
+
+_LATENCY: Final = "bayplan.dev/latency"
+_KINDS: Final = {kind.name: kind for kind in (DEPLOYMENTS, STATEFUL_SETS)}
+
+
+def populate(server: ApiServer, scenario: ScenarioSpec, policy: Policy) -> None:
+    """Create the scenario's objects, and bind the pods for which it names nodes."""
+    server.put(*_objects(scenario, policy))
+    nodes = {one.name: cycle(one.start_on) for one in scenario.workloads if one.start_on}
+    for meta in [pod["metadata"] for pod in server.peek("pods")]:
+        if (app := meta["labels"]["app"]) in nodes:
+            server.bind(meta["name"], next(nodes[app]), meta["namespace"])
+
+
+def change_workload(server: ApiServer, workload: WorkloadSpec, spec: Raw) -> None:
+    """Patch a workload's `spec`."""
+    with server.writing() as writer:
+        writer.patch(_KINDS[workload.kind], (workload.namespace, workload.name), {"spec": spec})
+
+
+def is_annotated(workload: WorkloadSpec, policy: Policy) -> bool:
+    """Return whether a workload states its objective by the annotation."""
+    return workload.latency is not None and policy.objectives.allows(workload.namespace)
+
+
+def pool_node(scenario: ScenarioSpec, name: str) -> Raw:
+    """Return a node of the scenario's pool."""
+    node = cluster.node(name)
+    node["status"]["allocatable"].update(cpu=scenario.nodes.cpu, memory=scenario.nodes.memory)
+    node["metadata"]["labels"].update(scenario.nodes.labels)
+    return node
+
+
+def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
+    yield from (pool_node(scenario, name) for name in scenario.nodes.names)
+    for one in scenario.workloads:
+        container: Raw = {"name": "main", "resources": {"requests": one.requests.model_dump()}}
+        if one.readiness.probe:
+            delay = math.ceil(one.readiness.after)
+            container["readinessProbe"] = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": delay}
+        spec: Raw = {"containers": [container]}
+        if one.spread:
+            spec |= cluster.spread_over_nodes(one.name)
+        if one.node_selector:
+            spec["nodeSelector"] = one.node_selector
+        if one.priority:
+            spec["priorityClassName"] = f"priority-{one.priority}"
+            yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}
+        deployment = cluster.deployment(
+            one.name, namespace=one.namespace, replicas=one.replicas, cores=0, annotations=one.annotations, spec=spec
+        )
+        if objective := _objective(one, policy):  # not on the template, whose hash names the pods under every policy
+            deployment["metadata"]["annotations"] = objective
+        strategy = "strategy" if one.kind == DEPLOYMENTS.name else "updateStrategy"
+        yield merged(deployment, {"kind": one.kind, "spec": {strategy: {"type": one.strategy}}})
+        if one.max_unavailable is not None:
+            yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
+        elif one.min_available is not None:
+            limits = {"maxUnavailable": None, "minAvailable": one.min_available}
+            yield merged(cluster.budget(one.name, namespace=one.namespace), {"spec": limits})
+
+
+def _objective(workload: WorkloadSpec, policy: Policy) -> Mapping[str, str]:
+    if workload.latency is None or not is_annotated(workload, policy) or _LATENCY in workload.annotations:
+        return {}
+    return {_LATENCY: str(LatencyGoal(99, workload.latency.at_most))}
