@@ -14,11 +14,13 @@ from evaluation.autoscaled import runs as autoscaled
 from evaluation.contention import plots, runs, tables
 from evaluation.experiments import RESULTS, Experiment, ResultsError, load
 from evaluation.latency import runs as latency
+from evaluation.objectives import runs as objectives
 from evaluation.placement import report as placement
 from evaluation.recorded import report as recorded
 
 STUDIES: Final[Sequence[pages.Study]] = (
     recorded.STUDY,
+    objectives.STUDY,
     autoscaled.STUDY,
     latency.STUDY,
     placement.STUDY,

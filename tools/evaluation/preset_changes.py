@@ -7,6 +7,7 @@ from typing import Final
 from evaluation import pages
 from evaluation.autoscaled.runs import ARMS, policy_of
 from evaluation.contention.variants import VARIANTS, soft_limit
+from evaluation.objectives import runs as objectives
 from evaluation.recorded import runs as recorded
 from evaluation.recorded.services import enforcing
 from evaluation.recorded.strategies import BASELINE, RECOMMENDED, preset
@@ -27,6 +28,7 @@ def changes() -> Iterator[tuple[str, str, list[str]]]:
 def _policies() -> Iterator[tuple[str, str, Policy]]:
     for cluster, name in product((recorded.MAIN, "16 nodes"), (RECOMMENDED, BASELINE)):
         yield f"recorded load, {cluster}", name, enforcing(recorded.policy_of(name, cluster))
+    yield "objectives", objectives.PRESET, enforcing(objectives.policy_of("with"))
     if (consolidating := policy_of(ARMS["consolidation"])) is not None:
         yield "consolidation", RECOMMENDED, consolidating
     for label in _CONTENTION:

@@ -4,7 +4,7 @@ Unlike in the fast model, samples are noisy and late, every rail applies, and a 
 CPU from its start, and the old pod until the end of its grace period.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Final
@@ -35,9 +35,14 @@ _SCRAPED_SLOTS: Final = 2
 
 
 def busiest_hours(history: ClusterHistory, *, slots: int) -> ClusterHistory:
-    """Return the history with only its busiest `slots` in a row to play. All replicas of a workload use their mean."""
+    """Return the history with only its busiest `slots` in a row to play."""
     demand = history.demand[history.start :].sum(axis=1)
     start = history.start + int(np.convolve(demand, np.ones(slots), "valid").argmax())
+    return stretch(history, start=start, slots=slots)
+
+
+def stretch(history: ClusterHistory, *, start: int, slots: int) -> ClusterHistory:
+    """Return the history with only these slots to play. All replicas of a workload use their mean."""
     replicas = np.bincount(history.workload)
     means = np.array([np.bincount(history.workload, use) / replicas for use in history.demand[: start + slots]])
     return replace(history, demand=means[:, history.workload], start=start)
@@ -45,7 +50,22 @@ def busiest_hours(history: ClusterHistory, *, slots: int) -> ClusterHistory:
 
 @dataclass
 class RecordedDemand(DemandModel):
-    """Every pod demands what is recorded for its workload in the present slot."""
+    """Every pod demands what is recorded for its workload in the present slot.
+
+    A subclass can annotate the pods, follow their changes, and take samples of its own.
+    """
+
+    slot: int = 0
+
+    def annotations(self, workload: int) -> Mapping[str, str]:  # noqa: ARG002  # for subclasses
+        """Return further annotations of a workload's pods."""
+        return {}
+
+    def react(self, change: StoreChange, writer: Writer) -> None:
+        """Take note of a change in the cluster."""
+
+    def sample(self, demand: Floats, now: float) -> None:
+        """Take note of each node's true demand, once a minute."""
 
     def play(self, cores: list[float]) -> None:
         """Set the demand of the pods of each workload `wN`."""
@@ -88,11 +108,12 @@ class _Meter:
         if change.kind.plural == "evictionrecords":
             self.records[change.now["metadata"]["uid"]] = change.now
 
-    def sample(self, cluster: SimulatedCluster) -> None:
+    def sample(self, cluster: SimulatedCluster, loads: RecordedDemand) -> None:
         raws = [*cluster.server.peek("pods")]
         pods = [pod for pod in self.running.of(raws) if pod.app]
         places = np.array([int(pod.node[1:]) for pod in pods])
-        load = np.bincount(places, [cluster.loads.profiles[pod.app].cores for pod in pods]) / CORES
+        load = np.bincount(places, [loads.profiles[pod.app].cores for pod in pods]) / CORES
+        loads.sample(load, cluster.clock.now())
         self.pods += len(pods)
         self.hot_pods += int((load[places] > HOT).sum())
         self.pending_pods += sum("nodeName" not in raw["spec"] for raw in raws)
@@ -112,20 +133,24 @@ class _Meter:
         }
 
 
-def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[str, float | None]:
+def play(
+    history: ClusterHistory, policy: Policy | None, *, seed: int, loads: RecordedDemand | None = None
+) -> dict[str, float | None]:
     """Return percentages, and moves per 100 pods and day. Without a policy, kube-scheduler runs alone."""
-    loads, meter, pace = RecordedDemand(), _Meter(), Pace()
+    loads, meter, pace = loads or RecordedDemand(), _Meter(), Pace()
     use = history.demand[:, np.unique(history.workload, return_index=True)[1]]
     with closing(SimulatedCluster(seed=seed, loads=loads)) as cluster:
-        _populate(cluster, history)
+        cluster.server.join(loads)
+        _populate(cluster, history, loads)
         cluster.server.join(meter)
         cluster.server.join(pace)
-        _play_past(cluster, loads, use[max(0, history.start - SLOTS_PER_DAY - 1) : history.start], step=history.step)
+        _play_past(cluster, loads, use[: history.start], step=history.step)
         if policy is not None:
             for workload in range(history.workloads if policy.steers_by_webhook else 0):
                 cluster.enrol(_namespace(history, workload))
             cluster.install(dump(enforcing(policy)))
         for slot in range(history.start, len(use)):
+            loads.slot = slot
             loads.play(use[slot].tolist())
             for workload in history.rollouts.get(slot, ()):
                 _roll_out(cluster, history, workload, version=slot)
@@ -134,7 +159,7 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
                     cluster.step()
                 cluster.clock.advance(1)
                 if second % _SAMPLE_EVERY == _SAMPLE_AT:
-                    meter.sample(cluster)
+                    meter.sample(cluster, loads)
             cluster.server.calls.clear()  # a day of calls would take hundreds of megabytes
     return meter.figures(pod_days=len(history.node) * (len(use) - history.start) * history.step / DAY)
 
@@ -142,8 +167,9 @@ def play(history: ClusterHistory, policy: Policy | None, *, seed: int) -> dict[s
 def _play_past(cluster: SimulatedCluster, loads: RecordedDemand, use: Floats, *, step: float) -> None:
     """Fill Prometheus with the past. Until the last slots, one scrape at the end of each is all that is ever read."""
     scraper, usual = cluster.scraper, cluster.scraper.interval
-    for slot, cores in enumerate(use.tolist()):
-        loads.play(cores)
+    for slot in range(max(0, len(use) - SLOTS_PER_DAY - 1), len(use)):
+        loads.slot = slot
+        loads.play(use[slot].tolist())
         cluster.clock.advance(step - 1)
         scraper.interval = step if slot < len(use) - _SCRAPED_SLOTS - 1 else usual  # from the next scrape on
         cluster.clock.advance(1)
@@ -173,19 +199,20 @@ def _namespace(history: ClusterHistory, workload: int) -> str:
     return f"team-{workload if history.namespace is None else history.namespace[workload]}"
 
 
-def _populate(cluster: SimulatedCluster, history: ClusterHistory) -> None:
+def _populate(cluster: SimulatedCluster, history: ClusterHistory, loads: RecordedDemand) -> None:
     """Create the nodes and Deployments, and bind each pod where the history has it."""
     cluster.server.put(*(node(f"n{at}", cores=CORES) for at in range(len(history.cores))))
     places = {}
     for workload in range(history.workloads):
         pods = np.flatnonzero(history.workload == workload)
         places[f"w{workload}"] = history.node[pods].tolist()
+        veto = {} if history.movable[pods[0]] else {"bayplan.dev/no-evict": "true"}
         raw = deployment(
             f"w{workload}",
             namespace=_namespace(history, workload),
             replicas=len(pods),
             cores=history.requests[pods[0], 0],
-            annotations={} if history.movable[pods[0]] else {"bayplan.dev/no-evict": "true"},
+            annotations={**veto, **loads.annotations(workload)},
         )
         probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": START_UP}
         raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe

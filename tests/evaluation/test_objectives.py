@@ -1,0 +1,57 @@
+"""The world of the experiments on objectives, and its figures."""
+
+from dataclasses import replace
+
+import numpy as np
+import pytest
+
+from evaluation.objectives.playing import play
+from evaluation.objectives.runs import policy_of
+from evaluation.objectives.world import World, draw_world
+from evaluation.recorded.clusters import ClusterKind
+from tests.evaluation.test_recorded import hot_node, waves
+
+
+def busy_node(slots=1):
+    """Return a world in which n0 is at 81%, and all tolerate 70%. Workload 1 has an objective."""
+    history = hot_node(slots)
+    history.demand[:, 9] = 7
+    return World(
+        history=history,
+        declared=np.arange(4) == 1,
+        idle=np.full((slots + 3, 4), 0.3**1.5),
+        slowdowns=np.tile((1 - np.linspace(0, 2, 401).clip(max=0.97)) ** -1.5, (4, 1)),
+        faults=np.ones((slots + 3, 4)),
+    )
+
+
+def test_a_short_run_is_the_beginning_of_the_long_one():
+    short, long = (draw_world(waves(), seed=2, hours=hours, kind=ClusterKind(nodes=4)) for hours in (1, 12))
+
+    assert len(long.history.demand) - long.history.start == 144
+    assert long.declared.mean() == pytest.approx(0.3, abs=0.03)
+    np.testing.assert_equal(short.history.demand, long.history.demand[:-132])
+    np.testing.assert_equal((short.idle, short.declared), (long.idle, long.declared))
+
+
+@pytest.mark.parametrize(
+    ("changes", "expected"),
+    [
+        ({}, [1 / 3, 0, 3 / 7]),
+        ({"faults": np.tile([1, 9, 1, 1], (4, 1))}, [2 / 3, 0, 5 / 7]),
+        ({"idle": np.tile([0.01, 2, 0.01, 0.01], (4, 1))}, [1, 1, 0]),
+    ],
+    ids=["load", "slow node", "bad release"],
+)
+def test_misses_are_counted_by_their_cause(changes, expected):
+    figures = play(replace(busy_node(), **changes), None, declares=False, seed=0)
+
+    assert [figures[name] / 100 for name in ("missed", "floor", "others_missed")] == pytest.approx(expected)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("arm", "moves"), [("without", 0), ("with", 1), ("webhook", 1)])
+def test_only_an_objective_relieves_a_node_that_is_not_overloaded(arm, moves):
+    figures = play(busy_node(2), policy_of(arm), declares=arm != "without", seed=0)
+
+    assert (figures["replacements"], figures["missed"] < 33) == (moves, bool(moves))
