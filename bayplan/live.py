@@ -30,7 +30,7 @@ from sources.kube.client import KubeClient, connect
 from sources.kube.decode_fields import MalformedObject
 from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowingReader
-from sources.signals.opening import open_signals
+from sources.signals.opening import open_load
 from sources.signals.reader import InventoryProvider, OpenReader
 from sources.signals.unmeasured import EmptyReader
 from sources.snapshots.masking import mask
@@ -143,7 +143,7 @@ def _open_reader(
         if installed:
             bare = signals.model_copy(update={"prometheus": signals.prometheus.model_copy(update=NO_CREDENTIALS)})
             policy = policy.model_copy(update={"signals": bare})
-        return open_signals(policy, inventory, api=api)
+        return open_load(policy, inventory, api=api)
     if installed:
         source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)
     else:

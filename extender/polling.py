@@ -19,8 +19,8 @@ from policies.values.signals import SignalHistory
 from sources.kube.api import KubeApi
 from sources.runtime import Clock, Health, supervise
 from sources.signals.node_copies import NodeChanges
-from sources.signals.opening import open_signals
-from sources.signals.reader import InventoryProvider, QueryErrorLog
+from sources.signals.opening import open_load, open_signals
+from sources.signals.reader import InventoryProvider, OpenReader, QueryErrorLog
 from sources.signals.slack import SlackPoller
 from sources.workers import Worker, WorkerHandle
 
@@ -259,15 +259,14 @@ class SignalSourceConfig:
 def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources]:
     """Return a function that opens a policy's signal sources.
 
-    `api` is used for metrics-server and the kubelets, which do not support SLOs.
+    `api` is used for metrics-server and the kubelets. SLOs always come from Prometheus.
     """
 
     def open_sources(opening: SignalSourceConfig) -> Sources:
         policy = opening.policy
         if policy.signals.source == "prometheus":
             return _from_prometheus(opening)
-        signals = open_signals(policy, opening.inventory, api=api, clock=opening.clock)
-        return Sources(signals=signals, close=signals.close)
+        return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock), opening)
 
     return open_sources
 
@@ -278,7 +277,10 @@ def _from_prometheus(opening: SignalSourceConfig) -> Sources:
     If the policy measures no resource, as when it only makes plans, no reader process is started.
     """
     apart = bool(opening.policy.signals.resources)
-    reading = (SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory)
+    return _with_slacks((SubprocessSignalReader if apart else open_signals)(opening.policy, opening.inventory), opening)
+
+
+def _with_slacks(reading: OpenReader | SubprocessSignalReader, opening: SignalSourceConfig) -> Sources:
     if not opening.wants_slack:
         return Sources(signals=reading, close=reading.close)
     folder = SlackPoller(opening.policy, opening.pods, clock=opening.clock, by_workload=opening.by_workload)

@@ -200,7 +200,7 @@ def confining_nodes(records: Iterable[EvictionRecord], *, now: float) -> frozens
 def excluded_namespaces(policy: Policy, own_namespace: str) -> tuple[str, ...]:
     """Return the namespaces that are never enrolled: protected namespaces and those outside the scope."""
     signals = policy.signals
-    metrics = signals.prometheus.namespace if signals.source == "prometheus" else None
+    metrics = signals.prometheus.namespace if policy.reads_prometheus else None
     names = {own_namespace, "kube-system", *policy.eviction.protected_namespaces, *policy.scope.namespaces.exclude}
     return tuple(sorted(names | {metrics} if metrics else names))
 

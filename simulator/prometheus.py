@@ -46,6 +46,7 @@ from simulator.samples import running as running  # noqa: PLC0414  # the same
 from simulator.workers import InProcessWorker, Respond, received_policy
 from sources.prometheus.columns import ColumnarSeries, Columns
 from sources.prometheus.responses import DateHeader, QueryError, QueryRefused, Series, SourceUnreachable, Span
+from sources.recordings.objectives import RecordedGoalReader
 from sources.runtime import Clock
 from sources.signals.latency_queries import RANGE_LABEL, title_of
 from sources.signals.prometheus_reader import PrometheusReader
@@ -64,7 +65,9 @@ from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
 
 LATENCY: Final = "latency"
-_FOR_OBJECTIVES: Final = {"istio": (LATENCY, 1000.0), "cpu.use": (f"{CPU}.pod", 1.0)}
+_WAITS: Final = f"{CPU}.waits"
+_IDLE_WAITS: Final = 0.03  # real servers' own pressure was about this much over the idle share of their node
+_FOR_OBJECTIVES: Final = {"istio": (LATENCY, 1000.0), "cpu.waits": (_WAITS, 1.0), "cpu.use": (f"{CPU}.pod", 1.0)}
 _LAST_BUCKET: Final = 3_600_000.0  # milliseconds
 _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queries here, except for `history`
 
@@ -201,6 +204,7 @@ class Scraper:
         }
         values = {metric: self._noisy(names, samples) for metric, (names, samples) in exact.items()}
         values |= targets.by_workload(CPU, values[f"{CPU}.pod"])
+        values[_WAITS] = Samples(pods, targets.by_pod(_IDLE_WAITS / np.maximum(1.0 - cpu, _IDLE_WAITS)))
         values |= self.memory.samples(targets, self.server.peek("nodes"), now)
         idle = {"node": Samples(nodes, np.zeros(len(nodes))), "pod": Samples(pods, np.zeros(len(pods)))}
         values |= {f"{resource}.{kind}": samples for resource in (IO, MEMORY) for kind, samples in idle.items()}
@@ -416,7 +420,10 @@ class SequentialQueries:
 def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider, clock: Clock) -> PrometheusReader:
     """Return Bayplan's real signal reader, connected to the simulated Prometheus."""
     source = SimulatedPrometheus(policy, scraper)
-    return PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
+    reader = PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
+    if scraper.replayed is not None:
+        reader.goal_reader = RecordedGoalReader(policy, scraper.replayed.evaluate)
+    return reader
 
 
 def extender_reader(

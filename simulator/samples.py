@@ -102,6 +102,10 @@ class ScrapeTargets:
         """Return the sum of the pods' values on each node."""
         return _sums(self._node_of, values, len(self.nodes))
 
+    def by_pod(self, values: Floats) -> Floats:
+        """Return for each pod the value of its node."""
+        return values[self._node_of]
+
     def by_workload(self, resource: str, use: Samples) -> dict[str, Samples]:
         """Return a resource's `workload` and `history` samples: the pods' sum and mean, keyed `namespace/app`."""
         sums = _sums(self._workload_of, use.samples, len(self._workloads))

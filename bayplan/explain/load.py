@@ -15,7 +15,7 @@ from sources.kube.api import KubeApi
 from sources.kube.decode_fields import unix_seconds_or_none
 from sources.signals.metrics_server import read_pod_usage
 from sources.signals.narrowing import NarrowedQueryRunner
-from sources.signals.opening import open_signals
+from sources.signals.opening import open_load
 from sources.signals.prometheus_reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, OpenReader
 
@@ -75,7 +75,7 @@ class LoadReader:
 
     def _open(self, inventory: Inventory) -> OpenReader:
         if self._policy.signals.source != "prometheus":
-            return open_signals(self._policy, lambda: inventory, api=self._api)
+            return open_load(self._policy, lambda: inventory, api=self._api)
         return PrometheusReader(self._policy, self._prometheus(), lambda: inventory)
 
 

@@ -122,10 +122,12 @@ def _sampler(api: KubeClient, stack: ExitStack, *, namespace: str, policy: Path 
             "the kubelets cannot be recorded, since only Bayplan's pods read them: pass a --policy for Prometheus, "
             "or one for metrics-server with --watch"
         )
-    if inputs.loaded.policy.signals.source == "metrics-server":
-        return MetricsServerSampler(inputs.loaded.policy, api)
+    chosen = inputs.loaded.policy
+    if chosen.signals.source == "metrics-server" and not chosen.reads_prometheus:
+        return MetricsServerSampler(chosen, api)
     source = stack.enter_context(closing(inputs.prometheus(min_timeout=_QUERY_TIMEOUT)))
-    return PrometheusSampler(inputs.loaded.policy, source, SystemClock())
+    sampler = PrometheusSampler(chosen, source, SystemClock())
+    return MetricsServerSampler(chosen, api, beside=sampler) if chosen.signals.source == "metrics-server" else sampler
 
 
 def _record(recorder: ClusterRecorder, *, past: float, watch: float | None) -> None:
@@ -170,6 +172,7 @@ def _names_in(policy: Policy) -> Iterator[str]:
     yield from (*scope.namespaces.include, *scope.namespaces.exclude, *scope.scheduler_names)
     yield from policy.eviction.protected_namespaces
     yield from (name for slo in policy.slos for name in slo.namespaces)
+    yield from (name for name in (*policy.objectives.namespaces, *policy.objectives.latency) if name != "*")
     for selector in (scope.pod_selector, policy.drains.namespace_selector, *(slo.selector for slo in policy.slos)):
         yield from (name for one in selector.compiled().requirements for name in (one.key, *one.values))
 

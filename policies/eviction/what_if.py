@@ -216,6 +216,9 @@ def _of_signals(case: EvictionCase, pod: Pod) -> Iterator[_Variation]:
         for slo in case.context.policy.slos:
             row = f"{ref.namespace}/{ref.name}" if ref and slo.per == "workload" else str(pod)
             yield _Variation(f"{slo.name} of {row} stays {{}}", partial(_scale_slo, slo.name, row), percents, _percent)
+        for name in case.history.slo_ranges:
+            if str(pod) in case.history.slos[name].row:
+                yield _Variation(f"{name} of {pod} stays {{}}", partial(_scale_slo, name, str(pod)), percents, _percent)
 
 
 def _percent(change: int) -> str:

@@ -236,10 +236,19 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
-        warnings=(*merged.warnings, *_placed(all_warnings(policy), document)),
+        warnings=(*merged.warnings, *_placed((*all_warnings(policy), *_mistaken_units(policy, document)), document)),
         broken=_placed(policy.broken(), document),
         preset=merged.preset,
     )
+
+
+def _mistaken_units(policy: Policy, document: YamlDocument) -> Iterable[Remark]:
+    """Warn of a duration, which becomes seconds, against milliseconds. Only the text shows that it was one."""
+    for index, slo in enumerate(policy.slos):
+        written, unit = value_at(document.data, at := ("slos", index, "atMost")), slo.latency_unit
+        if isinstance(written, str) and slo.at_most and unit and unit != 1:
+            message = f"{written} means {slo.at_most:g}, but the indicator seems to be in milliseconds"
+            yield Remark(at=at, message=f"{message}, so every pod would miss it: write {slo.at_most / unit:g}")
 
 
 def load_preset(name: str) -> LoadedPolicy:

@@ -11,7 +11,7 @@ from policies.model.fields import Matchers, Matching, Name, Remark, Section, sho
 
 RANGES: Final = (60.0, 150.0, 300.0)  # seconds; a pod goes by the shortest that holds enough requests and scrapes
 AVERAGED_OVER: Final = 30.0  # seconds; short, since each sample covers a whole range
-_MOST_PRESSURE: Final = 0.1  # share of time for which a sensitive pod may wait for a CPU
+_MOST_PRESSURE: Final = 0.1  # share of time spent waiting for a CPU; by then, the p99 of real servers had doubled
 _SENSITIVE: Final = "sensitive"
 _PERCENTILES: Final = (50.0, 75.0, 90.0, 95.0, 98.0, 99.0, 99.5, 99.9)  # few, because each in use costs a query
 _ALL: Final = "*"
@@ -52,6 +52,9 @@ class LatencyGoal(NamedTuple):
     def __str__(self) -> str:
         """Return the line in its usual spelling."""
         return f"p{self.percentile:g} <= {self.at_most * 1000:.10g}ms" if self.percentile else _SENSITIVE
+
+
+INDICATORS: Final = tuple(LatencyGoal(one).indicator for one in (0.0, *_PERCENTILES))
 
 
 @lru_cache(maxsize=1024)

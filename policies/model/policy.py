@@ -16,7 +16,7 @@ from policies.model.eviction import Eviction, Steering
 from policies.model.fields import Location, Remark, Section, duration_text, seconds
 from policies.model.objectives import Objectives
 from policies.model.plan import Plan
-from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, placeholders_in
+from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, longest_range, placeholders_in
 from policies.model.rules.catalog import Rules, name_conflicts
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
@@ -38,6 +38,7 @@ _MOST_NAMED: Final = 3
 _EVENS_OUT: Final = "lowNodeUtilization"
 _JITTER: Final = 3.0  # how much the gaps between samples may vary; cAdvisor's timestamps are uneven
 _HYSTERESIS_LOOKBACK: Final = 600.0  # so that the hysteresis sees how a breach began
+_LONGEST_EVIDENCE: Final = 1800.0  # every cycle reads this far back
 
 _MINUTE: Final = 60.0
 # Four samples, of which a late one may fall out of the window: a rate needs two, and one may be lost.
@@ -83,10 +84,13 @@ class Policy(Section):
     def history_span(self) -> float:
         """Return how many seconds of history the range query must cover (buoyancy design, section 4a).
 
-        This is the sum of twice the longest SLO window, the longest debounce, and ten minutes for the hysteresis.
+        This is the sum of twice the longest SLO window, the longest debounce, and ten minutes for the hysteresis. Those
+        also hold two ranges of an objective in one line, and grow to the longest range of an SLO.
         """
         window = max([slo.window for slo in self.slos], default=0.0)
-        return 2 * window + self.debounce + _HYSTERESIS_LOOKBACK
+        usual = 2 * window + self.debounce + _HYSTERESIS_LOOKBACK
+        more = max([self.evidence_range(slo) or 0.0 for slo in self.slos], default=0.0) - _HYSTERESIS_LOOKBACK
+        return max(usual, min(usual + more, (MOST_STEPS - 1) * self.signals.step))
 
     @property
     def debounce(self) -> float:
@@ -112,6 +116,28 @@ class Policy(Section):
     def has_objectives(self) -> bool:
         """Whether any workload can have an objective, by `slos` or in one line."""
         return bool(self.slos) or self.objectives.enabled
+
+    @property
+    def reads_prometheus(self) -> bool:
+        """Whether Prometheus may be asked: for load, or for objectives beside another source of load."""
+        return self.signals.source == "prometheus" or (self.signals.source != "none" and self.has_objectives)
+
+    def without_load(self) -> "Policy":
+        """Return the policy by which only the objectives are read, from Prometheus."""
+        signals = self.signals.model_copy(update={"source": "prometheus", "resources": {}})
+        return self.model_copy(update={"signals": signals})
+
+    def evidence_range(self, slo: Slo) -> float | None:
+        """Return how many seconds apart two misses of an SLO must be to share no request; None if one miss may do.
+
+        One does where the average decides alone, as in the paper, and for a query without a range unless the policy
+        learns from it.
+        """
+        if self.eviction.consecutive == 1 and self.eviction.only_if_node_below == "off":
+            return None
+        if written := longest_range(self.signals.asked(slo.indicator)):
+            return min(written, _LONGEST_EVIDENCE)
+        return DEFAULT_RATE_WINDOW if self.learns_tolerances else None
 
     @property
     def protects_services(self) -> bool:
@@ -189,11 +215,10 @@ class Policy(Section):
                     message=f"duplicate name {slo.name!r}, already used by slos[{first}]",
                     about=(("slos", first, "name"), ("slos", index, "name")),
                 )
-        if self.signals.source != "prometheus" and self.slos:
-            source = "signals.source: none" if self.signals.source == "none" else self.signals.source
+        if self.signals.source == "none" and self.slos:
             yield Remark(
                 at=("slos",),
-                message=f"{source} cannot measure SLOs: remove them, or set signals.source: prometheus",
+                message="signals.source: none cannot measure SLOs: remove them, or set signals.source: prometheus",
                 about=(("signals", "source"),),
             )
         if self.history_span / self.signals.step > MOST_STEPS:
@@ -243,7 +268,8 @@ class Policy(Section):
         if self.drains.enabled:
             message = "a single run starts no replacements for drains: run the descheduler as a Deployment"
             yield Remark(at=("drains", "enabled"), message=message, only_with="single-run")
-        if self.signals.source == "prometheus":
+        yield from self._lines_without_effect()
+        if self.reads_prometheus:
             yield from self._placeholders()
         if self.plan.active and not self.steers_by_webhook:
             yield from self._plans_undone()
@@ -292,14 +318,14 @@ class Policy(Section):
 
     def broken(self) -> Iterator[Remark]:
         """Yield syntax errors in queries. They are not fatal: Bayplan starts without the broken queries."""
-        if self.signals.source == "prometheus":
+        if self.reads_prometheus:
             for at, query in self._queries():
                 if (words := find_syntax_error(query)) is not None:
                     yield Remark(at=at, message=words)
 
     def _queries(self) -> Iterator[tuple[Location, str]]:
         """Yield every unexpanded query with its location."""
-        for name, resource in self.signals.resources.items():
+        for name, resource in self.signals.resources.items() if self.signals.source == "prometheus" else ():
             for field, query in resource.queries().items():
                 yield ("signals", "resources", name, to_camel(field)), query
         for index, slo in enumerate(self.slos):
@@ -366,6 +392,18 @@ class Policy(Section):
                 if not self.scope.namespaces.cover(name):
                     message = f"{name!r} is not in scope: no pod is evicted there"
                     yield Remark(at=("slos", index, "namespaces"), message=message)
+
+    def _lines_without_effect(self) -> Iterator[Remark]:
+        if self.objectives.latency and self.signals.source == "none":
+            yield Remark(at=("objectives", "latency"), message="has no effect: signals.source is none")
+        if self.objectives.histograms and not self.objectives.enabled:
+            yield Remark(at=("objectives", "histograms"), message="has no effect without namespaces or latency")
+        for key, names in (("namespaces", self.objectives.namespaces), ("latency", self.objectives.latency)):
+            for name in names:
+                if name != "*" and not self.scope.namespaces.cover(name.partition("/")[0]):
+                    yield Remark(
+                        at=("objectives", key), message=f"{name!r} is not in scope: objectives there are ignored"
+                    )
 
     def _plans_undone(self) -> Iterator[Remark]:
         """Warn about settings that undermine plans. For example, pods outside the scope ignore reservations."""

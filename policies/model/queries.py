@@ -32,6 +32,9 @@ _RANGES: Final = re.compile(
     """,
     re.VERBOSE | re.DOTALL,
 )
+_LOOK_BACKS: Final = re.compile(
+    _RANGES.pattern + r"| \[\s* (?P<subquery>\w+) \s*:[^\]]*\] | :\w*?[a-z_](?P<rule>\d+[mh])\b", re.VERBOSE | re.DOTALL
+)
 
 _SYNTAX_TOKENS: Final = re.compile(
     r"""
@@ -71,6 +74,20 @@ def fixed_ranges(query: str) -> Iterator[str]:
         with suppress(ValueError):  # not a valid policy duration: leave it to Prometheus
             seconds(found["range"])
             yield found["range"]
+
+
+@lru_cache(maxsize=256)
+def longest_range(query: str) -> float:
+    """Return how many seconds an expanded query looks back, as far as its text shows; otherwise 0.
+
+    A subquery adds its range, and a recording rule's name tells one by convention, as in `job:latency:rate5m`.
+    """
+    longest = {"range": 0.0, "subquery": 0.0, "rule": 0.0}
+    for found in _LOOK_BACKS.finditer(query):
+        if found.lastgroup:
+            with suppress(ValueError):
+                longest[found.lastgroup] = max(longest[found.lastgroup], seconds(found[found.lastgroup]))
+    return sum(longest.values())
 
 
 def placeholders_in(query: str) -> Iterator[str]:

@@ -263,7 +263,8 @@ class Signals(Section):
     source: Literal["prometheus", "kubelet", "metrics-server", "none"] = Field(
         default="prometheus",
         description="Where load is read: `prometheus` and `kubelet` give usage and pressure, `metrics-server` only "
-        "usage. `none` measures nothing and ignores `resources`. Default `prometheus`, the only source of SLOs.",
+        "usage. `none` measures nothing and ignores `resources`. Latencies always come from Prometheus. "
+        "Default `prometheus`.",
     )
     prometheus: Prometheus = Field(default_factory=Prometheus, description="How to reach Prometheus.")
     kubelet: Kubelet = Field(default=Kubelet(), description="How to reach the kubelets.")

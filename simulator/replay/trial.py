@@ -12,6 +12,7 @@ import numpy as np
 from policies.model.loading import dump
 from policies.model.policy import Policy, adaptive_queries, with_rate_windows
 from policies.scope import PodScope, next_scheduler, with_enrolment
+from policies.scoring.goals import find_goals
 from policies.values.enrolment import Enrolment
 from policies.values.formatting import format_count
 from policies.values.pods import Pod
@@ -28,7 +29,10 @@ from simulator.trials.outcome import selection_warnings
 from sources.kube.custom_resources import encode_record
 from sources.kube.listing import DESCHEDULER_KINDS
 from sources.recordings.format import query_digests, with_queries
+from sources.recordings.objectives import indicator_digests
 from sources.recordings.reading import Recording
+from sources.signals.latency_readings import goal_of, in_force
+from sources.signals.queries import slo_name
 
 _AFTER_SAMPLE = 0.125  # seconds between a sample and its cycle, so that rounding cannot swap their order
 
@@ -45,6 +49,14 @@ class ReplayTrial:
         digests = query_digests(policy, recorded=recording.series)
         self._series = {name: recording.series[one] for name, one in digests.items() if one in recording.series}
         self.missing_queries = [name for name in digests if name not in self._series]
+        indicators = {name: recording.series.get(one) for name, one in indicator_digests(policy).items()}
+        self._series |= {name: one for name, one in indicators.items() if one is not None and one.row}
+        self.missing_queries += [
+            f"{goal_of(one).indicator} of {name}"
+            for name, one in in_force(find_goals(recording.snapshot.cluster, policy)).items()
+            if (series := self._series.get(slo_name(goal_of(one).indicator))) is None
+            or one.pods.keys().isdisjoint(series.row)
+        ]
         self._enrolled = _other_schedulers(policy, recording) if enrol_all else Counter()
         self.policy = _adapted(policy, recording, schedulers=sorted(self._enrolled))
         self.overload = OverloadMeter()

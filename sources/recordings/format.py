@@ -133,12 +133,13 @@ def query_digests(policy: Policy, *, recorded: Container[str] = ()) -> dict[str,
     resolvers, digests = NameResolvers(policy, Inventory()), {}
     for name, text in all_queries(with_queries(policy)).items():
         kind = resolvers.of(name).what
-        released = _digest(kind, revert_corrections(text))
-        digests[name] = released if released in recorded else _digest(kind, text)
+        released = digest_of(kind, revert_corrections(text))
+        digests[name] = released if released in recorded else digest_of(kind, text)
     return digests
 
 
-def _digest(kind: str, query: str) -> str:
+def digest_of(kind: str, query: str) -> str:
+    """Return the key under which a query for this kind of object is recorded."""
     return hashlib.sha256(" ".join([kind, *query.split()]).encode()).hexdigest()[:16]
 
 

@@ -20,6 +20,7 @@ from policies.model.policy import Policy, with_rate_windows
 from policies.model.workload_names import full_names
 from policies.scope import workload_of
 from policies.scoring.expected_use import HISTORY_STEP, history_times
+from policies.scoring.goals import find_goals
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import Action
 from policies.values.signals import Floats
@@ -36,11 +37,14 @@ from sources.recordings.format import (
     for_recording,
     query_digests,
 )
+from sources.recordings.objectives import indicator_digests, recorded_rows
 from sources.runtime import Clock
 from sources.signals.grids import align_to_step, tabulate
+from sources.signals.latency import LatencyReader
+from sources.signals.latency_readings import in_force
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.prometheus_reader import NameResolvers, QuerySource
-from sources.signals.queries import age_as_timestamp, all_queries, is_age, is_history
+from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.snapshots.masking import mask, name_masker
@@ -48,6 +52,7 @@ from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_privat
 
 _T = TypeVar("_T")
 _STEPS_PER_QUERY: Final = 60  # about the range that a descheduler cycle asks for
+_LONGEST_WAIT: Final = 300.0  # seconds; the source has a timeout of its own
 Rows = Mapping[str, Floats]
 
 
@@ -80,6 +85,11 @@ class PrometheusSampler:
         self.policy, self._source, self._clock = policy, source, clock
         self._queries = all_queries(policy)
 
+    def latency_reader(self, step: float) -> LatencyReader:
+        """Return a reader of objectives in one line at the recording's step."""
+        policy = self.policy.model_copy(update={"signals": self.policy.signals.model_copy(update={"step": step})})
+        return LatencyReader(policy, self._source, ThreadedQueryRunner(timeout=_LONGEST_WAIT, clock=self._clock))
+
     def rate_windows(self, at: float) -> Mapping[str, float]:
         """Adapt `$rateWindow` to the scrape intervals, as the extender and the descheduler do."""
         windows = ScrapeIntervals(self.policy, self._source, self._clock).windows(at)
@@ -100,18 +110,20 @@ class PrometheusSampler:
 
 
 class MetricsServerSampler:
-    """A `SignalSampler` for metrics-server, which provides only current values."""
+    """A `SignalSampler` for metrics-server, which provides only current values. `beside` has the objectives."""
 
-    def __init__(self, policy: Policy, api: KubeApi) -> None:
-        self.policy, self._inventory = policy, Inventory()
+    def __init__(self, policy: Policy, api: KubeApi, *, beside: PrometheusSampler | None = None) -> None:
+        self.policy, self.beside, self._inventory = policy, beside, Inventory()
         self._reader = MetricsServerReader(policy, api, lambda: self._inventory)
 
-    def rate_windows(self, at: float) -> Mapping[str, float]:  # noqa: ARG002  # part of the interface
-        """Return nothing: metrics-server computes its own rates."""
-        return {}
+    def rate_windows(self, at: float) -> Mapping[str, float]:
+        """Return the windows of SLOs only: metrics-server computes its own rates."""
+        return {} if self.beside is None else self.beside.rate_windows(at)
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
         """Return the current values as samples for the last of `times`, with NaN for the earlier ones."""
+        if name.startswith("slo/"):
+            return {} if self.beside is None else self.beside.sample(name, inventory, times)
         self._inventory, at = inventory, float(times[-1])
         resource, _, measured = name.partition(".")
         of_pods = measured.startswith("pod")
@@ -152,6 +164,13 @@ class ClusterRecorder:
         self._salt = secrets.token_hex()
         self.name_in_file: Callable[[str], str] = name_masker(self._salt) if self.masked else str
         self._series: dict[str, set[str]] = {digest: set() for digest in self._queries}
+        asking = (one.beside if isinstance(one, MetricsServerSampler) else one for one in self.samplers)
+        self._latencies = [
+            (one.policy, one.latency_reader(self._step), digests)
+            for one in asking
+            if isinstance(one, PrometheusSampler) and (digests := indicator_digests(one.policy))
+        ]
+        self._latency_series: set[tuple[str, str]] = set()
         self._warned: set[str] = set()
         self._workloads: set[str] = set()
         self._columns = 0
@@ -221,6 +240,7 @@ class ClusterRecorder:
             digests = query_digests(sampler.policy)
             windows |= {digests[name]: window for name, window in sampler.rate_windows(self.end).items()}
         names = {digest: "masked" if self.masked else name for digest, (name, _) in self._queries.items()}
+        names |= {digest: name for _, _, digests in self._latencies for name, digest in digests.items()}
         return RecordingHeader(
             start=start,
             step=self._step,
@@ -283,8 +303,24 @@ class ClusterRecorder:
             raise NoSignalsError(next(iter(failed.values())))
         for digest, cause in failed.items():
             self._warn_once(f"query {self._queries[digest][0]} failed", cause)
-        _check_limits(samples=self._columns * sum(len(self._series[digest]) for digest in self._stepped))
+        values.update(self._objectives(times))
+        series = len(self._latency_series) + sum(len(self._series[digest]) for digest in self._stepped)
+        _check_limits(samples=self._columns * series)
         return SamplesLine(start=float(times[0]), count=len(times), failed=[*failed]).model_dump() | {"values": values}
+
+    def _objectives(self, times: Floats) -> dict[str, dict[str, object]]:
+        """Return the samples of all policies' objectives in one line, by digest and pod."""
+        values: dict[str, dict[str, object]] = {}
+        for policy, reader, digests in self._latencies:
+            goals = in_force(find_goals(self.state.cluster, policy))
+            readings = reader.read(goals, times, whole=True)
+            for name, pod, row in recorded_rows(goals, readings):
+                values.setdefault(digests[name], {})[self.name_in_file(pod)] = row.astype(np.float32)
+                self._latency_series.add((digests[name], pod))
+            for workload, one in readings.items():
+                if not one.measured and times[-1] >= self.end:
+                    self._warn_once(f"the objective of {workload} is not measured", one.lack)
+        return values
 
     def _add_history(self, moments: Floats) -> None:
         """Record the `history` queries, newest moment first. A query that fails is not asked for older moments."""

@@ -28,7 +28,8 @@ from sources.kubelet.polling import Answer, KubeletPoller
 from sources.kubelet.rates import WORKING_SET, Rates, RateWindow
 from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
 from sources.signals.history import HistoryCache
-from sources.signals.reader import InventoryProvider, QueryErrorLog, first_and_count
+from sources.signals.latency_readings import goal_of, in_force, pressure_reading, rows_of, with_readings
+from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
 from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
 
 _LOG: Final = logging.getLogger(__name__)
@@ -118,7 +119,25 @@ class KubeletReader:
         }
         failures = self.failures()
         lost = "" if (cells[:, -1, -1] <= self._signals.stale_after).any() else failures.get(KUBELETS, "")
-        return SignalHistory(times=times, step=self._signals.step, resources=resources, failures=failures, lost=lost)
+        history = SignalHistory(times=times, step=self._signals.step, resources=resources, failures=failures, lost=lost)
+        return self._with_sensitive(history, at, span)
+
+    def _with_sensitive(self, history: SignalHistory, at: float, span: float) -> SignalHistory:
+        """Add the CPU pressure of the workloads whose objective it is. A summary does not count throttled time."""
+        goals = {name: one for name, one in in_force(self._inventory().goals).items() if not goal_of(one).percentile}
+        if not goals:
+            return history
+        wanted = Inventory(pods={pod for one in goals.values() for pod in one.pods})
+        limited = Inventory(pods={name for one in goals.values() for name, pod in one.pods.items() if pod.limits[CPU]})
+        waits, use = self._traces(CPU_PRESSURE, at, span, wanted).use, self._traces(CPU_USAGE, at, span, limited).use
+        cells = np.dstack([waits.values, waits.ages, self._window + waits.ages])
+        readings = {
+            name: pressure_reading(
+                one, rows_of(one.pods, waits.row, cells), cores=rows_of(one.pods, use.row, use.values), throttled=np.nan
+            )
+            for name, one in goals.items()
+        }
+        return with_readings(history, goals, readings)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
         """Return some nodes' rates between successive summaries."""
@@ -149,14 +168,14 @@ class KubeletReader:
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:
         """Return pods' past usage of one resource and the nodes that they ran on, also for pods that have left."""
-        return self._traces(_COLUMNS[resource], at, span)
+        return self._traces(_COLUMNS[resource], at, span, self._inventory())
 
     def pod_pressure(self, at: float, *, span: float) -> Traces:
         """Return pods' past CPU pressure."""
-        return self._traces(CPU_PRESSURE, at, span)
+        return self._traces(CPU_PRESSURE, at, span, self._inventory())
 
-    def _traces(self, figure: int, at: float, span: float) -> Traces:
-        inventory, times = self._inventory(), self._times(at, span)
+    def _traces(self, figure: int, at: float, span: float, inventory: Inventory) -> Traces:
+        times = self._times(at, span)
         wanted, scope = inventory.pods, inventory.traces
         cells: defaultdict[str, Floats] = defaultdict(lambda: np.full((len(times), 2), np.nan))
         places: defaultdict[str, set[str]] = defaultdict(set)

@@ -16,7 +16,9 @@ from sources.signals.sample_log import timed_grid
 
 VALUE, AGE, RANGE = range(3)
 _WARM_UP: Final = 180.0  # seconds for which a new pod may lack series or requests
-_NO_PRESSURE: Final = "its pods report no CPU pressure: that needs Kubernetes 1.34, cgroup v2 and a kernel with PSI"
+_NO_PRESSURE: Final = (
+    "no fresh CPU pressure of its pods was read: that needs Kubernetes 1.34, cgroup v2 and a kernel with PSI"
+)
 _THROTTLED: Final = "its pods wait because of their own CPU limit, as they would on any node; raise the limit"
 
 

@@ -8,7 +8,8 @@ from sources.kube.api import KubeApi
 from sources.kubelet.client import connect_kubelets, list_endpoints
 from sources.kubelet.polling import KubeletPoller
 from sources.prometheus.client import PrometheusSource
-from sources.runtime import Clock
+from sources.runtime import Clock, SystemClock
+from sources.signals.combined import CombinedReader
 from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
@@ -19,6 +20,17 @@ _OUTSIDE: Final = "the kubelets are read only from a pod, with its ServiceAccoun
 
 
 def open_signals(
+    policy: Policy, inventory: InventoryProvider, *, api: KubeApi | None = None, clock: Clock | None = None
+) -> OpenReader:
+    """Create a reader as `open_load` does. If that has no objectives, they are read from Prometheus beside it."""
+    load = open_load(policy, inventory, api=api, clock=clock)
+    if policy.signals.source == "prometheus" or not policy.reads_prometheus or isinstance(load, EmptyReader):
+        return load
+    source = PrometheusSource(policy.signals.prometheus, clock=clock)
+    return CombinedReader(policy, load, source, inventory, clock=clock or SystemClock())
+
+
+def open_load(
     policy: Policy, inventory: InventoryProvider, *, api: KubeApi | None = None, clock: Clock | None = None
 ) -> OpenReader:
     """Create a reader for the policy's signal source, without querying it yet.
@@ -46,4 +58,9 @@ def open_signals(
 
 def keeps_reader(old: Policy, new: Policy) -> bool:
     """Return whether the reader of `old` should serve `new`: it holds a history in memory, and would read the same."""
-    return new.signals.source == "kubelet" and (old.signals, old.history_span) == (new.signals, new.history_span)
+    return new.signals.source == "kubelet" and _what_is_read(old) == _what_is_read(new)
+
+
+def _what_is_read(policy: Policy) -> tuple[object, ...]:
+    slos = policy.slos and (policy.slos, policy.scope.namespaces, policy.buoyancy.include_slack)
+    return policy.signals, policy.history_span, policy.has_objectives, policy.objectives.histograms, slos

@@ -31,7 +31,7 @@ from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
 from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, on_sampled_nodes, only_for, sample_nodes
-from sources.signals.opening import open_signals
+from sources.signals.opening import open_load
 from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
@@ -232,7 +232,7 @@ def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Repo
 
 def probe_kubelets(policy: Policy, api: KubeApi, targets: Targets) -> Report:
     """Check that the kubelets report usage and pressure for the expected nodes and pods."""
-    with closing(open_signals(policy, lambda: targets.inventory, api=api)) as reader:
+    with closing(open_load(policy, lambda: targets.inventory, api=api)) as reader:
         return _probe_reader(policy, reader, targets, paths=(SUMMARY_PATH, SUMMARY_PATH))
 
 

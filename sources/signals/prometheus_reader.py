@@ -141,14 +141,15 @@ class PrometheusReader:
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
         found = self._reported(self._read_history(texts, at, span))
         goals, whole = in_force(self._inventory().goals), self._inventory().history is None
-        readings = self._goal_reader.read(goals, found.times, whole=whole) if goals else {}
+        readings = self.goal_reader.read(goals, found.times, whole=whole) if goals else {}
         if (skew := clock_skew(self._source.dated, at=at, began=began)) is not None:
             found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
         history = self._history(found, workloads=False)
         return with_readings(history, goals, readings) if goals else history
 
     @cached_property
-    def _goal_reader(self) -> GoalReader:
+    def goal_reader(self) -> GoalReader:
+        """What measures objectives in one line."""
         return LatencyReader(self._given, self._source, self._asker)
 
     def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:

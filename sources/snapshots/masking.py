@@ -37,6 +37,7 @@ from policies.values.health import STANDARD_CONDITIONS
 from policies.values.node_sizes import ACCELERATOR_LABELS, is_accelerator
 from policies.values.pods import (
     GATED,
+    LATENCY,
     MOVE_FOR_LOAD,
     POD_GROUP_KINDS,
     SAFE_VOLUMES,
@@ -112,6 +113,7 @@ _WORDS: Final = frozenset(
         "apps.kubernetes.io/pod-index",
         ENROLL,
         ENROLLED,
+        LATENCY,
         STEERED_TO,
         *KIND_MARKS,
         *ACCELERATOR_LABELS,
@@ -258,6 +260,9 @@ class _Mask:
         """
         if key == STEERED_TO:
             return self.text(value)
+        if key == LATENCY:
+            with suppress(ValueError):
+                return str(parse_goal(value))
         if key == SAFE_VOLUMES:
             return ",".join(map(self.text, volume_names(value)))
         return value if value in {"true", "false"} or duration(value) else ""

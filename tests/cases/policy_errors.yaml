@@ -368,7 +368,6 @@
   - "p.yaml:6: signals.resources.cpu.node: metrics-server does not support queries: remove this one, or set source: prometheus"
   - "p.yaml:6: signals.resources.cpu.podAge: metrics-server does not support queries: remove this one, or set source: prometheus"
   - "p.yaml:7: signals.resources.io: metrics-server does not measure 'io', only cpu and memory"
-  - "p.yaml:8: slos: metrics-server cannot measure SLOs: remove them, or set signals.source: prometheus"
 
 - name: metrics-server keeps no history
   body: |

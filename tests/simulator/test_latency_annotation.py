@@ -73,3 +73,30 @@ def test_a_namespace_that_is_not_allowed_costs_no_query(policy, monkeypatch):
         assert "objectives.namespaces does not list shop" in warnings(shop)["web"][2]
         assert not shop.records()
         assert set(map(title_of, asked)) == {None}
+
+
+@pytest.mark.parametrize(("limit", "moved"), [("4", ["web"]), ("1", [])])
+def test_a_sensitive_pod_moves_unless_it_is_throttled(limit, moved):
+    with RecommendedShop() as shop:
+        shop.deploy("base", "n1", uses=5.7, annotations=PINNED)
+        shop.deploy("web", "n1", uses=1, spec=pod_spec(limits={"cpu": limit}), annotations={LATENCY: "sensitive"})
+
+        shop.enforce(preset="recommended-v2")
+        shop.until(shop.evicted, 180)
+
+        assert shop.evicted() == moved
+        assert "% against 10%" in shop.records()[0].reason if moved else "own CPU limit" in warnings(shop)["web"][2]
+
+
+@pytest.mark.parametrize(("seconds", "moves"), [(60, 0), (135, 1)])
+def test_one_slow_window_moves_nothing_under_recommended(seconds, moves):
+    slo = {"name": "p99", "selector": {}, "indicator": "latency", "age": "latency_age", "atMost": "250ms"}
+    with RecommendedShop() as shop:
+        crowd(shop, latency=0.005)
+        shop.enforce(slos=[slo])
+
+        for latency, lasts in ((0.05, seconds), (0.005, 75)):
+            shop.use["web"] = replace(shop.use["web"], latency=latency)
+            shop.wait(lasts)
+
+        assert len(shop.records()) == moves

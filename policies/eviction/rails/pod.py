@@ -69,7 +69,7 @@ def check_protected(candidate: Candidate, context: EvictionContext) -> Refusal |
     if namespace == context.own_namespace:
         return Refusal(PROTECTED, f"{namespace} is Bayplan's own namespace", Scope.NAMESPACE)
     signals = context.policy.signals
-    if signals.source == "prometheus" and namespace == signals.prometheus.namespace:
+    if context.policy.reads_prometheus and namespace == signals.prometheus.namespace:
         return Refusal(PROTECTED, f"{namespace} hosts the Service in signals.prometheus.url", Scope.NAMESPACE)
     if namespace in context.policy.eviction.protected_namespaces:
         return Refusal(PROTECTED, f"namespace {namespace} is in eviction.protectedNamespaces", Scope.NAMESPACE)

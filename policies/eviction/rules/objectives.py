@@ -316,6 +316,8 @@ def _objective(
     samples = _samples(grid, subjects, history, slo=slo, evictions=evictions)
     if (ranges := history.slo_ranges.get(slo.name)) is not None:
         samples = replace(samples, ranges=ranges[[one.row for one in subjects], -len(history.times) :])
+    else:
+        samples = replace(samples, ranges=policy.evidence_range(slo))
     limit = soft_limit(slo, consecutive=policy.eviction.consecutive)
     needed = samples_wanted(limit.window, history.step) + limit.trigger.needed - 1
     return Objective(

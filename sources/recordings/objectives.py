@@ -1,0 +1,69 @@
+"""How objectives in one line are recorded: the usable values of each indicator by pod, and the range behind each.
+
+Their queries depend on the cluster's workloads, so the results are kept under the indicator's name instead.
+"""
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+
+import numpy as np
+
+from policies.model.objectives import INDICATORS
+from policies.model.policy import Policy
+from policies.scoring.goals import Goals
+from policies.values.signals import Floats
+from sources.prometheus.responses import QueryError, Series
+from sources.recordings.format import digest_of
+from sources.signals.grids import tabulate
+from sources.signals.latency_readings import RANGE, VALUE, Reading, goal_of, rows_of
+from sources.signals.prometheus_reader import NameResolvers
+from sources.signals.queries import slo_name
+from sources.signals.reader import Inventory
+
+
+def _names(indicator: str) -> dict[int, str]:
+    return {VALUE: slo_name(indicator), RANGE: f"{slo_name(indicator)}.range"}
+
+
+def indicator_digests(policy: Policy) -> dict[str, str]:
+    """Return the digest of every indicator that an annotation may ask for, by name."""
+    if not policy.objectives.enabled or policy.signals.source == "none":
+        return {}
+    own = sorted(
+        (name, one.family, one.unit_seconds, one.matchers) for name, one in policy.objectives.histograms.items()
+    )
+    return {name: digest_of("pod", f"{name} {own}") for one in INDICATORS for name in _names(one).values()}
+
+
+def recorded_rows(goals: Goals, readings: Mapping[str, Reading]) -> Iterator[tuple[str, str, Floats]]:
+    """Yield the name of a series, a pod and its samples."""
+    for workload, reading in readings.items():
+        if reading.cells is not None:
+            names = _names(goal_of(goals[workload]).indicator)
+            for pod, cells in zip(goals[workload].pods, reading.cells, strict=True):
+                if np.isfinite(cells[:, VALUE]).any():
+                    yield from ((name, pod, cells[:, layer]) for layer, name in names.items())
+
+
+class RecordedGoalReader:
+    """A `GoalReader` for a replay. `evaluate` returns the recorded series of a name."""
+
+    def __init__(self, policy: Policy, evaluate: Callable[[str, Floats], Sequence[Series]]) -> None:
+        self._resolvers, self._evaluate = NameResolvers(policy, Inventory()), evaluate
+
+    def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:  # noqa: ARG002  # the interface
+        """Return the readings by workload."""
+        wanted = {name for one in goals.values() for name in _names(goal_of(one).indicator).values()}
+        tables, found = {name: self._table(name, times) for name in wanted}, {}
+        for workload, one in goals.items():
+            cells = np.zeros((len(one.pods), len(times), 3))
+            for layer, name in _names(goal_of(one).indicator).items():
+                cells[..., layer] = rows_of(one.pods, *tables[name])
+            found[workload] = Reading(cells, "the recording has no samples of it")
+        return found
+
+    def _table(self, name: str, times: Floats) -> tuple[dict[str, int], Floats]:
+        try:
+            table = tabulate(self._evaluate(name, times), self._resolvers.of(name), times)
+        except QueryError:
+            return {}, np.empty((0, len(times)))
+        return {pod: row for row, pod in enumerate(table.objects)}, table.values

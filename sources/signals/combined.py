@@ -1,0 +1,90 @@
+"""A `SignalReader` that takes load from the kubelets or metrics-server, and objectives from Prometheus.
+
+Whatever happens to Prometheus, the load stays measured.
+"""
+
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+
+import numpy as np
+
+from policies.model.policy import Policy
+from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
+from sources.runtime import Clock
+from sources.signals.latency_readings import goal_of, in_force
+from sources.signals.narrowing import NarrowingReader
+from sources.signals.prometheus_reader import QuerySource
+from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
+
+
+class CombinedReader:
+    """Adds objectives to the history of `load`. Prometheus is asked only if there are some that need it."""
+
+    def __init__(
+        self, policy: Policy, load: OpenReader, source: QuerySource, inventory: InventoryProvider, *, clock: Clock
+    ) -> None:
+        self._policy, self._load, self._inventory, self._clock = policy, load, inventory, clock
+        self._asked = Inventory()
+        self._objectives = NarrowingReader(policy.without_load(), source, lambda: self._asked, clock=clock)
+
+    def history(self, at: float, *, span: float) -> SignalHistory:
+        """Return load and objectives. Prometheus evaluates at multiples of the step, so up to a step earlier."""
+        began, inventory = self._clock.monotonic(), self._inventory()
+        load, goals = self._load.history(at, span=span), in_force(inventory.goals)
+        if self._policy.signals.source == "kubelet":  # they have the pods' pressure themselves
+            goals = {name: one for name, one in goals.items() if goal_of(one).percentile}
+        if not (goals or self._policy.slos):
+            return load
+        self._asked = replace(inventory, goals=goals, age=inventory.age + self._clock.monotonic() - began)
+        more = self._objectives.history(at, span=(len(load.times) - 1) * load.step)
+        return replace(
+            load,
+            slos={**load.slos, **more.slos},
+            slo_ranges={**load.slo_ranges, **more.slo_ranges},
+            unmeasured={**load.unmeasured, **more.unmeasured},
+            failures={**load.failures, **more.failures},
+            rate_windows=more.rate_windows,
+        )
+
+    def latest(self, at: float) -> SignalHistory:
+        """Return the latest load."""
+        return self._load.latest(at)
+
+    def newest(self, resource: str, at: float, *, nodes: Collection[str], span: float) -> SignalHistory:
+        """Return some nodes' rates between successive samples, if the source of load has them."""
+        if isinstance(self._load, NewestSampleReader):
+            return self._load.newest(resource, at, nodes=nodes, span=span)
+        return SignalHistory(times=np.array([at]), step=self._policy.signals.step)
+
+    def pod_pressure(self, at: float, *, span: float) -> Traces:
+        """Return pods' past CPU pressure, if the source of load has it."""
+        return self._load.pod_pressure(at, span=span) if isinstance(self._load, PodPressureReader) else Traces()
+
+    def pods(self, resource: str, at: float) -> Grid:
+        """Return pods' usage of one resource."""
+        return self._load.pods(resource, at)
+
+    def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
+        """Return pods' past usage of one resource."""
+        return self._load.traces(resource, at, span=span)
+
+    def clusters(self, resources: Iterable[str], at: float) -> str | None:
+        """Return a message if the load includes that of other clusters."""
+        return self._load.clusters(resources, at)
+
+    def workloads(self, resource: str, at: float) -> Grid:
+        """Return workloads' usage of one resource."""
+        return self._load.workloads(resource, at)
+
+    def use_history(self, resource: str, at: float) -> UseHistory:
+        """Return the workloads' past usage per replica."""
+        return self._load.use_history(resource, at)
+
+    def failures(self) -> dict[str, str]:
+        """Return the errors of both sources."""
+        return {**self._load.failures(), **self._objectives.failures()}
+
+    def close(self) -> None:
+        """Close both sources."""
+        self._load.close()
+        self._objectives.close()
