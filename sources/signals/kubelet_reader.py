@@ -130,7 +130,7 @@ class KubeletReader:
         wanted = Inventory(pods={pod for one in goals.values() for pod in one.pods})
         limited = Inventory(pods={name for one in goals.values() for name, pod in one.pods.items() if pod.limits[CPU]})
         waits, use = self._traces(CPU_PRESSURE, at, span, wanted).use, self._traces(CPU_USAGE, at, span, limited).use
-        cells = np.dstack([waits.values, waits.ages, self._window + waits.ages])
+        cells = np.dstack([waits.values, waits.ages, np.full_like(waits.ages, self._window)])
         readings = {
             name: pressure_reading(
                 one, rows_of(one.pods, waits.row, cells), cores=rows_of(one.pods, use.row, use.values), throttled=np.nan

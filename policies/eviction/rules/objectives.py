@@ -28,7 +28,7 @@ from policies.values.formatting import format_milliseconds, format_share, format
 from policies.values.index import bound_node
 from policies.values.indexer import summarise
 from policies.values.pods import Pod
-from policies.values.signals import Grid, SignalHistory
+from policies.values.signals import Floats, Grid, SignalHistory
 
 if TYPE_CHECKING:
     from policies.eviction.rules.analysis import SignalAnalysis
@@ -314,10 +314,7 @@ def _objective(
 ) -> Objective:
     grid = _grid(slo, history)
     samples = _samples(grid, subjects, history, slo=slo, evictions=evictions)
-    if (ranges := history.slo_ranges.get(slo.name)) is not None:
-        samples = replace(samples, ranges=ranges[[one.row for one in subjects], -len(history.times) :])
-    else:
-        samples = replace(samples, ranges=policy.evidence_range(slo))
+    samples = replace(samples, ranges=_ranges(slo, [one.row for one in subjects], history, policy))
     limit = soft_limit(slo, consecutive=policy.eviction.consecutive)
     needed = samples_wanted(limit.window, history.step) + limit.trigger.needed - 1
     return Objective(
@@ -327,6 +324,13 @@ def _objective(
         verified=grid.verified,
         remembers=len(history.times) >= needed,
     )
+
+
+def _ranges(slo: Slo, rows: list[int], history: SignalHistory, policy: Policy) -> Floats | None:
+    """Return how far back each value looks. Its age is added, since a value may be repeated until the next sample."""
+    known = history.slo_ranges.get(slo.name)
+    ranges = policy.evidence_range(slo) if known is None else known[rows, -len(history.times) :]
+    return None if ranges is None or not rows else ranges + np.fmax(0.0, _grid(slo, history).ages[rows])
 
 
 def _pods(grid: Grid, bound_pods: LiveBoundPods, *, reached: PodMatcher) -> Iterator[SloSubject]:

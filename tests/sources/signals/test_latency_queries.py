@@ -78,7 +78,7 @@ CASES = {
     "prefixed": (histogram(ISTIO, 'kubernetes_namespace="default",kubernetes_pod_name="POD"'), MISSES),
     "exported": (histogram(ISTIO, 'exported_namespace="default",exported_pod="POD",pod="collector"'), MISSES),
     "every-30s": (histogram(every=30), MISSES),
-    "every-2m": (histogram(every=120), (0.4975, 300, True)),
+    "every-2m": (histogram(every=120), (0.4975, 150, True)),
     "one-a-second": (histogram(rate=1), (0.4975, 300, True)),
     "for-two-minutes": (histogram(slow=lambda at: 20 * max(0, at - PAST + 120)), MISSES),
     "burst": (histogram(slow=lambda at: 90 * (at >= PAST - 30)), (0.475, 60, False)),
