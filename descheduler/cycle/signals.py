@@ -113,7 +113,7 @@ class CycleSignals:
         if not policy.needs_steering:
             return without_signals(cluster, ledger, policy)
         scope = history_scope(cluster, ledger, policy) if self._scoped else None
-        goals = find_goals(cluster, policy) if policy.objectives.enabled else None
+        goals = find_goals(cluster, policy) if policy.has_one_line_objectives else None
         reader = self._reader(cluster, loaded, scope=scope, age=age, goals=goals)
         with self._timed("signals"):
             history = reader.history(cluster.now, span=policy.history_span)

@@ -372,7 +372,7 @@ def settling_time(policy: Policy) -> float:
     """Return how many seconds it takes after a move until no query includes samples from before the move."""
     windows = [signal.rate_window for signal in policy.signals.resources.values()]
     windows += [slo.window for slo in policy.slos]
-    windows += [RANGES[0] + AVERAGED_OVER] if policy.objectives.enabled else []
+    windows += [RANGES[0] + AVERAGED_OVER] if policy.has_one_line_objectives else []
     return max(windows, default=0.0) + policy.signals.step
 
 

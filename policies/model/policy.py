@@ -115,7 +115,12 @@ class Policy(Section):
     @property
     def has_objectives(self) -> bool:
         """Whether any workload can have an objective, by `slos` or in one line."""
-        return bool(self.slos) or self.objectives.enabled
+        return bool(self.slos) or self.has_one_line_objectives
+
+    @property
+    def has_one_line_objectives(self) -> bool:
+        """Whether any workload can have an objective in one line."""
+        return bool(self.objectives.namespaces or self.objectives.latency)
 
     @property
     def reads_prometheus(self) -> bool:
@@ -135,7 +140,7 @@ class Policy(Section):
         """
         if self.eviction.consecutive == 1 and self.eviction.only_if_node_below == "off":
             return None
-        if written := longest_range(self.signals.asked(slo.indicator)):
+        if written := longest_range(slo.indicator, rate_window=DEFAULT_RATE_WINDOW):
             return min(written, _LONGEST_EVIDENCE)
         return DEFAULT_RATE_WINDOW if self.learns_tolerances else None
 

@@ -77,13 +77,13 @@ def fixed_ranges(query: str) -> Iterator[str]:
 
 
 @lru_cache(maxsize=256)
-def longest_range(query: str) -> float:
-    """Return how many seconds an expanded query looks back, as far as its text shows; otherwise 0.
+def longest_range(query: str, *, rate_window: float) -> float:
+    """Return how many seconds a query looks back, as far as its text shows; otherwise 0.
 
     A subquery adds its range, and a recording rule's name tells one by convention, as in `job:latency:rate5m`.
     """
     longest = {"range": 0.0, "subquery": 0.0, "rule": 0.0}
-    for found in _LOOK_BACKS.finditer(query):
+    for found in _LOOK_BACKS.finditer(expand(query, {"rateWindow": f"{rate_window:.0f}s"})):
         if found.lastgroup:
             with suppress(ValueError):
                 longest[found.lastgroup] = max(longest[found.lastgroup], seconds(found[found.lastgroup]))

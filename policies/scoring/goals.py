@@ -7,9 +7,9 @@ from typing import TypeAlias
 from policies.model.objectives import LatencyGoal, parse_goal
 from policies.model.policy import Policy
 from policies.scope import workload_of
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, has_latency_annotation
 from policies.values.index import bound_node
-from policies.values.indexer import select, summarise
+from policies.values.indexer import summarise
 from policies.values.pods import LATENCY, Pod
 
 
@@ -30,10 +30,9 @@ Goals: TypeAlias = Mapping[str, WorkloadGoal]
 
 def find_goals(cluster: Cluster, policy: Policy) -> dict[str, WorkloadGoal]:
     """Return the objectives by `namespace/name`. The policy's line comes first, then the workload's, then its pods'."""
-    annotated = {ref: one.annotations[LATENCY] for ref, one in cluster.workloads.items() if LATENCY in one.annotations}
-    of_pods, of_policy = select(cluster.pods, _is_annotated), policy.objectives.latency
-    if not (annotated or of_pods or of_policy):
+    if not ((of_policy := policy.objectives.latency) or has_latency_annotation(cluster)):
         return {}
+    annotated = {ref: one.annotations[LATENCY] for ref, one in cluster.workloads.items() if LATENCY in one.annotations}
     # A workload without pods is kept, so that what was learned about it outlasts a restart.
     idle = {f"{ref.namespace}/{ref.name}": line for ref, line in annotated.items()} | of_policy
     found = {}
@@ -65,10 +64,6 @@ def _parsed(workload: str, line: str, pods: Mapping[str, Pod], policy: Policy, *
     return WorkloadGoal(pods, goal)
 
 
-def _is_annotated(pod: Pod) -> bool:
-    return LATENCY in pod.annotations
-
-
 def _live_workload(pod: Pod) -> str | None:
     return None if pod.ended else workload_of(pod)
 
@@ -76,5 +71,5 @@ def _live_workload(pod: Pod) -> str | None:
 def _replicas(pods: Collection[Pod]) -> tuple[dict[str, Pod], Pod]:
     """Return the bound pods by name, and the one whose annotation counts: during a rollout, the newest."""
     return {str(pod): pod for pod in pods if bound_node(pod)}, max(
-        pods, key=lambda pod: (_is_annotated(pod), pod.created_at, pod.name)
+        pods, key=lambda pod: (LATENCY in pod.annotations, pod.created_at, pod.name)
     )

@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from policies.values.pods import Group, Pod
+from policies.values.indexer import select
+from policies.values.pods import LATENCY, Group, Pod
 from policies.values.resources import NOTHING, LabelSelector, Resources
 from policies.values.surges import Strategy
 from policies.values.templates import PodTemplate
@@ -237,6 +238,15 @@ class Cluster:
     def described(self, group: Group) -> Group:
         """Return a pod group as described by its API object, or unchanged if it has no such object."""
         return self.groups.get(str(group), group)
+
+
+def has_latency_annotation(cluster: Cluster) -> bool:
+    """Return whether any workload or pod asks for an objective."""
+    return any(LATENCY in one.annotations for one in cluster.workloads.values()) or bool(select(cluster.pods, _asks))
+
+
+def _asks(pod: Pod) -> bool:
+    return LATENCY in pod.annotations
 
 
 def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:

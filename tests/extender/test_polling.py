@@ -435,6 +435,18 @@ def test_prometheus_is_read_apart_and_without_objectives_nothing_is_folded(open_
     sources.close()
 
 
+def test_slack_is_read_beside_another_source_of_load(open_sources: Open, monkeypatch: pytest.MonkeyPatch) -> None:
+    signals = Signals(source="metrics-server")
+    polling = threading.Event()
+    monkeypatch.setattr("extender.polling.supervise", lambda *_, **__: polling.set())
+
+    sources = open_sources(signals=signals, slos=(Slo(name="p99", selector={}, indicator="q", at_most=1),))
+
+    assert polling.wait(10)
+    assert sources.slacks is not None
+    sources.close()
+
+
 def test_where_nothing_is_measured_no_child_reads(open_sources: Open) -> None:
     sources = open_sources()
 

@@ -41,7 +41,7 @@ from policies.scoring.resource_scores import (
     shares_of,
     trim_history,
 )
-from policies.values.cluster import Cluster
+from policies.values.cluster import Cluster, has_latency_annotation
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, as_evidence
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -102,7 +102,7 @@ def analyse_signals(
     evictions = read_ledger(records, cluster, policy=policy)
     saturation = compute_saturation(seen, policy.signals, nodes=_judged_nodes(cluster, seen, policy))
     corrected = without_departed(saturation, evictions.departures, arithmetic=arithmetic(policy.signals))
-    goals = find_goals(cluster, policy)
+    goals = find_goals(cluster, policy) if policy.objectives.latency or has_latency_annotation(cluster) else {}
     return SignalAnalysis(
         cluster=cluster,
         policy=policy,
