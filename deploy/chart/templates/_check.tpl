@@ -46,6 +46,24 @@ cannot compare a duration or a quoted number with a bound. policy.schema.json is
       {{- fail (printf "policy.slos[%d]: expected exactly one of atMost and atLeast" $index) -}}
     {{- end -}}
   {{- end -}}
+  {{- include "bayplan.checkObjectives" .policy -}}
+{{- end -}}
+
+{{/* Fails on the usual mistakes in a policy's objectives. The services accept many spellings, so this is more lenient. */}}
+{{- define "bayplan.checkObjectives" -}}
+  {{- $source := dig "signals" "source" "prometheus" . -}}
+  {{- $unit := `([uµμm]?s|msec|millis|secs?|(micro|milli)?seconds?)` -}}
+  {{- $percentile := `(median|(p\W*)?((50|75|90|95|98|99)([.]0+)?|99[.]?[59]0*))` -}}
+  {{- range $name, $line := (.objectives).latency -}}
+    {{- if not (regexMatch (printf `^\W*(sensitive|%s[^0-9.>≥-]+[0.]*[1-9][0-9.]*\W*%s)\W*$` $percentile $unit) (toString $line | lower)) -}}
+      {{- fail (printf "policy.objectives.latency.%s: expected sensitive, or a line such as 'p99 <= 250ms' with p50, p75, p90, p95, p98, p99, p99.5 or p99.9, got %q" $name (toString $line)) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range $name, $histogram := (.objectives).histograms -}}
+    {{- if not (or $histogram.unit (regexMatch (printf "(^|_)%s(_bucket)?$" $unit) (toString $histogram.metric))) -}}
+      {{- fail (printf "policy.objectives.histograms.%s.unit: expected s, ms or us, since %v does not end in its unit" $name $histogram.metric) -}}
+    {{- end -}}
+  {{- end -}}
 {{- end -}}
 
 {{/* Checks .value, which is at .path, against .schema. */}}
@@ -75,6 +93,9 @@ cannot compare a duration or a quoted number with a bound. policy.schema.json is
   {{- $properties := .schema.properties | default dict -}}
   {{- range $key, $value := .value -}}
     {{- $path := printf "%s.%s" $.path $key -}}
+    {{- with ($.schema.propertyNames).pattern -}}
+      {{- if not (regexMatch . $key) }}{{ fail (printf "%s: expected a key that matches %s" $path .) }}{{ end -}}
+    {{- end -}}
     {{- $schema := get $properties $key | default $.schema.additionalProperties -}}
     {{- if and $.schema.types (kindIs "map" $value) -}}
       {{- $type := $value.type | default $key | toString -}}
