@@ -276,6 +276,13 @@ def _plans(policy_: Policy) -> str:
     return ". ".join(f"{', '.join(names)}; {mode}" for mode, names in by_mode.items()) or "none"
 
 
+def _objectives(policy_: Policy) -> str:
+    names, allowed = [*(slo.name for slo in policy_.slos), *policy_.objectives.latency], policy_.objectives.namespaces
+    if allowed:
+        names.append(f"by annotation in {'every namespace in scope' if '*' in allowed else ', '.join(allowed)}")
+    return ", ".join(names) or "none"
+
+
 def _overview(policy_: Policy) -> Table:
     signals, eviction = policy_.signals, policy_.eviction
     table = Table("setting", "value", title="Summary")
@@ -283,7 +290,7 @@ def _overview(policy_: Policy) -> Table:
         "mode": eviction.mode + (", paused" if eviction.paused else ""),
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",
-        "objectives": ", ".join(slo.name for slo in policy_.slos) or "none",
+        "objectives": _objectives(policy_),
         "nodes refused": (
             f"below {policy_.buoyancy.filter_below:.0%} headroom, "
             f"at most {policy_.buoyancy.max_refused_nodes:.0%} of nodes"

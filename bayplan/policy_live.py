@@ -2,28 +2,35 @@
 
 import logging
 from contextlib import closing, suppress
-from dataclasses import replace
+from dataclasses import dataclass, fields, replace
+from functools import partial
 from pathlib import Path
 from time import monotonic
-from typing import Any
+from typing import Any, Final
 
 from rich.table import Column, Table
+from rich.text import Text
 
+from bayplan.doctor.findings import Finding, Severity
 from bayplan.exits import BadPolicy, Exit, require_listed
 from bayplan.explain.load import measured_scores
 from bayplan.live import cluster_connection
 from bayplan.live_signals import NO_CREDENTIALS, NoExtenderError, ask_for_scores, open_prometheus
+from bayplan.objective_findings import objective_findings
+from bayplan.objective_probes import ANNOTATED_KINDS, ObjectiveProbes, probe_objectives, read_tolerances
 from bayplan.options import DEFAULT_NAMESPACE
 from bayplan.policy_choice import NoInstalledPolicy, installed_policy
 from bayplan.tables import console
 from bayplan.terminal import echo
 from policies.model.fields import duration_text
 from policies.model.kubelet import IO
+from policies.model.loading import content_hash
 from policies.model.policy import Policy, with_prometheus
 from policies.values.cluster import Cluster
+from policies.values.formatting import printable
 from sources.kube.api import KubeApi
 from sources.kube.client import KubeClient
-from sources.kube.listing import LEAN_PODS, NODES, list_cluster
+from sources.kube.listing import NODES, PODS, list_cluster
 from sources.signals.probing import (
     NO_NODE_PRESSURE,
     Probe,
@@ -35,6 +42,33 @@ from sources.signals.probing import (
 )
 from sources.signals.reader import first_and_count
 
+_MOST_ROWS: Final = 50
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class _ClusterReport(Report):
+    """A report with the objectives, and what was found about them."""
+
+    objectives: ObjectiveProbes
+    findings: tuple[Finding, ...]
+
+
+def _messages(report: Report) -> dict[str, list[str]]:
+    """Return the errors, warnings and notes. Objectives that cannot be checked count as an error."""
+    found = {"error": report.errors, "warning": report.warnings, "note": report.notes}
+    for one in report.findings if isinstance(report, _ClusterReport) else ():
+        found["error" if one.severity is Severity.UNCHECKED else one.severity].append(f"{one.seen} ({one.fix})")
+    return found
+
+
+def _probes(report: Report) -> tuple[Probe, ...]:
+    slos = report.objectives.slos if isinstance(report, _ClusterReport) else None
+    return tuple(probe for one in (report, slos) if one and not one.lost for probe in one.probes)
+
+
+def _objectives(report: Report) -> list[dict[str, Any]]:
+    return [*report.objectives.rows()] if isinstance(report, _ClusterReport) else []
+
 
 def probe_cluster(
     policy: Policy,
@@ -44,21 +78,32 @@ def probe_cluster(
     namespace: str = DEFAULT_NAMESPACE,
     installed: bool = False,
 ) -> Report:
-    """List nodes and pods, and run every query. Bayplan does not need to be installed.
+    """List nodes, pods and workloads, and run every query. Bayplan does not need to be installed.
 
     If the source cannot be read from here but the extender reads the same signals, its results are reported.
     """
     with cluster_connection(kubeconfig) as api:
-        listed = list_cluster(api, kinds=(NODES, LEAN_PODS))
-        require_listed(listed.unreadable)
+        listed, began = list_cluster(api, kinds=(NODES, PODS, *ANNOTATED_KINDS)), monotonic()
+        require_listed({kind: why for kind, why in listed.unreadable.items() if kind in {NODES.name, PODS.name}})
         local = with_prometheus(policy, **NO_CREDENTIALS) if installed else policy
         report = probe_signals(local, api, listed, namespace=namespace, direct=direct)
-        if report.lost and not direct:
+        if report.lost and not (direct and policy.signals.source == "prometheus"):
             with suppress(NoExtenderError):
                 report, why = _probe_extender(policy, api, listed, namespace), report.lost
                 service = "descheduler" if policy.steers_by_webhook else "extender"
                 echo(f"using the {service}'s results, for nodes only: {why}", err=True)
-        return report
+        now = listed.now + monotonic() - began
+        known = read_tolerances(api, namespace, policy_hash=content_hash(policy), at=now)
+        connect = partial(open_prometheus, local.signals.prometheus, api, at=now, namespace=namespace, direct=direct)
+        return _with_objectives(report, probe_objectives(local, replace(listed, now=now), known=known, connect=connect))
+
+
+def _with_objectives(report: Report, objectives: ObjectiveProbes) -> _ClusterReport:
+    findings = objective_findings(objectives)
+    if report.lost and report.policy.signals.source == "prometheus":  # which is said once
+        findings = [one for one in findings if one.severity is not Severity.UNCHECKED]
+    own = {one.name: getattr(report, one.name) for one in fields(report)}
+    return _ClusterReport(**own, objectives=objectives, findings=tuple(findings))
 
 
 def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace: str) -> Report:
@@ -73,7 +118,10 @@ def _probe_extender(policy: Policy, api: KubeClient, listed: Cluster, namespace:
         installed = installed_policy(api, namespace)
     except (NoInstalledPolicy, BadPolicy) as error:
         raise NoExtenderError(error.message) from error
-    if page["policyHash"] != installed.loaded.hash or installed.policy.signals != policy.signals:
+    theirs = installed.policy.signals
+    if theirs.source != "prometheus":  # it then serves objectives only
+        theirs = theirs.model_copy(update={"prometheus": policy.signals.prometheus})
+    if page["policyHash"] != installed.loaded.hash or theirs != policy.signals:
         raise NoExtenderError("the extender reads other signals")
     left_out = {row["node"]: row["leftOut"] for row in page["nodes"] if row.get("leftOut")}
     ready = {name for name, node in listed.nodes.items() if node.ready} - left_out.keys()
@@ -124,19 +172,19 @@ def exit_code(report: Report) -> Exit:
     """Return the exit code for a report; warnings do not affect it."""
     if report.lost:
         return Exit.NO_SIGNALS
-    return Exit.BAD_SIGNALS if report.errors else Exit.OK
+    return Exit.BAD_SIGNALS if _messages(report)["error"] else Exit.OK
 
 
 def as_json(report: Report) -> dict[str, Any]:
     """Return the report as a JSON object."""
+    messages = _messages(report)
     return {
-        "ok": not report.errors,
-        "errors": report.errors,
-        "warnings": report.warnings,
-        "notes": report.notes,
+        "ok": not messages["error"],
+        **{f"{kind}s": texts for kind, texts in messages.items()},
         "effective": {} if report.lost else _effective(report.policy),
         "leftOut": dict(report.left_out),
-        "queries": [] if report.lost else [_fields(one) for one in report.probes],
+        "queries": [_fields(one) for one in _probes(report)],
+        "objectives": _objectives(report),
     }
 
 
@@ -167,20 +215,31 @@ def _fields(probe: Probe) -> dict[str, Any]:
 def print_report(report: Report) -> None:
     """Print a row for each query, then the findings."""
     out = console()
-    if report.probes and not report.lost:
+    if probes := _probes(report):
         names = ("query", "series", "matched", "fresh", "age", "interval", "window", "state")
         table = Table(*(Column(name, overflow="fold") for name in names), title="Signals")
-        for one in report.probes:
+        for one in probes:
             table.add_row(*_row(one))
         out.print(table)
         out.print("in effect: " + ", ".join(f"{name} {value}" for name, value in _effective(report.policy).items()))
+    if rows := _objectives(report):
+        out.print(_objectives_table(rows))
     for why in sorted(set(report.left_out.values())):
         nodes = sorted(name for name, reason in report.left_out.items() if reason == why)
         out.print(f"left out: {first_and_count(nodes)} ({why})", markup=False, soft_wrap=True)
-    lines = [*(f"error: {one}" for one in report.errors), *(f"warning: {one}" for one in report.warnings)]
-    lines += [f"note: {one}" for one in report.notes]
+    lines = [f"{kind}: {text}" for kind, texts in _messages(report).items() for text in texts]
     for line in lines or [_summary(report)]:
         out.print(line, markup=False, soft_wrap=True)
+
+
+def _objectives_table(rows: list[dict[str, Any]]) -> Table:
+    columns = (Column(name, overflow="fold") for name in ("workload", "objective", "by", "pods measured"))
+    more = f"and {len(rows) - _MOST_ROWS} more: see --output json" if len(rows) > _MOST_ROWS else None
+    table = Table(*columns, title="Objectives", caption=more)
+    for row in sorted(rows, key=lambda row: bool(row["measured"]))[:_MOST_ROWS]:
+        pods = "-" if row["measured"] is None else f"{row['measured']} of {row['pods']}"
+        table.add_row(Text(printable(row["workload"])), row["objective"] or "invalid", row["by"] or "-", pods)
+    return table
 
 
 def _summary(report: Report) -> str:

@@ -10,6 +10,7 @@ from typing import Any, Final
 from policies.eviction.rules import soft_slo
 from policies.eviction.rules.registry import Rule, rules_for
 from policies.model.policy import Policy, swapping_rules
+from policies.model.rules.objectives import ObjectivesRule
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
 
@@ -121,7 +122,11 @@ def _at_admission(policy: Policy) -> dict[str, Any]:
 
 def _has_signals(rule: Rule, policy: Policy) -> bool:
     """Return whether the policy measures what a rule goes by. The built-in rules are enabled even if it does not."""
-    return not rule.needs_signals or bool(policy.slos if rule.name == soft_slo.NAME else policy.signals.resources)
+    if rule.name == soft_slo.NAME:
+        return policy.has_objectives
+    if isinstance(rule.settings, ObjectivesRule) and not policy.has_objectives:
+        return False
+    return not rule.needs_signals or bool(policy.signals.resources)
 
 
 def _mode(*, enforced: bool) -> str:

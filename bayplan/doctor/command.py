@@ -18,6 +18,7 @@ from bayplan.doctor import (
     enrolment,
     installation,
     karpenter,
+    objectives,
     other_admission,
     other_schedulers,
     pods,
@@ -82,6 +83,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     "latency": (scheduler.check_timeout,),
     "clocks": (signals.check_prometheus_clock, signals.check_node_clocks),
     "signals": (signals.check_signals,),
+    "objectives": (objectives.check_objectives,),
     "scope": (
         enrolment.check_enrolment,
         other_schedulers.check_chosen_at_admission,

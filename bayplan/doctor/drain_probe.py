@@ -51,7 +51,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
 
 def _protected(installation: InstallationReader) -> set[str]:
     policy = installation.policy
-    prometheus = policy.signals.prometheus.namespace if policy.signals.source == "prometheus" else None
+    prometheus = policy.signals.prometheus.namespace if policy.reads_prometheus else None
     return {installation.namespace, *policy.eviction.protected_namespaces, *filter(None, [prometheus])}
 
 

@@ -67,7 +67,7 @@ def _from_here(installation: InstallationReader) -> Policy:
     return with_prometheus(installation.policy, url=url, **unset)
 
 
-def _connect(installation: InstallationReader) -> tuple[QuerySource, str]:
+def connect_from_here(installation: InstallationReader) -> tuple[QuerySource, str]:
     """Connect to Prometheus from this machine, as `open_prometheus` does."""
     return open_prometheus(
         _from_here(installation).signals.prometheus,
@@ -108,7 +108,8 @@ def _probes_passed(installation: InstallationReader) -> bool:
     doubtful = any(one.remarks_failure for one in installation.measuring) or any(
         _remarks(installation, one) for one in replicas
     )
-    return installation.prometheus_url is None and bool(replicas or starting) and not doubtful
+    elsewhere = installation.prometheus_url is not None and installation.policy.signals.source == "prometheus"
+    return not elsewhere and bool(replicas or starting) and not doubtful
 
 
 def _fix(message: str) -> str:
@@ -134,7 +135,9 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         if report.errors:
             return
         if policy.signals.source == "prometheus" and policy.signals.with_history:
-            yield from check_history(policy, _connect(installation)[0], Inventory(nodes=listed.nodes), at=listed.now)
+            yield from check_history(
+                policy, connect_from_here(installation)[0], Inventory(nodes=listed.nodes), at=listed.now
+            )
     starting = installation.starting_replicas
     if starting:
         seen = f"{first_and_count(starting)} has just started, and has not read all signals yet"
@@ -193,7 +196,7 @@ def check_prometheus_clock(installation: InstallationReader) -> Iterator[Finding
     if policy.signals.source != "prometheus" or not queries.all_queries(policy):
         return
     why = "its response has no Date header"
-    source, not_proxied = _connect(installation)
+    source, not_proxied = connect_from_here(installation)
     with closing(source):
         try:
             source.instant("vector(1)", installation.clock.now())

@@ -6,7 +6,7 @@ A failure affects only the objectives that depend on the query. Nothing is asked
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
@@ -88,7 +88,7 @@ class LatencyReader:
         for name, one in found.items():
             if one.cells is not None:
                 unread = np.full((len(one.cells), len(times) - len(recent), 3), np.nan)
-                found[name] = Reading(np.concatenate([unread, one.cells], axis=1), one.lack)
+                found[name] = replace(one, cells=np.concatenate([unread, one.cells], axis=1))
                 if (one.cells[..., VALUE] > goal_of(goals[name]).limit).any():
                     missing[name] = goals[name]
         return found | self._read(missing, times)
@@ -149,7 +149,8 @@ class LatencyReader:
             self._add_ages(cells, _table(sampled, histogram, some, self._with_past(times)), times)
             for name, rows in _blocks(some):
                 search = self._searches[name]
-                found[name] = _latency_reading(some[name], cells[rows], search.bounds[histogram])
+                reading = _latency_reading(some[name], cells[rows], search.bounds[histogram])
+                found[name] = replace(reading, histogram=histogram.metric)
                 search.sampled = found[name].lack != _STALE
         return found
 

@@ -31,6 +31,7 @@ class Reading:
 
     cells: Floats | None = None
     lack: str = ""
+    histogram: str = ""  # the metric that was found
 
     @property
     def measured(self) -> bool:

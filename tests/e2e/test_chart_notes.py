@@ -23,6 +23,10 @@ CONSOLIDATION = {"consolidation": {"mode": "enforce"}}
 PLANS = {"trigger": "stable-queue", "relief": True, "nominate": True} | CONSOLIDATION
 VALUES = {name: {"preset": name} for name in preset_names()} | {
     "quick start": {"kubelets": "unverified"},
+    "objectives": {"kubelets": "unverified", "preset": "recommended-v2"},
+    "objectives alone": {"layout": "descheduler", "preset": "recommended-v2"},
+    "objectives nowhere": {"preset": "recommended-v2", "policy": {"objectives": {"namespaces": []}}},
+    "objectives without the rule": {"policy": {"objectives": {"latency": {"shop/web": "sensitive"}}}},
     "enforcing": {"kubelets": "unverified", "policy": SHOP},
     "alone": {"layout": "descheduler", "policy": {"eviction": {"mode": "enforce", "paused": True}}},
     "drains": {"layout": "descheduler", "drains": {"enabled": True}, "policy": SHOP},

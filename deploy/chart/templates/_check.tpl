@@ -51,7 +51,9 @@ cannot compare a duration or a quoted number with a bound. policy.schema.json is
 
 {{/* Fails on the usual mistakes in a policy's objectives. The services accept many spellings, so this is more lenient. */}}
 {{- define "bayplan.checkObjectives" -}}
-  {{- $source := dig "signals" "source" "prometheus" . -}}
+  {{- if and .slos (eq (dig "signals" "source" "" .) "none") -}}
+    {{- fail "policy.slos: signals.source is none, which measures nothing: remove them, or use another layout than descheduler" -}}
+  {{- end -}}
   {{- $unit := `([uµμm]?s|msec|millis|secs?|(micro|milli)?seconds?)` -}}
   {{- $percentile := `(median|(p\W*)?((50|75|90|95|98|99)([.]0+)?|99[.]?[59]0*))` -}}
   {{- range $name, $line := (.objectives).latency -}}

@@ -211,6 +211,11 @@ mistakes; it is never deployed.
   {{- end -}}
 {{- end -}}
 
+{{/* "true" if a policy measures objectives, for which it may ask Prometheus whatever its source of load. */}}
+{{- define "bayplan.hasObjectives" -}}
+  {{- if and (ne (dig "signals" "source" "" .) "none") (or .slos (.objectives).namespaces (.objectives).latency) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
 {{- define "bayplan.recommended" -}}
   {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}

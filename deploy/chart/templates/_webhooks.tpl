@@ -90,7 +90,7 @@ because --reuse-values from an earlier chart brings none.
 
 {{/* The namespace of the Service in a policy's signals.prometheus.url, if it names one. The services protect it too. */}}
 {{- define "bayplan.prometheusNamespace" -}}
-  {{- if eq (dig "signals" "source" "prometheus" .) "prometheus" -}}
+  {{- if or (eq (dig "signals" "source" "prometheus" .) "prometheus") (include "bayplan.hasObjectives" .) -}}
     {{- $url := dig "signals" "prometheus" "url" "" . -}}
     {{- $host := (urlParse (ternary $url (print "http://" $url) (contains "://" $url))).hostname | lower -}}
     {{- if regexMatch "^[^.]+[.][^.]+([.]svc([.].*)?)?$" $host }}{{ index (splitList "." $host) 1 }}{{ end -}}
