@@ -35,7 +35,7 @@ _RECENT: Final = 900.0  # seconds for which the descheduler's word on a service 
 
 
 @dataclass(frozen=True, slots=True)
-class Measurement:
+class _Measurement:
     """How many of a workload's `pods` have a value, and `by` what. `problem` is empty while they are too new."""
 
     pods: int
@@ -52,8 +52,8 @@ class ObjectiveProbes:
 
     policy: Policy
     goals: Goals
-    here: Mapping[str, Measurement] = field(default_factory=dict)
-    reported: Mapping[str, Measurement] = field(default_factory=dict)
+    here: Mapping[str, _Measurement] = field(default_factory=dict)
+    reported: Mapping[str, _Measurement] = field(default_factory=dict)
     unlisted: tuple[str, ...] = ()  # kinds of workloads whose annotations are unknown
     suspects: tuple[str, ...] = ()
     lost: str = ""
@@ -97,7 +97,7 @@ def probe_objectives(
         policy=policy,
         goals=goals,
         reported={
-            name: Measurement(one.measured, "the descheduler", one.problem)
+            name: _Measurement(one.measured, "the descheduler", one.problem)
             for name, one in known.services.items()
             if _is_current(one, goals.get(name), policy)
         },
@@ -131,7 +131,7 @@ def _is_current(service: Service, workload: WorkloadGoal | None, policy: Policy)
     return bool(workload.pods) and not workload.problem and service.objective.startswith(str(workload.goal))
 
 
-def _measure(policy: Policy, source: QuerySource, goals: Goals, at: float) -> Iterator[tuple[str, Measurement]]:
+def _measure(policy: Policy, source: QuerySource, goals: Goals, at: float) -> Iterator[tuple[str, _Measurement]]:
     times = np.array([at])
     with closing(ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=SystemClock())) as runner:
         readings = LatencyReader(policy, source, runner).read(goals, times, whole=True)
@@ -139,4 +139,4 @@ def _measure(policy: Policy, source: QuerySource, goals: Goals, at: float) -> It
     for name, one in readings.items():
         pods = 0 if one.cells is None else int(np.isfinite(one.cells[:, -1, VALUE]).sum())
         by = one.histogram if goal_of(goals[name]).percentile else "CPU pressure"
-        yield name, Measurement(pods, by, lacks.get(name, ""))
+        yield name, _Measurement(pods, by, lacks.get(name, ""))

@@ -28,7 +28,7 @@ from policies.model.loading import content_hash
 from policies.model.policy import Policy, with_prometheus
 from policies.values.cluster import Cluster
 from policies.values.formatting import printable
-from sources.kube.api import KubeApi
+from sources.kube.api import KubeApi, ServerTime
 from sources.kube.client import KubeClient
 from sources.kube.listing import NODES, PODS, list_cluster
 from sources.signals.probing import (
@@ -83,7 +83,8 @@ def probe_cluster(
     If the source cannot be read from here but the extender reads the same signals, its results are reported.
     """
     with cluster_connection(kubeconfig) as api:
-        listed, began = list_cluster(api, kinds=(NODES, PODS, *ANNOTATED_KINDS)), monotonic()
+        clock = ServerTime()
+        listed = list_cluster(api, kinds=(NODES, PODS, *ANNOTATED_KINDS), server_time=clock)
         require_listed({kind: why for kind, why in listed.unreadable.items() if kind in {NODES.name, PODS.name}})
         local = with_prometheus(policy, **NO_CREDENTIALS) if installed else policy
         report = probe_signals(local, api, listed, namespace=namespace, direct=direct)
@@ -92,7 +93,7 @@ def probe_cluster(
                 report, why = _probe_extender(policy, api, listed, namespace), report.lost
                 service = "descheduler" if policy.steers_by_webhook else "extender"
                 echo(f"using the {service}'s results, for nodes only: {why}", err=True)
-        now = listed.now + monotonic() - began
+        now = clock.now()
         known = read_tolerances(api, namespace, policy_hash=content_hash(policy), at=now)
         connect = partial(open_prometheus, local.signals.prometheus, api, at=now, namespace=namespace, direct=direct)
         return _with_objectives(report, probe_objectives(local, replace(listed, now=now), known=known, connect=connect))

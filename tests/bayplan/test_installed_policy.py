@@ -222,7 +222,7 @@ def test_a_presets_name_serves_as_a_policy(line):
 
 
 def test_a_mistyped_preset_is_answered_with_the_presets():
-    assert "recommended, standalone" in running.run("plan solve --policy recomended").stderr
+    assert "recommended-v2, standalone" in running.run("plan solve --policy recomended").stderr
 
 
 @pytest.mark.slow

@@ -9,14 +9,17 @@ from click.testing import CliRunner
 
 from bayplan import policy_live
 from bayplan.cli import main
+from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.signals import check_signals
 from bayplan.exits import Exit
 from policies.values.pods import LATENCY
 from policies.values.tolerances import Service, Tolerances
 from sources.kube.tolerances import TOLERANCES, encode_tolerances
 from sources.signals.latency_queries import title_of
 from sources.signals.probing import Report
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.test_doctor import FRESH, FakeInstallation
 from tests.builders import NOW
+from tests.manifests import NAMESPACE
 from tests.raw import raw_workload
 from tests.sources.http_fake import HttpFake, Reply, serve
 from tests.sources.kube.connections import kubeconfig
@@ -179,3 +182,11 @@ def test_workloads_that_cannot_be_listed_are_not_taken_to_have_no_objective(inst
     fake.forbidden.add("statefulsets")
 
     assert "unchecked [objectives] the annotations of statefulsets are unknown" in fake.report("objectives")
+
+
+def test_a_forwarded_prometheus_leaves_the_kubelets_to_the_extenders_word(install, prometheus):
+    fake = install({})
+    fake.metrics = "".join(FRESH.replace("cpu", name) for name in ("cpu", "memory", "io"))
+    reader = InstallationReader(fake, NAMESPACE, get_page=fake._page, prometheus_url=prometheus.url)
+
+    assert [*check_signals(reader)] == []
