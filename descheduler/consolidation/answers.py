@@ -14,6 +14,7 @@ from descheduler.consolidation.surge_checks import find_checking_surges_last
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.posing import SolveInput
 from descheduler.plans.requests import StopOnRequest
+from descheduler.plans.service_limits import limit_steps
 from descheduler.plans.solving import RequestSolver
 from descheduler.solver.consolidation.problem import Consolidation as Solved
 from descheduler.solver.consolidation.problem import ConsolidationProblem
@@ -173,6 +174,7 @@ def _state_of(question: SolveInput) -> str:
     conditions = SolveConditions(
         policy_hash=question.policy_hash,
         hot=[name for name in cluster.nodes if not (name in known and _has_headroom(standings[name], context.policy))],
+        allowed=limit_steps(context.tolerances),
         young=newly_ready(cluster, context.policy.plan.eviction.min_pod_age),
         fixed=[f"{one.name} {sorted(one.annotations)}" for one in _annotated(question)],
     )

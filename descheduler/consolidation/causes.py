@@ -31,10 +31,13 @@ _MOST_PODS: Final = 3_000  # that are placed; of further nodes, only the pod tha
 
 
 class _Objection(NamedTuple):
-    """Why a pod may not go to some `nodes`. The message follows "n1 has room, but"."""
+    """Why a pod may not go to some `nodes`. The message follows "n1 has room, but".
+
+    If it is about services' limits, the message names the service on each node.
+    """
 
     reason: StayReason
-    message: str
+    message: str | Sequence[str]
     nodes: Mask
 
 
@@ -187,17 +190,35 @@ class _Trial:
         unnamed = np.ones_like(self._remaining)
         closed = closed_nodes(pod, self._intent, posed.layout.forecast)
         ruled_out = (_Objection(StayReason.CONSTRAINT, f"it is ruled out: {one.reason}", one.rows) for one in closed)
-        peaks = _lacks_headroom(posed.survey, ~covers(free[posed.peaks], request[posed.peaks]))
-        for one in (*self._refusals, *ruled_out, peaks):
+        for one in (*self._refusals, *ruled_out, *self._too_busy(item, free)):
             if (nodes := one.nodes & unnamed).any():
                 yield one._replace(nodes=nodes)
                 unnamed &= ~nodes
         for reason, why, reserved in self._reserves:
             yield _Objection(reason, why, ((reserved > 0) & (free < request[:, None])).any(axis=0))
 
+    def _too_busy(self, item: int, free: Reals) -> Iterator[_Objection]:
+        posed, request, limits = self._posed, self._requests[item], self._posed.limits
+        if limits is not None:
+            use, left = request[limits.resource], free[limits.resource]
+            kept = limits.ceilings < limits.common
+            yield _Objection(StayReason.HEADROOM, limits.keepers, (kept & (left < use)) | limits.exceeded)
+            if item in limits.brought:
+                limit, name = limits.brought[item]
+                placed = self._free[limits.resource] - left
+                yield _Objection(StayReason.HEADROOM, self._intolerable(name), limits.too_busy(limit, use + placed))
+        yield _lacks_headroom(posed.survey, ~covers(free[posed.peaks], request[posed.peaks]))
+
+    def _intolerable(self, service: str) -> str:
+        limit = self._posed.survey.context.tolerances.own_limit(service)
+        return f"its load at the peak would be too much for {service}, which tolerates {limit:.0%} CPU"
+
     def _describe(self, item: int, site: int, objections: Sequence[_Objection]) -> Stay:
         found = [one for one in objections if one.nodes[site]]
-        name, why = self._posed.layout.rows.nodes[site].name, ", and ".join(dict.fromkeys(one.message for one in found))
+        messages = (
+            one.message if isinstance(one.message, str) else self._intolerable(one.message[site]) for one in found
+        )
+        name, why = self._posed.layout.rows.nodes[site].name, ", and ".join(dict.fromkeys(messages))
         return Stay(reason=found[0].reason, message=f"{name} has room for {self._pods[item]}, but {why}")
 
     def _check_end(self, node: int, placed: Collection[int], free: Reals) -> Stay:

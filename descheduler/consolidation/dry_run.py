@@ -16,6 +16,7 @@ from policies.values.cluster import Cluster, is_closed
 from policies.values.consolidation import Consolidation, Pin, PinGain
 from policies.values.evictions import RecordState
 from policies.values.formatting import format_count
+from policies.values.tolerances import NO_TOLERANCES
 from sources.snapshots.snapshot import Snapshot
 
 AS_IF_ENROLLED: Final = "No pod is placed through Bayplan yet; this answer assumes that their namespaces are enrolled"
@@ -46,7 +47,9 @@ def consolidate_snapshot(  # noqa: PLR0913  # all but two by keyword
         hypothetical=enrolled or assumed,
         records=tuple(record for record in snapshot.records if record.state is not RecordState.OBSERVED),
         own_namespace=own_namespace,
-        load=KnownLoad(measured=snapshot.standings),
+        load=KnownLoad(
+            measured=snapshot.standings, tolerances=snapshot.tolerances if policy.learns_tolerances else NO_TOLERANCES
+        ),
     )
     replicas = saved_replica_use(cluster.pods, use=snapshot.use, deviations=snapshot.deviations)
     question = ConsolidationInput(

@@ -23,6 +23,7 @@ from policies.eviction.rails.order import cluster_halts
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.model.fields import duration_text
+from policies.plans.consolidation.misses import pod_that_needs
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, own_moves, seconds_needed
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import unquiet_nodes
@@ -154,6 +155,8 @@ class Consolidator:
                 self._give_up(name, found.failure.message)
             elif seconds_needed(moves, context) > left:
                 self._give_up(name, f"its {format_count(len(moves), 'move')} would not end before its deadline")
+            elif (pod := pod_that_needs(name, self.keeper.misses.counted, context)) is not None:
+                waiting = waiting or _waiting(f"{name} is not emptied while {pod} misses its objective on {pod.node}")
             elif found.moves:
                 self._planned = name
                 return EmptyNodes(

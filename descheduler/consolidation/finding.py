@@ -57,15 +57,38 @@ def _search(survey: Survey, stop: Stop, solver: Solver | Consolidating | None) -
     )
     if posed is None:
         return answer
-    found = consolidate(posed.problem, Options(time_limit=question.time_limit, seed=question.seed), stop, solver=solver)
+    posed, found = _solve(posed, stop, solver)
     if found.troubles:
         return replace(answer, proven=False, failure=found.troubles[0])
-    detailed = not (stop.is_set() or question.lifted)  # otherwise, destinations and causes are of no interest
+    detailed = not (stop.is_set() or question.lifted)  # otherwise, causes are of no interest
     with COLLECTOR.paused():
-        found = break_ties(posed, found) if detailed else found
         if not survey.keep_beyond_budgets([posed.layout.rows.nodes[row].name for row in found.nodes]):
             return _with_solution(answer, posed, found, _stays(posed, found, detailed=detailed))
     return replace(_search(survey, stop, solver), proven=False)  # the budgets might be better spent on other nodes
+
+
+def _solve(
+    posed: PosedConsolidation, stop: Stop, solver: Solver | Consolidating | None
+) -> tuple[PosedConsolidation, solved.Consolidation]:
+    """Solve until the limits that moved services bring along hold too. Return the last problem and its solution."""
+    question, limits, problem = posed.survey.question, posed.limits, posed.problem.problem
+    options = Options(time_limit=question.time_limit, seed=question.seed)
+    first: solved.Consolidation | None = None
+    while True:
+        with COLLECTOR.paused():
+            within = posed.within(limits)
+        found = consolidate(within.problem, options, stop, solver=solver)
+        if not (found.troubles or stop.is_set() or question.lifted):
+            with COLLECTOR.paused():
+                found = break_ties(within, found)
+        if first is None:
+            first = found
+        else:  # ceilings might have been lowered on other nodes instead
+            proven = first.proven and (found.weight, found.cost) == (first.weight, first.cost)
+            found = replace(found, weight_bound=first.weight_bound, nodes_bound=first.nodes_bound, proven=proven)
+        if limits is None or (limits := limits.after(problem, found.assignment(problem))) is None:
+            return within, found
+        options = replace(options, time_limit=question.time_limit / 2)
 
 
 def _with_solution(

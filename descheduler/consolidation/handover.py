@@ -19,6 +19,7 @@ from descheduler.reporting.metrics import Metrics
 from descheduler.reporting.reporter import Reporter
 from policies.model.policy import Policy
 from policies.plans.consolidation.immovable import goes_with_node
+from policies.plans.consolidation.misses import Miss, MissTracker
 from policies.plans.consolidation.opening import (
     Opening,
     expects_successor,
@@ -98,6 +99,7 @@ class HandoverKeeper:
         self._troubles: dict[object, Trouble] = {}  # the newest of each controller, or of each bare pod
         self.on_work: Callable[[], None] = lambda: None
         self.last_pods: frozenset[str] = frozenset()
+        self.misses = MissTracker()
         self._closed: dict[str, Node] = {}
         self._drained: set[str] = set()  # the nodes that an autoscaler removes of its own accord
         self._opened_at: dict[str, float] = {}
@@ -149,10 +151,18 @@ class HandoverKeeper:
             # The autoscaler goes first: it might drain the very nodes that Bayplan fills.
             self._remember(after, f"was drained from {after.node}", self._deps.now())
 
+    def hear_misses(self, misses: Iterable[Miss]) -> None:
+        """Take the pods that miss their objectives because of their nodes. Call this before `hear_cycle`."""
+        now = self._deps.now()
+        self.misses.record(misses, now=now, quiet_for=self._deps.policy().plan.consolidation.quiet_for)
+        for pod, movers in self.misses.counted:
+            self._troubles[Miss, pod.node] = Trouble(f"{pod} missed its objective on {pod.node}", now, movers)
+
     def hear_cycle(self, cluster: Cluster, stranded: Iterable[str]) -> None:
         """Take a cycle's snapshot, and the UIDs of the pods that should leave a hot node but have no destination."""
-        self._stranded = tuple(stranded)
-        for pod in filter(None, map(cluster.pods.get, self._stranded)):
+        stranded = tuple(stranded)
+        self._stranded = (*stranded, *{pod.uid: None for one in self.misses.uncured for pod in one.movers})
+        for pod in filter(None, map(cluster.pods.get, stranded)):
             self._remember(pod, "had no destination off its overloaded node", cluster.now)
             self._nudge()
         if self._deps.watch is None:

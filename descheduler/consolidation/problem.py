@@ -8,11 +8,13 @@ from typing import Final
 
 import numpy as np
 
+from descheduler.consolidation.load import AT_THE_PEAK
 from descheduler.consolidation.placement import PlacementGuards
 from descheduler.consolidation.survey import Survey
 from descheduler.plans import constraints
 from descheduler.plans.layout import Amounts, ProblemLayout, ResourceDemand, grown_resources, replacement_amounts
 from descheduler.plans.problem import item_of
+from descheduler.plans.service_limits import ServiceLimits
 from descheduler.solver.consolidation.problem import ConsolidationProblem, Margin
 from descheduler.solver.problem import Problem, Site
 from policies.eviction.verdict.intents import CONSOLIDATE, Intent
@@ -22,6 +24,9 @@ from policies.values.node_sizes import weight_in_cores
 from policies.values.resources import CPU, MEMORY, NOTHING
 
 _PRICE_STEPS: Final = 10_000  # the weight of the dearest node
+# Shares of a node below services' limits. Given moves need less, or noise would stop them halfway.
+_SEARCH_MARGIN: Final = 0.05
+_CHECK_MARGIN: Final = 0.02
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -29,7 +34,7 @@ class PosedConsolidation:
     """A consolidation problem with the pods and nodes behind its numbers. A weight of 1 is worth `unit_price`.
 
     `requested` has the request that each of the solver's resources counts, or None for a load at the peak. `confined`
-    is that of `PlacementGuards`.
+    is that of `PlacementGuards`. `limits` are not part of the problem until `within` applies them.
     """
 
     survey: Survey
@@ -39,6 +44,14 @@ class PosedConsolidation:
     zone_keepers: frozenset[str] = frozenset()
     requested: tuple[str | None, ...] = ()
     confined: Mapping[str, Sequence[tuple[str, Mask]]] = field(default_factory=dict)
+    limits: ServiceLimits | None = None
+
+    def within(self, limits: ServiceLimits | None) -> "PosedConsolidation":
+        """Return the problem under services' limits."""
+        if limits is None:
+            return self
+        problem = replace(self.problem, problem=limits.applied_to(self.problem.problem))
+        return replace(self, problem=problem, limits=limits)
 
     @property
     def peaks(self) -> list[int]:
@@ -84,6 +97,13 @@ def pose(survey: Survey, *, zones: bool = True) -> PosedConsolidation:
         zone_keepers=frozenset(guards.zone_keepers),
         requested=requested,
         confined=guards.confined,
+        limits=ServiceLimits.of(
+            problem,
+            layout,
+            resource=CPU + AT_THE_PEAK,
+            measured=layout.rows.row.keys() - survey.load.unmeasured,
+            margin=_SEARCH_MARGIN if zones else _CHECK_MARGIN,
+        ),
     )
 
 

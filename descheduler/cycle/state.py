@@ -381,6 +381,8 @@ def stranded_pods(outcomes: Iterable[Outcome], troubled: Container[str], urgent:
     for outcome in outcomes:
         if outcome.victim is None and (outcome.proposal.node in troubled or outcome.proposal.rule in urgent):
             lacking = (each for each, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
+            # A miss counts only within its namespace's allowance, which `MissTracker` keeps.
+            lacking = (each for each in lacking if not each.for_services)
             yield from (each.pod.uid for each in lacking if each.action is Action.MOVE and not each.hypothetical)
 
 

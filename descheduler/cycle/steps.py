@@ -51,12 +51,14 @@ from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.workload import wait_of
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.registry import rules_for
+from policies.eviction.services.replicas import cpu_use
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.swaps import Swap
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, swapping_rules
 from policies.plans.claimed import PlanClaims
+from policies.plans.consolidation.misses import find_misses
 from policies.scope import uses_enrolment
 from policies.scoring.resource_scores import Measured
 from policies.values.cluster import Cluster
@@ -184,6 +186,8 @@ class Cycle:
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
+        seen = state.analysis if loaded.policy.consolidates and loaded.policy.learns_tolerances else None
+        self._deps.tell_misses(find_misses(seen.cluster, seen.tolerances, cpu_use(seen.saturation)) if seen else ())
         if self._deps.tell_handover is not None:
             urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
             self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))

@@ -29,6 +29,7 @@ from policies.values.evictions import Refusal, Victim
 from policies.values.plans import Plan, PlanAction
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from policies.values.tolerances import NO_TOLERANCES
 from sources.kube.api import ApiError, KubeApi
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
@@ -169,7 +170,8 @@ class PlanDependencies:
         """What the checks of plans know of the signals."""
         (measured, at), since = self.latest(), self._stale_before()
         if measured.meter is None or at < since:
-            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since))
+            known = NO_TOLERANCES if measured.meter is None else measured.meter.load.tolerances  # they outlast samples
+            return KnownLoad(measured=self.measured_nodes(), standings=self.standings(since), tolerances=known)
         return measured.meter.load
 
     def measure(self, pods: Collection[Pod]) -> KnownLoad:

@@ -17,6 +17,7 @@ from policies.plans.end_state import end_state
 from policies.plans.purposes.registry import KEPT_ROOM
 from policies.plans.room import moves_left, why_not_quiet
 from policies.values.plans import Plan
+from policies.values.tolerances import NO_TOLERANCES
 from sources.runtime import Clock
 from sources.snapshots.snapshot import Snapshot
 
@@ -99,7 +100,11 @@ class DryRunner:
             observing=False,  # observed evictions must not count against limits
             records=self.snapshot.records,
             own_namespace=self.own_namespace,
-            load=KnownLoad(measured=self.snapshot.standings, standings=self.snapshot.standings),
+            load=KnownLoad(
+                measured=self.snapshot.standings,
+                standings=self.snapshot.standings,
+                tolerances=self.snapshot.tolerances if policy.learns_tolerances else NO_TOLERANCES,
+            ),
         )
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)

@@ -73,4 +73,4 @@ def _judge(plan: Plan, context: EvictionContext, question: SolveInput, *, surge_
         ordered, stuck = order_surges(plan, context, surge_only=surge_only, tight=tight)
         plan = plan if stuck else ordered
         targets = PlanTargets(plan, context, question.purpose)
-    return targets.first_refusal(plan.disruptions) or plan
+    return targets.first_refusal(plan.disruptions) or targets.check_placements() or plan

@@ -9,6 +9,7 @@ import numpy as np
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
+from descheduler.plans.service_limits import limit_steps
 from descheduler.plans.violations import build_for_violations
 from descheduler.solver.solution import Proof, Solution
 from policies.eviction.context import EvictionContext
@@ -200,6 +201,7 @@ def _state(built: BuiltProblem, question: SolveInput) -> str:
     problem = built.problem
     allowed = {budget.name: budget.allowed for budget in problem.budgets}
     allowed |= {gang.name: gang.least for gang in problem.gangs}
+    allowed |= limit_steps(built.context.tolerances)
     closed = (site.name for site in problem.sites if not site.accepts)
     # These change with time alone: a node comes of age, or a pod may go back to one.
     allowed["sites"] = sum(len(problem.eligibility[item.eligible]) for item in problem.items)

@@ -30,6 +30,7 @@ from descheduler.plans.layout import (
     replacement_amounts,
 )
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.service_limits import ServiceLimits
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
@@ -47,9 +48,10 @@ from policies.values.cluster import Node
 from policies.values.evictions import Refusal
 from policies.values.plans import VIOLATIONS
 from policies.values.pods import Pod
-from policies.values.resources import NOTHING, Resources
+from policies.values.resources import CPU, NOTHING, Resources
 
 TOO_LARGE: Final = "too-large"
+_IN_USE: Final = " in use"
 _NOT_READY: Final = -1e12  # seconds; lower than any age, so that unready pods leave first
 
 
@@ -72,7 +74,7 @@ def load_amounts(layout: ProblemLayout, measured: LoadMeasurements) -> Amounts:
     """
     rows = tuple(_rows(layout, measured))
     return Amounts(
-        resources=tuple(f"{row.resource} in use" for row in rows),
+        resources=tuple(row.resource + _IN_USE for row in rows),
         requests=tuple(tuple(row.uses[at] for row in rows) for at in range(len(layout.pods))),
         allocatable=tuple(tuple(row.capacity[site] for row in rows) for site in range(len(layout.rows.nodes))),
         room=tuple(tuple(row.room[site] for row in rows) for site in range(len(layout.rows.nodes))),
@@ -134,7 +136,7 @@ class BuiltProblem:
     UID. `ignored_resources` are requested by pods but not modelled. `arriving` has the requests of replacements that
     are larger than their pods. `preempts_up_to` is the highest priority of the placeholder pods that the plan expects
     to be preempted. `surge_only` has the UIDs of pods that can move only by surging. `misplaced` says by UID why a
-    pod must leave a node that is not congested.
+    pod must leave a node that is not congested. `limits` must be applied to the problem for each solve.
     """
 
     context: EvictionContext
@@ -149,6 +151,7 @@ class BuiltProblem:
     preempts_up_to: int | None = None
     surge_only: frozenset[str] = frozenset()
     misplaced: Mapping[str, str] = field(default_factory=dict)
+    limits: ServiceLimits | None = None
 
 
 def build(
@@ -198,9 +201,11 @@ def build(
     amounts = demand.amounts.plus(load_amounts(layout, measured))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
+    problem = _problem(layout, amounts, eligible, accepting(layout, measured))
+    known = (name for name in layout.rows.row if measured.load_of(name, CPU) is not None)
     return BuiltProblem(
         context=context,
-        problem=_problem(layout, amounts, eligible, accepting(layout, measured)),
+        problem=problem,
         pods=layout.pods,
         nodes=tuple(node.name for node in layout.rows.nodes),
         priorities=tuple(_priorities(layout)),
@@ -211,6 +216,7 @@ def build(
         preempts_up_to=highest,
         surge_only=partition.surge_only,
         misplaced=misplaced or {},
+        limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
     )
 
 

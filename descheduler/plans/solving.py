@@ -98,13 +98,21 @@ class PlanSolver:
         """Solve the problem, and return the final problem, its solution and the plan or refusal.
 
         If a solution needs a plain eviction of a pod that may only surge, the problem is narrowed and solved again.
+        The same happens if it takes a service to a node that becomes too busy for it.
         """
         narrowings, left = list(NARROWINGS if built.surge_only else ()), options.time_limit
         while True:
             began = self.clock.monotonic()
-            limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if narrowings else left
-            solution = self.solver().solve(built.problem, replace(options, time_limit=limit), stop)
-            solution = with_preferred_targets(built, solution, options)
+            limits = built.limits
+            within = built if limits is None else replace(built, problem=limits.applied_to(built.problem))
+            may_repeat = narrowings or (limits and limits.brought and not limits.final)
+            limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if may_repeat else left
+            solution = self.solver().solve(within.problem, replace(options, time_limit=limit), stop)
+            solution = with_preferred_targets(within, solution, options)
+            if limits and (lower := limits.after(built.problem, solution.assignment)):
+                built = replace(built, limits=lower)
+                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+                continue
             answer = to_plan(built, solution, template)
             if isinstance(answer, Refusal):
                 return built, solution, answer

@@ -470,6 +470,7 @@ class Process:
             ask=queue.ask,
             tell_plans=queue.tell,
             tell_handover=self.handover.hear_cycle,
+            tell_misses=self.handover.hear_misses,
             warm_up=0.0 if self._watch is None else _WARM_UP + setting.policy.current.policy.debounce,
             stops=self._stops,
             rejection=lambda: setting.policy.trouble,

@@ -17,6 +17,7 @@ from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, SWAP_LEAVER, SWAP_PARTNER
 from policies.eviction.verdict.method import release_for_plan, surge_or_evict
 from policies.eviction.verdict.nodes import allowed_nodes
+from policies.eviction.verdict.tolerance import check_tolerated
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.pod_filters import run_predicates, why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -26,7 +27,7 @@ from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.values.evictions import Candidate, Outcome, Proposal, Refusal, Victim, as_evidence
 from policies.values.formatting import format_share
 from policies.values.pods import Pod
-from policies.values.resources import NOTHING
+from policies.values.resources import CPU, NOTHING
 
 # These bound the cost of a cycle. Beyond the coolest few nodes and the largest few pods, a swap rarely pays.
 _HOT_NODES: Final = 8
@@ -191,10 +192,15 @@ class _SwapSearch:
         )
 
     def _has_headroom(self, coming: Candidate, going: Candidate) -> bool:
-        """Return whether a node keeps its headroom in each resource that the exchange raises."""
+        """Return whether a node suits its services, and keeps its headroom where the exchange raises a score."""
         forecast, row = self._forecast, self._rows.row[going.node]
         scores = {name: one.item(row) for name, one in forecast.scores.items()}
         added, freed = ({name: one.item(row) for name, one in forecast.load_of(pod).items()} for pod in (coming, going))
+        intent = SWAP_LEAVER if coming.node == self._hot else SWAP_PARTNER
+        if forecast.context.tolerances.services and check_tolerated(
+            coming, going.node, intent, forecast, shift=0.0, freed=freed.get(CPU, 0.0)
+        ):
+            return False
         for name in scores.keys() - (coming.scores.keys() & going.scores.keys()):
             added[name] = max(added.get(name, 0.0), freed.get(name, 0.0) + UNCOUNTABLE_MARGIN)
         return not lacks_headroom(scores, added, forecast.context.policy, freed=freed, only_rising=True)

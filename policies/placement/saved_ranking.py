@@ -79,7 +79,7 @@ def _replica_use(
 
 
 def _saturation(standings: Sequence[NodeStanding], policy: Policy, *, now: float) -> Saturation:
-    """Return saved scores as a single evaluation. A snapshot does not say how much of a score is pressure."""
+    """Return saved scores as a single evaluation."""
     resources = sorted(policy.signals.resources)
     shape = len(resources), len(standings), 1
     scores = np.array([[one.scores.get(name, np.nan) for one in standings] for name in resources]).reshape(shape)
@@ -97,6 +97,6 @@ def _saturation(standings: Sequence[NodeStanding], policy: Policy, *, now: float
         whole=whole,
         verified=np.ones(len(resources), np.bool_),
         newest_sample=np.full(shape[:2], now),
-        pressure=np.zeros(shape),
+        pressure=np.array([[one.pressure.get(name, 0.0) for one in standings] for name in resources]).reshape(shape),
         gates=np.full(len(resources), np.nan),
     )

@@ -9,21 +9,26 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
+import numpy as np
+
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import awaiting_replacement, forecast_of
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.rules.departures import has_left
+from policies.eviction.services.residents import expected_cpu_use, residents_of
 from policies.eviction.verdict.intents import NO_HEADROOM, Nodes
 from policies.eviction.verdict.judging import check_move
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.end_state import NO_NODE
 from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
+from policies.scope import workload_of
 from policies.scoring.assumed_load import full_capacity
-from policies.scoring.resource_scores import Anchors
+from policies.scoring.resource_scores import TOLERANCE, Anchors
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
+from policies.values.resources import CPU
 
 _NOISE: Final = 0.02  # of a node; solvers pack up to the limit, and a plan that stops halfway has moved pods in vain
 
@@ -84,7 +89,8 @@ class PlanTargets:
         return {step.target for step in self.due if step.target in sources and self._judge(step, gone=(), freed=())}
 
     def _judge(self, step: PlanEntry, *, gone: Iterable[_Load], freed: Iterable[_Load]) -> Refusal | None:
-        more, less, noise = _total(self._arriving(step)), _total(gone), _NOISE if self._taken else 0.0
+        node, before = step.target or "", self.due[: self.due.index(step)]
+        more, less, noise = _total(self._arriving(node, before)), _total(gone), _NOISE if self._taken else 0.0
         refusal = check_move(
             Victim(candidate=self._candidate(step), destination=step.target),
             self._purpose.intent_of(step),
@@ -92,16 +98,49 @@ class PlanTargets:
             shift={name: more.get(name, 0.0) - less.get(name, 0.0) - noise for name in self.forecast.additive},
             freed=_total(freed),
         )
+        if refusal is None and self._context.tolerances.services:
+            earlier = (self._context.cluster.pods[one.uid] for one in before if one.target == node)
+            own = self._load_on(node, self._candidate(step))
+            change = _total([more, own]).get(CPU, 0.0) - _total([less, *freed]).get(CPU, 0.0) - noise
+            return self._check_services(node, map(workload_of, (*earlier, *self._placed_on(node))), change=change)
         return refusal if refusal is None or refusal.rail == NO_HEADROOM else replace(refusal, rail=NO_NODE)
 
-    def _arriving(self, step: PlanEntry) -> Iterator[_Load]:
-        """Yield the load that reaches a step's target first, and that the forecast does not have."""
-        node, pods = step.target or "", self._context.cluster.pods
-        for earlier in self.due[: self.due.index(step)]:
+    def check_placements(self) -> Refusal | None:
+        """Refuse to make room for pending pods that would take a node over what its services tolerate."""
+        if not (self.due and self._context.tolerances.services):
+            return None
+        residents, rows = residents_of(self.forecast), self.forecast.occupancy.rows.row
+        staying = ~np.isin(residents.uids, [step.uid for step in self.due])
+        for node in sorted(rows.keys() & {one.target or "" for one in self._plan.entries if one.source is None}):
+            taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
+            more, less = _total(self._arriving(node, self.due)), _total([*self._leaving(self.due, node), *taken])
+            change = more.get(CPU, 0.0) - less.get(CPU, 0.0) - _NOISE
+            services = residents.workloads[staying & (residents.rows == rows[node])]
+            if change > 0 and self._placed_on(node) and (why := self._check_services(node, services, change=change)):
+                return why
+        return None
+
+    def _check_services(self, node: str, workloads: Iterable[str], *, change: float) -> Refusal | None:
+        """Refuse a change in a node's CPU use that one of these workloads would not tolerate there."""
+        known = self._context.tolerances
+        name = min(workloads, key=known.own_limit, default="")
+        after = expected_cpu_use(self.forecast)[self.forecast.occupancy.rows.row[node]] + change
+        if not after > known.node_limit([name]) + TOLERANCE:
+            return None
+        message = f"the plan would take {node} to {after:.0%} CPU, but {name} tolerates {known.own_limit(name):.0%}"
+        return Refusal(NO_HEADROOM, message, Scope.NODE)
+
+    def _placed_on(self, node: str) -> list[Pod]:
+        pods = self._context.cluster.pods
+        placed = (pods.get(one.uid) for one in self._plan.entries if one.source is None and one.target == node)
+        return [one for one in placed if one and one.node is None]
+
+    def _arriving(self, node: str, steps: Iterable[PlanEntry]) -> Iterator[_Load]:
+        """Yield the load that has reached a node after some steps, and that the forecast does not have."""
+        for earlier in steps:
             if earlier.target == node:
                 yield self._load_on(node, self._candidate(earlier))
-        placed = (pods.get(one.uid) for one in self._plan.entries if one.source is None and one.target == node)
-        for pod in (*(one for one in placed if one and one.node is None), *self._bound_lately(node)):
+        for pod in (*self._placed_on(node), *self._bound_lately(node)):
             origin = self._context.view.origin_of(pod.uid)
             source, scores = (origin.node, origin.pod_scores) if origin else ("", {})
             yield self._load_on(node, Candidate(pod=pod, node=source, rule="", reason="", scores=scores))

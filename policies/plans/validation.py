@@ -164,7 +164,7 @@ def _check_targets(
     """Judge the target of the step that is about to start, or of every step, and those of the pending pods."""
     targets = PlanTargets(still_wanted(plan, context.cluster) if step else plan, context, purpose)
     refusal = targets.check(step, at_once=True) if step else targets.first_refusal(plan.disruptions)
-    return refusal or _closed_target(_waiting(plan, context.cluster), targets.forecast)
+    return refusal or _closed_target(_waiting(plan, context.cluster), targets.forecast) or targets.check_placements()
 
 
 def _unreadable(cluster: Cluster) -> Refusal | None:

@@ -44,6 +44,7 @@ _UNKNOWN_SHARE: Final = 0.05  # of a typical node; beside a service, a pod witho
 _NOTABLE_COST: Final = 0.4  # pods on an overloaded node; a service's pod that misses for a twelfth of the time
 _HARMLESS_SCORE: Final = 3  # 120 points, more than kube-scheduler gives a node for having no requests
 _RUNNERS_UP: Final = 5
+_SHORTLIST: Final = 128  # nodes; weighing every scenario of 5,000 would take 4 ms
 _BURST: Final = 4  # pods that kube-scheduler may place before the first is seen bound
 
 
@@ -162,7 +163,14 @@ class RiskRanking:
         cores, known = use[cpu.columns], self._has_history(workload)
         if not known:
             cores = np.maximum(cores, cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
-        cost = services.added(workload, rows, cores) + self._added_overload(use, rows) * (pods / self._model.penalty)
+        overload = self._added_overload(use, rows)
+        every, listed = np.zeros(len(rows), np.int8), np.arange(len(rows))
+        if len(rows) > _SHORTLIST:
+            excess = services.rough_excess(workload, rows, cores) + pods * overload
+            capped = self._ceilings.take(rows) < _HARMLESS_SCORE
+            every, listed = (excess < 0).view(np.int8), (excess + capped).argpartition(_SHORTLIST)[:_SHORTLIST]
+            rows, overload = rows[listed], overload[listed]
+        cost = services.added(workload, rows, cores) + overload * (pods / self._model.penalty)
         for one in self._resources:
             if one is not cpu:  # no objective is worth a node that runs out of memory
                 short = one.load[rows, 0] + use[one.columns.start] / one.capacity.take(rows) > self._model.limit
@@ -172,8 +180,8 @@ class RiskRanking:
         if harmful.any() or services.added(workload, rows[[cost.argmin()]], _BURST * cores)[0] > _NOTABLE_COST:
             last = min(_RUNNERS_UP, len(cost) - 1)
             scores[(cost <= np.partition(cost, last)[last]) & (scores < _HARMLESS_SCORE)] = _HARMLESS_SCORE
-            scores[harmful] = 0
-        return scores
+        every[listed] = np.where(harmful, 0, np.maximum(scores, every[listed]))
+        return every
 
     def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
         """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""

@@ -7,7 +7,7 @@ import math
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import chain, repeat
-from typing import Final, cast
+from typing import Final
 
 import numpy as np
 from numpy.typing import NDArray
@@ -54,6 +54,7 @@ class ServiceCosts:
         self._suspect: Flags = np.array([*map(known.suspects.__contains__, nodes), False])
         self._limits = np.full(count, math.inf)
         self._load = np.zeros((count, scenarios), np.float32)
+        self._usual = np.zeros(count, np.float32)
         self._per_core = np.zeros(count, np.float32)
         self._tables = np.zeros((count, len(_USES)), np.float32)
         self._present = np.zeros(count, np.float32)
@@ -68,6 +69,7 @@ class ServiceCosts:
         self._tables[rows] = pods @ self._kind_costs
         # Unmeasured nodes are not ranked, but their rows must be valid places in the tables.
         self._load[rows], self._per_core[rows] = np.fmax(use / capacity[:, None], 0.0), np.fmax(1 / capacity, 0.0)
+        self._usual[rows] = (self._load[rows] @ self._chances + self._load[rows].max(axis=1)) / 2
         self._present[rows] = self._cost(np.arange(*rows.indices(len(self._limits))), self._load[rows])
 
     def load(self, rows: NDArray[np.intp], use: NDArray[np.float32]) -> NDArray[np.float32]:
@@ -81,11 +83,15 @@ class ServiceCosts:
         load = self.load(rows, use)
         added: NDArray[np.float32] = self._cost(rows, load) - self._present.take(rows)
         if math.isfinite(limit := self._known.own_limit(workload)):
-            # Single precision is several times quicker.
-            added += expected_misses(cast("Floats", load), cast("float", np.float32(limit)), self._model)
+            added += expected_misses(load.astype(np.float64), limit, self._model)
         if self._known.suspects:
             added[self.shuns(workload, rows)] += expected_misses(np.ones(1), 0.0, self._model)
         return added
+
+    def rough_excess(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> Floats:
+        """Return how far a pod takes each node over its lowest limit, from a load between its mean and its peak."""
+        load = self._usual.take(rows) + self._per_core.take(rows) * use.mean()
+        return load - np.minimum(self.limits(workload, rows), self._model.limit) + self.shuns(workload, rows)
 
     def limits(self, workload: str, rows: NDArray[np.intp]) -> Floats:
         """Return the CPU use that both a new pod of a workload and each node's residents tolerate."""
@@ -97,17 +103,8 @@ class ServiceCosts:
         return self._suspect.take(rows) & (service is not None and not service.problem)
 
     def _cost(self, rows: NDArray[np.intp], load: NDArray[np.float32]) -> NDArray[np.float32]:
-        """Interpolate in the nodes' tables, in place where possible: a request may name 5,000 nodes."""
-        at = load - SHARED_UP_TO
-        at *= 1 / _STEP
-        at.clip(0, len(_USES) - 2, out=at)
+        at = ((load - SHARED_UP_TO) / _STEP).clip(0, len(_USES) - 2)
         whole = np.floor(at)
-        at -= whole
-        cells = whole.astype(np.intp)
-        cells += rows[:, None] * len(_USES)
-        flat = self._tables.ravel()
-        low, rise = flat.take(cells, mode="clip"), flat[1:].take(cells, mode="clip")
-        rise -= low
-        rise *= at
-        rise += low
-        return np.asarray(rise @ self._chances, np.float32)
+        cells = whole.astype(np.intp) + rows[:, None] * len(_USES)
+        low, high = self._tables.take(cells), self._tables.take(cells + 1)
+        return np.asarray((low + (at - whole) * (high - low)) @ self._chances, np.float32)

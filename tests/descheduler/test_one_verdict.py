@@ -1,5 +1,7 @@
 """Rules, plans, consolidation and the fast model agree on where a pod may go, except where an intent says otherwise."""
 
+from dataclasses import replace
+
 import numpy as np
 import pytest
 from hypothesis import given
@@ -26,7 +28,7 @@ from policies.eviction.verdict.nodes import allowed_nodes
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import PENDING_PODS
 from policies.plans.validation import check_awaited_room, validate_plan
-from policies.scope import sick_nodes
+from policies.scope import sick_nodes, workload_of
 from policies.scoring.overload import RiskModel
 from policies.values.cluster import NodeCondition, Taint
 from policies.values.controls import Controls
@@ -34,6 +36,7 @@ from policies.values.evictions import Action, Landing, Proposal, Victim
 from policies.values.pods import Constraints, Preferences
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Strategy
+from policies.values.tolerances import Service, Tolerances
 from simulator.estimate.buoyancy import BuoyancyStrategy
 from simulator.estimate.cluster import ModelCluster
 from simulator.estimate.history import ClusterHistory
@@ -161,6 +164,20 @@ def test_swap_keeps_off_them_too(fault):
     swaps = find_swaps([stuck], forecast_cluster(scene.context, scene.standings, ["n1"]), lambda _pods: measured)
 
     assert [swap.partner.node for swap in swaps] == ([] if fault else ["n2"])
+
+
+@pytest.mark.parametrize(("limit", "count"), [(0.5, 0), (0.89, 1)])
+def test_swap_spares_a_service_beside_the_partner(limit, count):
+    partner, service = (make_pod(f"{name}-0", node="n2", workload=name) for name in ("api", "db"))
+    scene = Scene(pods=[partner, service])
+    leaving = make_candidate(scene.pod, cpu=0.5, gain=OverloadGain("cpu", RiskModel()))
+    measured = {scene.pod.uid: leaving, partner.uid: make_candidate(partner, cpu=0.01)}
+    stuck = Proposal(rule="buoyancy", trouble="", node="n1", candidates=(leaving,))
+    context = replace(scene.context, tolerances=Tolerances(services={workload_of(service): Service(tolerates=limit)}))
+
+    swaps = find_swaps([stuck], forecast_cluster(context, scene.standings, ["n1"]), lambda _pods: measured)
+
+    assert len(swaps) == count
 
 
 def test_no_room_is_made_for_a_pending_pod_on_a_node_that_has_filled_up_meanwhile():

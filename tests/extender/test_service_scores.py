@@ -134,3 +134,11 @@ def test_annotation_is_decoded_once_and_a_broken_one_is_ignored():
     assert first.tolerances == known
     assert second.tolerances is first.tolerances
     assert not broken.tolerances.services
+
+
+def test_among_many_nodes_the_best_is_found_and_a_harmful_one_gets_nothing():
+    cpu = {"n1": 0.4} | {f"m{at}": 0.45 + at / 2000 for at in range(200)}
+
+    harmful, best, *others = extender(cpu, {"day": 0.6}).scores([*cpu])
+
+    assert (harmful, best, {*others}) == (0, 4, {1, 2, 3})

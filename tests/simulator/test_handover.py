@@ -10,6 +10,7 @@ from hypothesis import strategies as st
 
 from descheduler.consolidation import answers
 from descheduler.consolidation.emptying import NO_RIGHT
+from policies.plans.consolidation.misses import Miss, MissTracker
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.handover import DELETION_CANDIDATE
 from policies.values.pods import CLOSED_BY
@@ -166,6 +167,23 @@ def test_hot_node_whose_pod_has_no_destination_opens_the_node(closed):
     closed.process.handover.hear_cycle(cluster, [closed.pods("db")[0]["metadata"]["uid"]])
 
     assert (closed.until(closed.cause, 1), closed.cause()) == (1, "hot-node")
+
+
+@pytest.mark.slow
+def test_miss_stops_the_emptying_and_opens_the_node_if_it_lasts(closed):
+    cluster, keeper = closed.cluster.descheduler.plans.planner.deps.reader.snapshot(), closed.process.handover
+    pod = cluster.pods[closed.pods("db")[0]["metadata"]["uid"]]
+
+    class AlwaysMissing(MissTracker):
+        def record(self, _misses, **times):
+            super().record([Miss(pod, (pod,))], **times)
+
+    keeper.misses = AlwaysMissing()
+    keeper.hear_misses(())
+
+    assert closed.until(closed.cause, 300) >= 180
+    assert (closed.cause(), closed.evicted()) == ("hot-node", ["solo"])  # its move began with the closing
+    assert any(f"{pod} missed its objective" in one.what for one in keeper.troubles())
 
 
 def test_node_that_an_autoscaler_is_removing_is_left_to_it(closed):

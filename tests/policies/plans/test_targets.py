@@ -8,8 +8,10 @@ from policies.eviction.known_load import Samples
 from policies.plans.purposes.registry import PENDING_PODS, purpose_of
 from policies.plans.targets import PlanTargets, with_own_use
 from policies.plans.validation import validate_later_steps
+from policies.scope import workload_of
 from policies.values.evictions import RecordState, Victim
 from policies.values.surges import Surge, SurgePhase
+from policies.values.tolerances import Service, Tolerances
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.plans.validity import BOTH, situation_of, two_moves
@@ -47,6 +49,7 @@ def taken(name, **changes):
 
 def targets_for(cores, *, move=None, place=None, gone=(), more=(), records=(), **samples):
     purpose = samples.pop("purpose", PENDING_PODS)
+    services = {workload_of(PODS[name]): Service(tolerates=one) for name, one in samples.pop("limits", {}).items()}
     nodes = [*map(make_node, ("n1", "n2", "n3"))]
     plan = make_plan(make_cluster(nodes, PODS.values()), move=move or {"web": "n2"}, place=place)
     use = {"cpu": {"uid-web": cores, "uid-guest": 1.0, "uid-api": 1.0}}
@@ -54,6 +57,7 @@ def targets_for(cores, *, move=None, place=None, gone=(), more=(), records=(), *
         make_cluster(nodes, [*(pod for name, pod in PODS.items() if name not in gone), *more]),
         standings=make_standings(n1=2, n2=2, n3=1),
         records=tuple(records),
+        tolerances=Tolerances(services=services),
         samples=HalfShown(use=use, since=NOW - 60, **samples),
     )
     return PlanTargets(plan, context, purpose), next(one for one in plan.entries if one.pod == "web")
@@ -67,6 +71,10 @@ def refusal(cores, *, at_once=False, **case):
 # A plan that has begun gets 0.08 cores for noise.
 MOST = {
     "alone": (1.6, {}),
+    "beside a service": (0.8, {"limits": {"guest": 0.7}}),
+    "as a service": (0.8, {"limits": {"web": 0.7}}),
+    "after a service": (0.2, {"move": AFTER_API, "limits": {"api": 0.8}}),
+    "beside a pending service": (0.3, {"place": {"big": "n2"}, "limits": {"big": 0.7}}),
     "after another step": (0.6, {"move": AFTER_API}),
     "before another step": (1.6, {"move": {"web": "n2", "api": "n2"}}),
     "another step elsewhere": (1.6, {"move": {"api": "n1", "web": "n2"}}),
@@ -146,3 +154,12 @@ def test_memory_must_hold_an_evicted_pod_too_unless_its_requests_keep_the_replac
 
     assert targets.first_refusal(targets.due) is None
     assert (targets.check(targets.due[0], at_once=True) is None) is passes
+
+
+@pytest.mark.parametrize(
+    ("limits", "refused"), [({"guest": 0.55}, True), ({"guest": 0.65}, False), ({"big": 0.3}, False)]
+)
+def test_pending_pod_is_held_to_the_limits_of_residents_but_not_to_its_own(limits, refused):
+    targets, _ = targets_for(0.5, move={"web": "n3"}, place={"big": "n2"}, limits=limits)
+
+    assert ("tolerates" in str(targets.check_placements())) is refused
