@@ -100,3 +100,17 @@ def test_one_slow_window_moves_nothing_under_recommended(seconds, moves):
             shop.wait(lasts)
 
         assert len(shop.records()) == moves
+
+
+@pytest.mark.parametrize(("seconds", "moves"), [(60, 0), (150, 1)])
+def test_a_neighbours_burst_must_outlast_one_window(seconds, moves):
+    with RecommendedShop() as shop:
+        crowd(shop, LINE)
+        shop.uses("base", 2)
+        shop.enforce(preset="recommended-v2")
+
+        for cores, lasts in ((5.7, seconds), (2, 60)):
+            shop.uses("base", cores)
+            shop.wait(lasts)
+
+        assert len(shop.records()) == moves, shop.refusals
