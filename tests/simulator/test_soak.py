@@ -6,7 +6,8 @@ import pytest
 
 from evaluation.soak.comparison import SoakPair, totals
 from evaluation.soak.runs import Relief, Soak, run
-from evaluation.stage import FURTHER_RULES, recommended
+from evaluation.soak.setting import _OPTIONAL
+from evaluation.stage import recommended
 from policies.model.rules.catalog import RULE_TYPES
 from simulator.services import policy_file
 
@@ -26,7 +27,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
 
 
 def test_soak_has_every_rule():
-    policy = policy_file(recommended({"rules": FURTHER_RULES})).current.policy
+    policy = policy_file(recommended({"rules": _OPTIONAL["rules"]})).current.policy
 
     assert RULE_TYPES.keys() - policy.rules.keys() <= {"buoyancy", "soft-slo"}  # these run without being listed
 

@@ -24,7 +24,7 @@ CORES: Final = 8
 HOST: Final = "kubernetes.io/hostname"
 ZONE: Final = "topology.kubernetes.io/zone"
 PINNED: Final = {"bayplan.dev/no-evict": "true"}
-# Every type of rule that `recommended` lacks.
+# Every type of rule that `recommended-v2` lacks.
 FURTHER_RULES: Final[Raw] = {
     "lowNodeUtilization": {},
     "preferNoSchedule": {},

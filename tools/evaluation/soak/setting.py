@@ -28,6 +28,7 @@ _RULES: Final[Raw] = {
     # The policy refuses to even out and to empty the same nodes.
     "lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}},
     "duplicates": {"limits": [{"scope": "cluster", "max": 3, "window": "10m"}]},
+    "objectives": {},
     "expectedOverload": {"limits": [{"scope": "cluster", "max": 4, "window": "10m"}]},
 }
 _OPTIONAL: Final[Raw] = {
