@@ -257,8 +257,8 @@ e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where 
 	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_landings.py
 
 .PHONY: screenshots
-screenshots: $(INSTALLED) chromium demo ## regenerate the screenshots in docs/
-	$(BIN)/python -m demo.screenshots
+screenshots: $(INSTALLED) chromium demo ## regenerate the pictures in docs/; ONLY=demo for the demo's
+	$(BIN)/python -m demo.screenshots $(ONLY)
 
 ##@ Releasing
 

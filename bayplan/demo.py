@@ -5,8 +5,8 @@ import logging
 import threading
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
-from functools import partial
 from pathlib import Path
+from statistics import median
 from typing import Final, NoReturn, Protocol
 
 import click
@@ -22,12 +22,11 @@ from bayplan.exits import Exit, NotInstalled
 from bayplan.interrupts import stop_on_signals
 from bayplan.options import html_option, in_writable_folder
 from bayplan.tables import console
-from policies.model.presets import preset_text
-from simulator.page import PageRecorder, RunSummary, write_page
+from simulator.page import RunSummary, write_page
 from simulator.story import scenario
 from simulator.story.assertions import ScenarioAssertion
 from simulator.story.observations import GroundTruth
-from simulator.story.results import minutes, picture, scenario_assertions
+from simulator.story.results import minutes, overloaded_minutes, picture, scenario_assertions
 from simulator.story.run import SCENARIO_DURATION, SCENARIO_WARM_UP, STEP, ScenarioFrame, ScenarioRun
 from simulator.trials.comparison import format_elapsed
 from sources.output_files import write_whole
@@ -40,13 +39,13 @@ _BAYPLAN_TITLE: Final = "Run 2: the same scenario with Bayplan's extender, desch
 _PAGE_TITLE: Final = "Demo: 12 nodes over 20 minutes"
 _PAGE_NOTES: Final = (
     "The cluster and its load are simulated. The extender, descheduler and solver are the real code.",
-    "Load and slack are Bayplan's own measurements: averages of noisy samples, which lag behind the load.",
+    "Nodes and services are shown as Bayplan measures them, with noise and lag. The totals have the true latency.",
 )
 _NEXT_STEPS: Final = """\
 Next steps:
   bayplan policy preset {preset}  # print the preset that the demo's policy is based on
-  make demo-cluster                  # run a demo on a real control plane (needs a checkout)
-  docs/install.md                    # install on your cluster (starts in observe mode)"""
+  make demo-cluster                     # run a demo on a real control plane (needs a checkout)
+  docs/install.md                       # install on your cluster (starts in observe mode)"""
 
 
 def render_progress(title: str, moment: GroundTruth, told: Sequence[str], *, height: int) -> RenderableType:
@@ -97,20 +96,13 @@ def comparison_table(alone: ScenarioRun, ours: ScenarioRun) -> Table:
 
 
 def _rows(*stories: ScenarioRun) -> Iterable[tuple[str, ...]]:
-    last = [story.last for story in stories]
-    yield "pending pods at the end", *(str(len(one.waiting)) for one in last)
-    yield "CPU demand on the busiest node at the end", *(f"{one.demand[one.fullest]:.0%} {one.fullest}" for one in last)
-    yield (
-        "slowest frontend p99 at the end (SLO: 250 ms)",
-        *(f"{one.slowest * 1000:.0f} ms {one.slow_on}" for one in last),
-    )
-    yield "margin to the SLO", *(f"{one.slack:+.0%}" for one in last)
-    for name, what in (
-        ("minutes with pending pods", "waiting"),
-        ("minutes with a node above 100% CPU", "oversubscribed"),
-        ("minutes in breach of the SLO", "missed"),
-    ):
-        yield name, *(f"{minutes(story, what):.1f}" for story in stories)
+    typical = (median(frame.moment.slowest for frame in story.frames) for story in stories)
+    yield "p99 of the slowest frontend, median", *(f"{one * 1000:.0f} ms" for one in typical)
+    yield "minutes above its 250 ms", *(f"{minutes(story, 'missed'):.1f}" for story in stories)
+    yield "busiest node's CPU use at the end", *(str(story.frames[-1].busiest or "unknown") for story in stories)
+    yield "minutes with an overloaded node", *(f"{overloaded_minutes(story):.1f}" for story in stories)
+    yield "pending pods at the end", *(str(len(story.last.waiting)) for story in stories)
+    yield "minutes with pending pods", *(f"{minutes(story, 'waiting'):.1f}" for story in stories)
     yield "pods moved", *(str(story.granted) for story in stories)
 
 
@@ -152,11 +144,7 @@ def demo(*, plain: bool, file: Path | None, html: Path | None = None) -> None:
         raise NotInstalled("the plan solver needs OR-Tools: install `bayplan[optimiser]`")
     logging.getLogger().addHandler(logging.NullHandler())  # the demo prints the decisions itself
     out, stop = console(), stop_on_signals()
-    policy = scenario.policy(preset_text(scenario.DEMO_PRESET))
-    alone, ours = ScenarioRun(None), ScenarioRun(policy)
-    if html is not None:
-        alone.open_recorder = partial(PageRecorder, name="kube-scheduler alone", policy=policy)
-        ours.open_recorder = partial(PageRecorder, name="with Bayplan")
+    alone, ours = ScenarioRun(None), ScenarioRun(scenario.demo_policy())
     _run_scenario(alone, _BASELINE_TITLE, out, plain=plain, stop=stop)
     out.print()
     _run_scenario(ours, _BAYPLAN_TITLE, out, plain=plain, stop=stop)

@@ -75,6 +75,11 @@ class PageRecorder:
         frame["summary"] |= {kind: kinds[kind] for kind in ("evicted", "observed")}
         self._keep(frame)
 
+    @property
+    def summary(self) -> Json:
+        """The key figures of the newest frame."""
+        return self._summaries[-1]
+
     def recording(self) -> Json:
         """Return the run in the format that the page reads."""
         return {

@@ -1,12 +1,15 @@
 """Observations of a demo run: the descheduler's reported decisions and evictions, and the cluster's true state."""
 
+import math
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Final
 
 from simulator.cluster import SimulatedCluster
 from simulator.prometheus import contentions, running
 from simulator.story.scenario import NAMESPACE, NODES, OBJECTIVE
+
+OVERLOADED_ABOVE: Final = 0.9  # the preset's
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -109,6 +112,25 @@ class GroundTruth:
     def missed(self) -> bool:
         """Whether any frontend pod misses the SLO."""
         return self.slack < 0
+
+
+@dataclass(frozen=True, slots=True)
+class BusiestNode:
+    """The busiest node as measured, and as the page shows it. Its `load` is its `use` plus pressure."""
+
+    name: str
+    use: float
+    load: float
+
+    @property
+    def overloaded(self) -> bool:
+        """Whether the page marks it as overloaded."""
+        return self.load > OVERLOADED_ABOVE
+
+    def __str__(self) -> str:
+        """Return its use and any pressure, rounded as on the page."""
+        use, load = (math.floor(100 * one + 0.5) for one in (self.use, self.load))
+        return f"{use}%" + (f" + {load - use}% pressure" if load > use else "")
 
 
 def read_ground_truth(cluster: SimulatedCluster, *, began: float) -> GroundTruth:

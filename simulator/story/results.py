@@ -6,7 +6,7 @@ from html import escape
 from typing import Final
 
 from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
-from simulator.story.observations import GroundTruth
+from simulator.story.observations import OVERLOADED_ABOVE
 from simulator.story.run import SCENARIO_DURATION, STEP, ScenarioFrame, ScenarioRun
 from simulator.story.scenario import ENCODER, IMPORTER, INITIAL_WORKLOADS, OBJECTIVE, TRAINER
 
@@ -19,12 +19,12 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
     )
     yield from _waiting(alone, ours)
     yield ScenarioAssertion(
-        f"without Bayplan, {alone.last.fullest} stays above 100% CPU; with Bayplan, no node does",
-        alone.last.oversubscribed > 0 and ours.last.oversubscribed == 0,
+        f"without Bayplan, {alone.last.fullest} stays overloaded; with Bayplan, no node does",
+        _ends_overloaded(alone) and not _ends_overloaded(ours),
     )
     yield ScenarioAssertion(
-        f"without Bayplan, the {OBJECTIVE * 1000:.0f} ms SLO is still missed at the end; with Bayplan, it is met",
-        alone.last.missed and not ours.last.missed,
+        f"without Bayplan, the frontend still misses its {OBJECTIVE * 1000:.0f} ms; with Bayplan, a move has cured it",
+        alone.last.missed and not ours.last.missed and any(one.rule == "objectives" for one in ours.moves),
     )
     yield _no_gap(ours)
     yield _veto(ours)
@@ -36,6 +36,17 @@ def scenario_assertions(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[Scena
 def minutes(story: ScenarioRun, what: str) -> float:
     """Return for how many minutes of a run the `GroundTruth` attribute named `what` was truthy."""
     return sum(bool(getattr(frame.moment, what)) for frame in story.frames) * STEP / 60
+
+
+def overloaded_minutes(story: ScenarioRun) -> float:
+    """Return for how many minutes of a run the page shows an overloaded node."""
+    return sum(frame.busiest.overloaded for frame in story.frames if frame.busiest) * STEP / 60
+
+
+def _ends_overloaded(story: ScenarioRun) -> bool:
+    """Return whether a node is overloaded at the end, as measured or in truth."""
+    busiest = story.frames[-1].busiest
+    return busiest is None or busiest.overloaded or max(story.last.demand.values()) > OVERLOADED_ABOVE
 
 
 def _waiting(alone: ScenarioRun, ours: ScenarioRun) -> Iterator[ScenarioAssertion]:
@@ -91,21 +102,29 @@ class _Panel:
     """One panel of the chart. `most` is the top of the y axis, and `limit` is a threshold drawn as a dashed line."""
 
     title: str
-    value: Callable[[GroundTruth], float]
+    value: Callable[[ScenarioFrame], float | None]
     most: float
     limit: float | None
     unit: str
 
 
 _PANELS: Final = (
-    _Panel("pending pods", lambda seen: float(len(seen.waiting)), 6.0, None, ""),
-    _Panel("CPU demand on the busiest node", lambda seen: 100 * seen.demand[seen.fullest], 120.0, 100.0, " %"),
-    _Panel("slowest frontend (99th percentile)", lambda seen: 1000 * seen.slowest, 800.0, 1000 * OBJECTIVE, " ms"),
+    _Panel("pending pods", lambda seen: float(len(seen.moment.waiting)), 6.0, None, ""),
+    _Panel(
+        "CPU use of the busiest node",
+        lambda seen: 100 * seen.busiest.use if seen.busiest else None,
+        120.0,
+        100 * OVERLOADED_ABOVE,
+        " %",
+    ),
+    _Panel(
+        "slowest frontend (99th percentile)", lambda seen: 1000 * seen.moment.slowest, 600.0, 1000 * OBJECTIVE, " ms"
+    ),
 )
 
 
 def picture(alone: ScenarioRun, ours: ScenarioRun) -> str:
-    """Return an SVG chart of pending pods, peak node demand and latency over both runs."""
+    """Return an SVG chart of pending pods, the busiest node's use and latency over both runs."""
     height = _TOP + len(_PANELS) * (_HEIGHT + _GAP) + 6
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {_WIDTH} {height}" {_FONT}>',
@@ -137,8 +156,8 @@ def _drawn(panel: _Panel, top: int, alone: Sequence[ScenarioFrame], ours: Sequen
 
 
 def _curve(panel: _Panel, frames: Sequence[ScenarioFrame], foot: int, colour: str) -> str:
-    seen = [frame.moment for frame in frames]
-    points = " ".join(f"{_x(one.at):.1f},{_y(panel, panel.value(one), foot):.1f}" for one in seen)
+    seen = [(frame.moment.at, panel.value(frame)) for frame in frames]
+    points = " ".join(f"{_x(at):.1f},{_y(panel, value, foot):.1f}" for at, value in seen if value is not None)
     return f'<polyline points="{points}" fill="none" stroke="{colour}" stroke-width="2.5" stroke-linejoin="round"/>'
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final
 
 from policies.model.loading import load
@@ -15,7 +16,7 @@ from simulator.preset_changes import describe_policy
 from simulator.prometheus import RunningPod, running
 from simulator.scenarios.gaps import GapMeter
 from simulator.story import observations, scenario
-from simulator.story.observations import GroundTruth, RecordedMove, ReportedDecision, decisions, move
+from simulator.story.observations import BusiestNode, GroundTruth, RecordedMove, ReportedDecision, decisions, move
 from simulator.story.surges import PodSurge
 
 SCENARIO_WARM_UP: Final = 360.0  # pods must have been Ready for five minutes before the shipped policy moves them
@@ -36,6 +37,7 @@ class ScenarioFrame:
     moment: GroundTruth
     news: tuple[str, ...]
     injected: int = 0
+    busiest: BusiestNode | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +53,7 @@ class ScenarioRun:
     """One run of the scenario. With a `policy`, Bayplan is installed after the warm-up.
 
     `beginning` is the placement after the warm-up, used to check that two runs start from the same cluster.
-    `open_recorder` makes the `recorder` that collects frames for the HTML page.
+    `open_recorder` makes the `recorder` that measures the nodes and collects frames for the HTML page.
     """
 
     policy: str | None
@@ -99,19 +101,21 @@ class ScenarioRun:
         slow, hot = scenario.latency_surge(self.beginning), scenario.overload_surge(self.beginning)
         if self.policy is not None:
             self.cluster.install(self.policy)
-        if self.open_recorder is not None:
-            self.recorder = self.open_recorder(self.cluster)
+        name = "kube-scheduler alone" if self.policy is None else "with Bayplan"
+        usual = partial(PageRecorder, name=name, policy=scenario.demo_policy())
+        self.recorder = recorder = (self.open_recorder or usual)(self.cluster)
         while (at := self.cluster.clock.monotonic() - SCENARIO_WARM_UP) < SCENARIO_DURATION:
             told = tuple(self._act(at, slow, hot))
             self.cluster.run(STEP)
-            if self.recorder is not None:
-                self.recorder.capture(told)
+            recorder.capture(told)
+            seen = recorder.summary
             told = told if self.frames else (*self._installation(), *told)
             self.frames.append(
                 ScenarioFrame(
                     moment=observations.read_ground_truth(self.cluster, began=SCENARIO_WARM_UP),
                     news=(*told, *self._news()),
                     injected=len(told),
+                    busiest=BusiestNode(seen["busiest"], seen["use"], seen["load"]) if seen["busiest"] else None,
                 )
             )
             yield self.frames[-1]
@@ -130,6 +134,7 @@ class ScenarioRun:
         if self.policy is not None:
             policy = load(self.policy, file="the demo's policy").policy
             yield f"Bayplan starts with {describe_policy(scenario.DEMO_PRESET, policy)}"
+            yield 'the Deployment frontend has the annotation {}: "{}"'.format(*scenario.ANNOTATION)
 
     def close(self) -> None:
         """Shut down the simulated cluster."""
@@ -158,8 +163,8 @@ class ScenarioRun:
         if at == _HOT_AT:
             hot.apply(self.cluster.loads)
             yield (
-                f"{hot.pod.node} is overloaded: {hot.pod.short_name} needs {hot.cores:.1f} more cores, more than "
-                "the node has left, and it opts out of eviction"
+                f"{hot.pod.node} is overloaded: {hot.pod.short_name} needs {hot.cores:.1f} more cores, "
+                "and it opts out of eviction"
             )
 
     # ------------------------------------------------------------------ event log
@@ -207,7 +212,8 @@ class ScenarioRun:
         if now.rule == "plan":
             return
         if before is None:
-            yield f"  {'surge started' if now.surge else 'evicted'}: {now.pod} on {now.source}: {now.reason}"
+            subject = "" if now.pod in now.reason and now.source in now.reason else f"{now.pod} on {now.source}: "
+            yield f"  {'surge started' if now.surge else 'evicted'}: {subject}{now.reason}"
         elif now.surge == SurgePhase.DONE != before.surge:
             yield f"  its replacement {now.replacement} is Ready on {now.node}; only now is {now.pod} evicted"
         elif now.landing == "Moved" != before.landing and not now.surge:

@@ -6,6 +6,7 @@ from typing import Any, Final
 
 import yaml
 
+from policies.values.pods import LATENCY
 from simulator import cluster
 from simulator.kube.objects import Raw, merged
 from simulator.loads import Machine, Profile
@@ -18,11 +19,17 @@ MACHINE: Final = Machine(cores=16.0)
 NODES: Final = tuple(f"node-{at}" for at in range(1, 13))
 # Cluster Autoscaler's annotation for opting out of eviction, which most clusters already use.
 VETO: Final = "cluster-autoscaler.kubernetes.io/safe-to-evict"
-DEMO_PRESET: Final = "recommended"  # the demo's policy is this preset with a few changes
+DEMO_PRESET: Final = "recommended-v2"  # the demo's policy is this preset with a few changes
 PRESET: Final = "cadvisor-resctrl-perf"  # measures every simulated resource; the default of `bayplan simulate`
 OBJECTIVE: Final = 0.25  # the frontend's p99 latency target, in seconds
-_RELIEVED: Final = 0.5  # the hot node's excess demand, as a fraction of its largest movable pod's
-_BUSY: Final = 0.87  # CPU utilization that slows a service without oversubscribing the node
+ANNOTATION: Final = (LATENCY, f"p99 <= {OBJECTIVE * 1000:.0f}ms")
+_HOT: Final = 0.96  # CPU use that overloads a node, but not after its largest movable pod has left
+_BUSY: Final = 0.82  # CPU use that slows a service without overloading the node, so only its objective can help it
+_ENFORCED: Final = {
+    "scope": {"schedulerNames": ["default-scheduler"]},
+    "eviction": {"mode": "enforce"},
+    "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
+}
 
 _VOLUMES: Final = {"volumes": [{"name": "tmp", "emptyDir": {}}]}
 _CONTAINER: Final = {
@@ -57,6 +64,8 @@ class ScenarioWorkload:
             spec=cluster.spread_over_nodes(self.name, strictly=False) | _beside(self.beside) | _VOLUMES,
         )
         raw["spec"]["template"]["spec"]["containers"][0].update(_CONTAINER)
+        if self.profile.latency is not None:
+            raw["metadata"]["annotations"] = dict([ANNOTATION])
         yield raw
         yield cluster.budget(self.name, namespace=NAMESPACE)
 
@@ -78,15 +87,18 @@ IMPORTER: Final = ScenarioWorkload(
 TRAINER: Final = ScenarioWorkload(name="trainer", replicas=4, request=8.0, profile=Profile(cores=3.0))
 
 
-def _services(names: str, *, replicas: int, request: float) -> Iterator[ScenarioWorkload]:
+def _services(names: str, *, replicas: int, request: float, used: float = 0.55) -> Iterator[ScenarioWorkload]:
     for name in names.split():
-        yield ScenarioWorkload(name=name, replicas=replicas, request=request, profile=Profile(cores=0.7 * request))
+        yield ScenarioWorkload(name=name, replicas=replicas, request=request, profile=Profile(cores=used * request))
 
 
 # In the order of creation: each node gets one of the first twelve, and an encoder fills its node beside that one.
 INITIAL_WORKLOADS: Final = (
     *_services(
-        "wiki chat mail forum billing archive analytics registry tickets ledger maps exports", replicas=1, request=3.0
+        "wiki chat mail forum billing archive analytics registry tickets ledger maps exports",
+        replicas=1,
+        request=3.0,
+        used=1.0,
     ),
     ENCODER,
     FRONTEND,
@@ -103,33 +115,28 @@ WORKING_SETS: Final = {one.name: MemoryProfile(size=one.request * 2**29) for one
 
 
 def latency_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose a load spike that slows a frontend pod by making its node busy, but not oversubscribed."""
+    """Choose a load spike that slows a frontend pod by making its node busy, but not overloaded."""
     here = tuple(pods)
     pod = next(one for one in here if one.app == IMPORTER.name)
     return size_surge(pod, _BUSY, pods=here, profiles=PROFILES, machine=MACHINE)
 
 
 def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
-    """Choose a load spike that oversubscribes a node that has no frontend pod.
-
-    Demand exceeds capacity by less than the largest movable pod uses, so one eviction is enough to end the overload.
-    """
+    """Choose a load spike that overloads a node that has no frontend pod. One move is enough to end the overload."""
     here = tuple(pods)
     served = {one.node for one in here if one.app in {FRONTEND.name, IMPORTER.name}}
     pod = next(one for one in here if one.app == ENCODER.name and one.node not in served)
-    largest = max(PROFILES[one.app].cores for one in here if one.node == pod.node and one.app != ENCODER.name)
-    return size_surge(pod, 1 + _RELIEVED * largest / MACHINE.cores, pods=here, profiles=PROFILES, machine=MACHINE)
+    return size_surge(pod, _HOT, pods=here, profiles=PROFILES, machine=MACHINE)
+
+
+def demo_policy() -> str:
+    """Return the demo's policy: its preset, with evictions and plans enforced."""
+    return yaml.safe_dump({"preset": DEMO_PRESET, **_ENFORCED})
 
 
 def policy(preset: str) -> str:
-    """Return a preset's YAML adapted to the demo: evictions and plans are enforced, and there is one SLO."""
+    """Return a preset's YAML with the demo's changes, and with the frontend's objective under `slos`."""
     raw: Raw = yaml.safe_load(preset)
     asked = {"indicator": "http_request_duration_seconds", "age": "time() - timestamp(http_request_duration_seconds)"}
     objective = {"name": "frontend-p99", "selector": {"matchLabels": {"app": FRONTEND.name}}, "atMost": OBJECTIVE}
-    changes = {
-        "scope": {"schedulerNames": ["default-scheduler"]},
-        "eviction": {"mode": "enforce"},
-        "plan": {"mode": "enforce", "trigger": "scheduling-failure"},
-        "slos": [objective | asked],
-    }
-    return yaml.safe_dump(merged(raw, changes))
+    return yaml.safe_dump(merged(raw, {**_ENFORCED, "slos": [objective | asked]}))

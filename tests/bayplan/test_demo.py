@@ -2,16 +2,28 @@
 
 import importlib.util
 import re
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
-from bayplan.policy import preset_text
 from simulator.story import scenario
+from simulator.story.results import scenario_assertions
 from simulator.story.run import ScenarioRun
 from tests.pages import recording_in
+
+
+def words_of(line):
+    """Leave out figures and generated names, which depend on the solver's choice among equal plans."""
+    return " ".join(re.sub(r"\+ \d+% pressure|\S*\d\S*", "", line).split())
+
+
+def readme_sample():
+    text = (Path(__file__).parents[2] / "README.md").read_text().split("`make demo` runs")[1].partition("![")[0]
+    return [words_of(line) for line in text.splitlines() if line.startswith("    ")]
 
 
 @pytest.mark.timeout(600)
@@ -21,16 +33,20 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     assert result.exit_code == Exit.OK, result.output
     assert len(re.findall(r"^true  ", result.output, re.MULTILINE)) == 8
     assert "FALSE" not in result.output
-    assert re.search(r"the preset recommended, except for .*plan.trigger: scheduling-failure", result.output)
+    assert re.search(r"the preset recommended-v2, except for .*plan.trigger: scheduling-failure", result.output)
     assert "signals.resources" not in result.output
     assert "is dropped" not in caplog.text + result.output
     assert file.read_text().startswith("<svg")
     ends = [run["summaries"][-1] for run in recording_in(tmp_path / "demo.html")["runs"]]
-    assert [(end["pending"], end["evicted"] > 0, end["slack"] > 0) for end in ends] == [
-        (0, True, True),
-        (4, False, False),
+    assert [(end["pending"], end["evicted"] > 0, end["load"] <= 0.9, end["missed"]) for end in ends] == [
+        (0, True, True, 0),
+        (4, False, False, None),
     ]
-    again, told = ScenarioRun(scenario.policy(preset_text(scenario.DEMO_PRESET))), []
+    (row,) = re.findall(r"CPU use at the end +(\d+)% \+ \d+% pressure +(\d+)%", result.output)
+    assert [*map(int, row)] == [int(100 * end["use"] + 0.5) for end in reversed(ends)]
+    printed = {*map(words_of, result.output.splitlines())}
+    assert [line for line in readme_sample() if line not in printed] == [], "run `make demo`, and copy its lines"
+    again, told = ScenarioRun(scenario.demo_policy()), []
     for frame in again.tell():
         told += frame.news
         if any("plan Completed" in line for line in frame.news):
@@ -38,6 +54,18 @@ def test_every_claim_comes_true_and_the_story_is_the_same_twice(tmp_path, caplog
     again.close()
     assert len(told) >= 5
     assert all(line in result.output for line in told)
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("seed", [2, 3, 4, 5])
+def test_the_claims_hold_on_other_seeds(seed):
+    runs = ScenarioRun(None, seed), ScenarioRun(scenario.demo_policy(), seed)
+    for run in runs:
+        with closing(run):
+            news = [line for frame in run.tell() for line in frame.news]
+
+    assert [one.sentence for one in scenario_assertions(*runs) if not one.true] == [], "\n".join(news)
 
 
 @pytest.mark.parametrize("flag", ["--html", "--picture"])
@@ -49,7 +77,7 @@ def test_a_missing_folder_is_refused_before_the_run(tmp_path, flag):
 
 @pytest.mark.slow
 def test_a_false_claim_ends_with_1(monkeypatch):
-    monkeypatch.setattr(scenario, "policy", lambda _: None)  # kube-scheduler is alone in both runs
+    monkeypatch.setattr("bayplan.demo.ScenarioRun", lambda _: ScenarioRun(None))  # kube-scheduler is alone in both runs
     result = CliRunner().invoke(main, ["demo"])
     assert result.exit_code == 1
     assert "FALSE" in result.output

@@ -1,6 +1,8 @@
-"""`make screenshots`: take the pictures in docs/ of an assessment, the demo's page and a live page."""
+"""`make screenshots`: take the pictures in docs/ of an assessment, the demo and a live page."""
 
 import random
+import shutil
+import sys
 import threading
 from contextlib import closing
 from pathlib import Path
@@ -23,21 +25,21 @@ from simulator.prometheus import running
 from simulator.story import scenario
 
 _ROOT: Final = Path(__file__).parents[2]
-_HOT_NODE_FRAME: Final = "47"  # 12:00
 _NODES: Final = 204
 _SERVICES: Final = {"frontend": 0.03, "checkout": 0.02, "search": 0.012}  # latency in seconds on an idle node
 _REFRESHES: Final = 24
 
 
-def main() -> None:
+def main(*, demo_only: bool) -> None:
     """Write the pictures."""
+    shutil.copyfile(_ROOT / "build/demo.svg", _ROOT / "docs/demo.svg")
     with chromium() as browser:
-        _picture_assessment(browser.new_page(viewport={"width": 1360, "height": 1300}))
         page = browser.new_page(viewport={"width": 1360, "height": 800})
         page.goto((_ROOT / "build/demo.html").as_uri())
-        page.get_by_role("slider").fill(_HOT_NODE_FRAME)
-        page.get_by_role("slider").blur()
         page.screenshot(path=_ROOT / "docs/page-file.png", full_page=True)
+        if demo_only:
+            return
+        _picture_assessment(browser.new_page(viewport={"width": 1360, "height": 1300}))
         page.emulate_media(color_scheme="dark")
         with closing(_busy_cluster()) as cluster:
             _watch(page, cluster)
@@ -96,4 +98,4 @@ def _watch(page: Page, cluster: SimulatedCluster) -> None:
 
 
 if __name__ == "__main__":
-    main()
+    main(demo_only=sys.argv[1:] == ["demo"])

@@ -32,11 +32,12 @@ from simulator.kube.objects import merged
 from simulator.preset_changes import describe_policy
 from simulator.prometheus import RunningPod
 from simulator.story.observations import RecordedMove, decisions, move
-from simulator.story.scenario import DEMO_PRESET, NAMESPACE
+from simulator.story.scenario import NAMESPACE
 from simulator.story.surges import PodSurge
 from sources.kube.enrolment import NAME, enrolments_path
 
 NODES: Final = 8
+_PRESET: Final = "recommended"  # whose waits can be shortened to seconds
 POLICY: Final = Path(__file__).with_name("policy.yaml")
 Say = Callable[[str], None]
 
@@ -79,7 +80,7 @@ def _start_components(plane: ControlPlane, stack: contextlib.ExitStack, say: Say
     say("installing: kubectl apply -k deploy/overlays/recommended")
     install(plane)
     say("starting the extender, bayplan-scheduler (a stock kube-scheduler) and the descheduler, which only observes")
-    say(f"their policy is {describe_policy(DEMO_PRESET, load_policy(policy(prometheus.url), file=POLICY.name).policy)}")
+    say(f"their policy is {describe_policy(_PRESET, load_policy(policy(prometheus.url), file=POLICY.name).policy)}")
     extender = stack.enter_context(service(plane, "extender", policy(prometheus.url)))
     token = plane.service_account_token(OWN, SCHEDULER)
     plane.start_scheduler(SCHEDULER, scheduler_configuration(extender.url), token=token)
@@ -113,7 +114,7 @@ def service(plane: ControlPlane, kind: Kind, policy: str) -> ServiceProcess:
 def policy(prometheus: str, *, mode: str = "observe") -> str:
     """Return the preset with the demo's changes, for a Prometheus at this URL."""
     # Subqueries with a step of 15 s would overstate a sample's age by as much.
-    preset = yaml.safe_load(re.sub(r"\[\dm:15s\]", "[1m:1s]", preset_text(DEMO_PRESET)))
+    preset = yaml.safe_load(re.sub(r"\[\dm:15s\]", "[1m:1s]", preset_text(_PRESET)))
     given = {"signals": {"prometheus": {"url": prometheus}}, "eviction": {"mode": mode}, "plan": {"trigger": "off"}}
     return yaml.safe_dump(merged(merged(preset, yaml.safe_load(POLICY.read_text())), given))
 

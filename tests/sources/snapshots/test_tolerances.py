@@ -2,7 +2,10 @@
 
 import json
 
+import pytest
+
 from policies.scope import workload_of
+from policies.values.pods import LATENCY
 from policies.values.tolerances import CurvePoint, Service, Tolerances
 from sources.kube.tolerances import TOLERANCES, encode_tolerances
 from sources.snapshots.masking import mask
@@ -34,6 +37,17 @@ def test_masked_they_belong_to_the_same_pods_and_nodes():
     assert masked.tolerances.services[workload_of(pod)] == WEB
     assert masked.tolerances.suspects == {pod.node: 5.0}
     assert b"secret" not in dump_snapshot(masked)
+
+
+@pytest.mark.parametrize(
+    ("line", "kept"), [("P99<0.25s", "p99 <= 250ms"), ("sensitive", "sensitive"), ("secret", "masked")]
+)
+def test_a_masked_annotation_keeps_only_its_meaning(line, kept):
+    cluster = make_cluster([make_node("n1")], [make_pod(annotations={LATENCY: line})])
+
+    (pod,) = mask(Snapshot(cluster=cluster), salt="salt").cluster.pods.values()
+
+    assert pod.annotations == {LATENCY: kept}
 
 
 def test_they_are_found_in_the_output_of_kubectl(tmp_path):
