@@ -39,17 +39,16 @@ def _limit(service: Service) -> str:
     if service.tolerates is None:
         return "no node is quiet enough" if service.missing and service.curve else "no limit is known yet"
     if service.tolerates >= _HIGH_USE:
-        limit = "a busy node is not known to slow it"
-    else:
-        limit = f"this service is {'well' if met else 'taken to be well'} below {format_share(service.tolerates)} CPU"
-    return limit + ("; the miss is new, or not due to load" if service.missing and not service.crowded else "")
+        return "a busy node is not known to slow it"
+    return f"this service is {'well' if met else 'taken to be well'} below {format_share(service.tolerates)} CPU"
 
 
 def describe_evidence(service: Service) -> str:
     """Describe a limit's evidence: `met at 40% to 65% CPU (31 samples), missed at 85% CPU (4 samples)`."""
     met = [point for point in service.curve if point.log_ratio <= 0]
     missed = [point for point in service.curve if point.log_ratio > 0]
-    return ", ".join(f"{verb} at {_span(points)}" for verb, points in (("met", met), ("missed", missed)) if points)
+    sides = [f"{verb} at {_span(points)}" for verb, points in (("met", met), ("missed", missed)) if points]
+    return ", ".join(sides) + ("; the limit is extrapolated" if len(sides) == 1 and service.tolerates else "")
 
 
 def _span(points: Sequence[CurvePoint]) -> str:

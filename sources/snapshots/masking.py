@@ -147,7 +147,7 @@ _BELOW: Final = {
 }
 _NUMBER: Final = re.compile(r"[+-]?\d+")
 _ORDINAL: Final = re.compile(r"(.+)(-\d{1,4})")
-_LATENCY: Final = re.compile(r"p[\d.]+ [\d.,]+ m?s against [\d.,]+")  # other readings name an SLO of the policy
+_READING: Final = re.compile(r"(p[\d.]+|CPU pressure) [\d.,]+( ms|%) against [\d.,]+%?")  # others name an SLO
 _PARTS: Final = re.compile(r"([/+])")
 
 
@@ -184,7 +184,7 @@ def _prose(text: str, member: str) -> str:
     if member == "objective":
         with suppress(ValueError):
             return str(parse_goal(text))
-    return text if not text or (member == "worst" and _LATENCY.fullmatch(text)) else "masked"
+    return text if not text or (member == "worst" and _READING.fullmatch(text)) else "masked"
 
 
 def gate_only(unscheduled: str) -> str:

@@ -1,18 +1,21 @@
 """`status` and `explain` speak of services in milliseconds, and keep use and pressure apart."""
 
 import json
+import re
 from contextlib import nullcontext
 from dataclasses import replace
 
 import pytest
 
+from bayplan.explain.inputs import LiveInputs
 from bayplan.explain.load import describe_load
 from extender.page.services import ServiceDescriber
-from policies.model.loading import load_preset
+from policies.model.loading import dump, load_preset
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.service_states import describe_service
 from simulator.kube.objects import merged
+from simulator.prometheus import SimulatedPrometheus
 from sources.kube.tolerances import TOLERANCES, encode_tolerances
 from tests.bayplan.test_explain import Api, explain
 from tests.bayplan.test_status import CRON_JOB, REPORT, listed, status
@@ -20,6 +23,8 @@ from tests.builders import NOW
 from tests.policies.eviction.rules.worlds import make_record
 from tests.raw import raw_workload
 from tests.reported_services import EVIDENCE, KNOWN, WEB, WEB_TEXT
+from tests.simulator.recommended import RecommendedShop
+from tests.simulator.test_latency_annotation import LINE, crowd
 
 
 def report(api, known):
@@ -93,7 +98,6 @@ def test_json_has_the_curve_unless_the_policy_ignores_it():
         ({"tolerates": None, "curve": WEB.curve[2:]}, "no node is quiet enough"),
         ({"tolerates": None, "curve": ()}, "no limit is known yet"),
         ({"curve": WEB.curve[2:]}, "taken to be well below 70% CPU"),
-        ({"crowded": 0}, "the miss is new, or not due to load"),
         ({"measured": 0, "missing": 0}, "no replica is measured for p99 <= 250ms"),
     ],
 )
@@ -125,6 +129,24 @@ def test_a_move_belongs_to_the_service_that_it_is_for(changes, action):
     describer.add_actions(load_preset("recommended-v2").policy, [record], {"decisions": [refusal]})
 
     assert [one["action"] for one in describer.services()] == [action, None, None]
+
+
+@pytest.mark.slow
+def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
+    with RecommendedShop() as shop:
+        crowd(shop, LINE)
+        shop.enforce(preset="recommended-v2", eviction={"mode": "observe", "surge": {"enabled": False}})
+        shop.wait(240)
+        policy = shop.cluster.descheduler.process.setting.policy.current.policy
+        api.server, api.answers = shop.server, {"configmaps": {"data": {"policy.yaml": dump(policy)}}}
+        monkeypatch.setattr(LiveInputs, "prometheus", lambda _: SimulatedPrometheus(policy, shop.cluster.scraper))
+        monkeypatch.setattr(LiveInputs, "placement", lambda *_: None)
+        monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
+        text = explain("workload", "shop/web")
+
+    (limit,) = set(re.findall(r"well below \d+% CPU", text))
+    assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; .*{limit}; shop/\S+ stays", text)
+    assert re.search(rf"objectives wants it moved .*{limit}", text)
 
 
 def test_use_and_pressure_add_up_to_the_load_as_printed():

@@ -20,6 +20,7 @@ pytestmark = [pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
 READS_ONLY = re.compile(r"bayplan (status|doctor|explain|plan)|kubectl .*\bget ")
 # Where these workloads run after each job. All others must stay where they were.
 CURES = {
+    guide.PROTECT: {"encoder": (4,)},
     guide.MEND: {"cart": (3, 3, 4)},
     guide.RELIEVE: {"encoder": (4,)},
     guide.DRAIN: {"checkout": (4,)},
@@ -49,6 +50,13 @@ def test_fewer_nodes_need_no_other_job(reader):
     reader.do(guide.FEWER_NODES)
 
 
+def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
+    with jobs_cluster(binaries, monitored=True) as cluster:
+        bring_about(cluster, guide.PROTECT)
+        with cluster.prometheus():
+            Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)), patience=300).cure(guide.PROTECT)
+
+
 def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     bring_about(reader.cluster, guide.DRAIN)
     reader.checkout.run(*(guide.command(guide.MEND, words) for words in ("helm install", "mode=enforce")))
@@ -70,13 +78,18 @@ def test_jobs_add_up_if_none_is_undone(reader):
 class Reader:
     """Somebody who types what the pages say."""
 
-    def __init__(self, installation):
+    def __init__(self, installation, patience=180):
+        self._patience = patience
         self.cluster, self.checkout = installation.cluster, installation.checkout
         self._installation, self._hurry = installation, Hurry(installation)
 
     def do(self, job, skip=()):
         """Bring about a job's trouble, and follow its page but for the sections to skip."""
         bring_about(self.cluster, job)
+        self.cure(job, skip)
+
+    def cure(self, job, skip=()):
+        """Follow a job's page, and check what it leaves behind."""
         for heading in self._follow(job, skip):
             if heading == "Undo":
                 self._check_undone()
@@ -123,7 +136,7 @@ class Reader:
             self._hurry.run_cron_job()
             return False
 
-        wait_until(is_shown, sample.command, timeout=180, interval=3, seen=self._installation.log_tails)
+        wait_until(is_shown, sample.command, timeout=self._patience, interval=3, seen=self._installation.log_tails)
 
     def _change(self, sample):
         with ThreadPoolExecutor(1) as pool:

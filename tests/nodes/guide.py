@@ -19,7 +19,8 @@ from tests.samples import samples_in
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
 OWN_SCHEDULER = "The cluster's own scheduler"
-JOBS = (MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) = (
+JOBS = (PROTECT, MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) = (
+    "protect-a-service",
     "mend-placement",
     "relieve-overload",
     "drain-without-a-gap",

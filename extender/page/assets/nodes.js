@@ -64,7 +64,7 @@ function tileContent(node) {
   const [first, second] = node.loads;
   return html`<span class="name"><bdi>${hostName(node.name)}</bdi></span>
     <span><b>${share(first?.use)}</b> ${nodeGroup(node)}</span>
-    ${first && pressureText(first) && html`<span>${pressureText(first)}</span>`}
+    ${first && pressureText(first) && html`<span class="pressure">${pressureText(first)}</span>`}
     ${first && html`<${Bar} tone="gauge" fraction=${first.use} />`}
     <span>${nodeRemark(node) || (second && `${share(second.use)} ${second.resource}`)}</span>`;
 }

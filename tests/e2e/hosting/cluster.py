@@ -153,10 +153,15 @@ class HostedCluster:
             self.kubelets.add_node(name, {_CONTROL_ROLE: ""} if name == CONTROL else {})
         for name, key in ((CONTROL, _CONTROL_ROLE), (TAINTED, "example.com/gpu"), (ALSO_TAINTED, "example.com/gpu")):
             self.api.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": [{"key": key, "effect": "NoSchedule"}]}})
-        for namespace in (SHOP, INTERNAL, "monitoring"):
+        for namespace in (SHOP, INTERNAL):
             self.api.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
+        self.add_monitoring(WARM)
+
+    def add_monitoring(self, node):
+        """Add the pod behind Prometheus' Service, before a scheduler runs."""
+        self.api.create("/api/v1/namespaces", {"metadata": {"name": "monitoring"}})
         execute(f"ip address add {_PROMETHEUS}/32 dev {BRIDGE}".split())
-        self._place({("monitoring", "prometheus"): ([WARM], objects.PodShape(annotations={ADDRESS: _PROMETHEUS}))})
+        self._place({("monitoring", "prometheus"): ([node], objects.PodShape(annotations={ADDRESS: _PROMETHEUS}))})
 
     def _place(self, workloads):
         """Bind the pods while no scheduler runs, so that their replacements are free to go anywhere."""

@@ -12,7 +12,7 @@ from controlplane import objects
 from controlplane.waiting import wait_until
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import INTERNAL, SHOP, empty_cluster
-from tests.e2e.hosting.usage import uses
+from tests.e2e.hosting.usage import SERVICE, uses
 from tests.e2e.scenes import is_ready
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -36,6 +36,11 @@ class Workload(NamedTuple):
 
 
 TROUBLES = {
+    guide.PROTECT: (  # the frontend fits on no other node
+        Workload(SERVICE, (1, 2, 3), requests=5, use=2.4),
+        Workload("encoder", (2,), use=4),
+        Workload("reports", (4,), requests=4),
+    ),
     guide.MEND: (Workload("cart", (1, 3, 3)), Workload("chat", (2, 3, 3), namespace=INTERNAL)),
     guide.RELIEVE: (
         Workload("encoder", (2,), use=3),
@@ -56,8 +61,8 @@ TROUBLES = {
 
 
 @contextlib.contextmanager
-def jobs_cluster(binaries):
-    """Start the cluster, without workloads."""
+def jobs_cluster(binaries, *, monitored=False):
+    """Start the cluster, without workloads. If `monitored`, it can run a Prometheus."""
     with empty_cluster(binaries, (_SYSTEM, *WORKERS)) as cluster:
         cluster.kubelets.add_node(_SYSTEM, {})
         for name in WORKERS:
@@ -65,6 +70,8 @@ def jobs_cluster(binaries):
         for namespace in (SHOP, INTERNAL):
             cluster.api.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
         _reset_workers(cluster)
+        if monitored:
+            cluster.add_monitoring(_SYSTEM)
         cluster.start_scheduler()
         try:
             yield cluster
@@ -76,7 +83,9 @@ def bring_about(cluster, job):
     """Replace all workloads by those of a job, as if two days ago."""
     for namespace in (SHOP, INTERNAL):
         cluster.plane.kubectl("-n", namespace, "delete", "deployments,replicasets,pods", "--all", "--wait=false")
-    wait_until(lambda: not cluster.api.items("/api/v1/pods", labelSelector="app"), "the workloads to be gone")
+    wait_until(
+        lambda: not cluster.api.items("/api/v1/pods", labelSelector="app,app!=prometheus"), "the workloads to be gone"
+    )
     cluster.kubelets.usage.forget(keep=NAMESPACE)
     _reset_workers(cluster, tainted=WORKERS[:2] if job == guide.MEND else ())
     for workload in TROUBLES[job]:

@@ -22,6 +22,8 @@ _SYSTEM_CORES = 0.02
 _PRESSURE_FROM = 0.85
 _PAST, _PAST_STEP = 25 * 3600, 30
 _RECENT, _STEP = 2400, 5  # samples are closer in these last seconds
+SERVICE = "frontend"  # its pods have a latency histogram: p99 is 99 ms, but 400 ms on a busy node
+_BUSY_FROM, _REQUESTS, _SLOW_REQUESTS = 0.75, 40, 1  # a share of the node; per second
 _ANNOTATION = "controlplane.test/uses"
 
 
@@ -58,6 +60,7 @@ class NodeSample:
     pressure: float
     cpu_seconds: float
     waited_seconds: float
+    busy_seconds: float = 0.0
 
 
 class Usage:
@@ -108,6 +111,9 @@ class Usage:
         def pressure(moment):
             return 2 * max(0.0, sum(stay.cores for stay in present(moment)) / cores - _PRESSURE_FROM)
 
+        def is_busy(moment):
+            return sum(stay.cores for stay in present(moment)) > _BUSY_FROM * cores
+
         changes = sorted({at, *(moment for stay in stays for moment in (stay.start, stay.end) if moment < at)})
         return NodeSample(
             pods=(pods := present(at)),
@@ -116,6 +122,7 @@ class Usage:
             pressure=pressure(at),
             cpu_seconds=sum(stay.cpu_seconds(at) for stay in stays),
             waited_seconds=1 + sum(pressure(start) * (end - start) for start, end in itertools.pairwise(changes)),
+            busy_seconds=sum(end - start for start, end in itertools.pairwise(changes) if is_busy(start)),
         )
 
     def summary(self, node, at):
@@ -173,6 +180,14 @@ class Usage:
                 yield f"container_memory_working_set_bytes{{{row}}}", stay.memory
                 if self._has_psi:
                     yield f"container_pressure_io_waiting_seconds_total{{{row}}}", 1
+                if stay.name.startswith(SERVICE):
+                    yield from self._histogram(stay, sample, at)
+
+    def _histogram(self, stay, sample, at):
+        every, labels = _REQUESTS * (at - self.boot), f'job="pods",namespace="{stay.namespace}",pod="{stay.name}"'
+        quick = every - _SLOW_REQUESTS * sample.busy_seconds
+        for bound, count in {"0.1": quick, "0.25": quick, "0.5": every, "+Inf": every}.items():
+            yield f'http_server_request_duration_seconds_bucket{{{labels},le="{bound}"}}', count
 
     def backfill(self, folder):
         """Write the last day into a folder of Prometheus' blocks, and return the exposition that continues it.

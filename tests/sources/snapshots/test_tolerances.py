@@ -39,9 +39,7 @@ def test_masked_they_belong_to_the_same_pods_and_nodes():
     assert b"secret" not in dump_snapshot(masked)
 
 
-@pytest.mark.parametrize(
-    ("line", "kept"), [("P99<0.25s", "p99 <= 250ms"), ("sensitive", "sensitive"), ("secret", "masked")]
-)
+@pytest.mark.parametrize(("line", "kept"), [("P99<0.25s", "p99 <= 250ms"), ("sensitive", "sensitive"), ("secret", "")])
 def test_a_masked_annotation_keeps_only_its_meaning(line, kept):
     cluster = make_cluster([make_node("n1")], [make_pod(annotations={LATENCY: line})])
 
