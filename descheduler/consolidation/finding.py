@@ -10,6 +10,7 @@ from descheduler.consolidation.causes import NO_PLAN, breaks_constraint, find_ca
 from descheduler.consolidation.problem import PosedConsolidation, pose
 from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.consolidation.tie_breaking import break_ties
+from descheduler.plans.service_limits import ServiceLimits
 from descheduler.solver.consolidation import problem as solved
 from descheduler.solver.consolidation.problem import Obstacle, ObstacleKind
 from descheduler.solver.consolidation.solving import Consolidating, consolidate
@@ -30,6 +31,7 @@ from sources.runtime import COLLECTOR
 __all__ = ["ConsolidationInput", "find_consolidation"]
 
 BY_REQUESTS: Final = "Load is not measured, so this answer goes by requests alone"
+_REPEAT_SHARE: Final = 1 / 3  # of the time limit, for each of up to three further solves
 
 
 def find_consolidation(
@@ -70,25 +72,30 @@ def _search(survey: Survey, stop: Stop, solver: Solver | Consolidating | None) -
 def _solve(
     posed: PosedConsolidation, stop: Stop, solver: Solver | Consolidating | None
 ) -> tuple[PosedConsolidation, solved.Consolidation]:
-    """Solve until the limits that moved services bring along hold too. Return the last problem and its solution."""
-    question, limits, problem = posed.survey.question, posed.limits, posed.problem.problem
-    options = Options(time_limit=question.time_limit, seed=question.seed)
-    first: solved.Consolidation | None = None
-    while True:
+    """Solve until the limits that moved services bring along hold too. Return the best problem and its solution."""
+    question, problem = posed.survey.question, posed.problem.problem
+
+    def attempt(limits: ServiceLimits | None, share: float) -> tuple[PosedConsolidation, solved.Consolidation]:
         with COLLECTOR.paused():
             within = posed.within(limits)
+        options = Options(time_limit=share * question.time_limit, seed=question.seed)
         found = consolidate(within.problem, options, stop, solver=solver)
-        if not (found.troubles or stop.is_set() or question.lifted):
-            with COLLECTOR.paused():
-                found = break_ties(within, found)
-        if first is None:
-            first = found
-        else:  # ceilings might have been lowered on other nodes instead
-            proven = first.proven and (found.weight, found.cost) == (first.weight, first.cost)
-            found = replace(found, weight_bound=first.weight_bound, nodes_bound=first.nodes_bound, proven=proven)
-        if limits is None or (limits := limits.after(problem, found.assignment(problem))) is None:
-            return within, found
-        options = replace(options, time_limit=question.time_limit / 2)
+        with COLLECTOR.paused():
+            return within, found if found.troubles or stop.is_set() or question.lifted else break_ties(within, found)
+
+    def worth(found: solved.Consolidation) -> tuple[int, int]:
+        return len(posed.problem.closed.intersection(found.nodes)), found.weight
+
+    within, first = attempt(posed.limits, 1.0)
+    found = first
+    while within.limits and (lower := within.limits.after(problem, found.assignment(problem))):
+        within, found = attempt(lower, _REPEAT_SHARE)
+    if posed.limits and worth(found) < worth(first):  # it may be better to lower no ceiling at all
+        plain = attempt(replace(posed.limits, final=True), _REPEAT_SHARE)
+        within, found = max((within, found), plain, key=lambda pair: worth(pair[1]))
+    # Only the first problem rules out no choice of ceilings.
+    proven = first.proven and (worth(found), found.cost) == (worth(first), first.cost)
+    return within, replace(found, weight_bound=first.weight_bound, nodes_bound=first.nodes_bound, proven=proven)
 
 
 def _with_solution(

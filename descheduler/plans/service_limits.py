@@ -41,7 +41,7 @@ class ServiceLimits:
     ceilings: Floats
     keepers: Sequence[str]
     brought: Mapping[int, tuple[float, str]]
-    lowered: bool = False
+    original: "ServiceLimits | None" = None  # before any ceiling was lowered
     final: bool = False
 
     @staticmethod
@@ -132,11 +132,13 @@ class ServiceLimits:
         broken = {number: site for number, site in arrivals.items() if highest[site] > self.brought[number][0]}
         if self.final or not broken:
             return None
-        return replace(self._hosting(arrivals if self.lowered else broken), lowered=True, final=self.lowered)
+        if self.original is None:
+            return replace(self.hosting(broken), original=self)
+        return replace(self.original.hosting(arrivals), final=True)
 
     def why_broken(self, problem: Problem, moves: Mapping[int, int]) -> str | None:
         """Return which limit would be broken once some running items have moved to these sites, or None."""
-        load, limits = self.load.copy(), self._hosting(moves)
+        load, limits = self.load.copy(), self.hosting(moves)
         for number, site in moves.items():
             item = problem.items[number]
             load[site] += item.requests[self.resource] / self.capacity[site]
@@ -148,7 +150,7 @@ class ServiceLimits:
                 )
         return None
 
-    def _hosting(self, arrivals: Mapping[int, int]) -> "ServiceLimits":
+    def hosting(self, arrivals: Mapping[int, int]) -> "ServiceLimits":
         """Return the limits once some items have come to these sites."""
         ceilings, keepers = self.ceilings.copy(), [*self.keepers]
         for number, site in arrivals.items():

@@ -94,6 +94,13 @@ def test_one_service_lowers_the_ceiling_of_one_node_only():
 
 
 @pytest.mark.slow
+def test_lowered_ceilings_do_not_add_up_from_one_solve_to_the_next():
+    answer = find({"n1": "web", "n2": "api", "n3": "a b", "n4": "c d", "n5": "e f"}, {"web": 0.55, "api": 0.55})
+
+    assert len(answer.nodes) == 3
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_any_mix_of_services_is_consolidated_within_its_limits(seed):
     rng = random.Random(seed)
