@@ -107,8 +107,13 @@ class CycleSignals:
         finally:
             self._lock.release()
 
-    def evaluate(self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0) -> CycleState:
-        """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago."""
+    def evaluate(
+        self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0, misses: bool = True
+    ) -> CycleState:
+        """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago.
+
+        Without `misses`, no pod is queried or proposed for a missed objective.
+        """
         policy = loaded.policy
         if not policy.needs_steering:
             return without_signals(cluster, ledger, policy)
@@ -119,6 +124,8 @@ class CycleSignals:
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
             state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
+        if not misses and state.analysis is not None:
+            state = replace(state, analysis=replace(state.analysis, examines_misses=False))
         state = self._without_gone(state, loaded)
         with self._timed("signals"):
             state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)

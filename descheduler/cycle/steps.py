@@ -18,6 +18,7 @@ from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.gates import lift_forgotten_gates
+from descheduler.cycle.open_misses import OpenMisses
 from descheduler.cycle.scored_nodes import ScoredNodes
 from descheduler.cycle.sharing import SharedSignals
 from descheduler.cycle.sightings import SightingKeeper
@@ -161,6 +162,7 @@ class Cycle:
         self._violations = ViolationRequests(deps.ask)
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
+        self._misses = OpenMisses()
         self._tolerances = ToleranceKeeper(deps.reporter)
         self._signals = CycleSignals(
             deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
@@ -200,6 +202,7 @@ class Cycle:
         ended = self.moves.take_ended()
         with self._signals.turn(), self._timed("plans"):
             self._serve_plans(outcomes, swaps, state, loaded, at=began)
+        outcomes = self._misses.add_to(outcomes, state, loaded) if loaded.policy.protects_services else outcomes
         result = CycleResult(
             at=state.cluster.now,
             mode=loaded.policy.eviction.mode,
@@ -237,7 +240,8 @@ class Cycle:
             if loaded.policy.steers_by_webhook:
                 deps.controls.probe_webhook(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
-        state = self._signals.evaluate(cluster, known, loaded, age=deps.clock.monotonic() - taken)
+        misses = not loaded.policy.protects_services or self._misses.are_due(loaded, cluster.now)
+        state = self._signals.evaluate(cluster, known, loaded, age=deps.clock.monotonic() - taken, misses=misses)
         return replace(state, controls=controls, lookups=self.moves.mover)
 
     def _decide(

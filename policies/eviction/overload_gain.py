@@ -75,15 +75,23 @@ class OverloadGain:
 
     def at_most(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return the gain less the price for pods of one node, if they added nothing to their destinations."""
-        return np.asarray(self.relief(candidates, forecast) - [self.price(one, forecast) for one in candidates])
+        return np.asarray(self._known_relief(candidates, forecast) - [self.price(one, forecast) for one in candidates])
 
-    def relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
+    def _known_relief(self, candidates: Sequence[Candidate], forecast: "ClusterForecast") -> Floats:
         """Return what a node gains without each of these pods of it."""
-        source, uses = forecast.occupancy.rows.row[candidates[0].node], [self.use(one, forecast) for one in candidates]
-        relief, costs = overload.relief(self.nodes(forecast), source, np.stack(uses)), self.miss_costs(forecast)
-        return relief if costs is None else relief + np.array([*map(costs.relief, candidates, uses)])
+        known = forecast.memo((self, overload.relief), dict[tuple[str, float], float])
+        keys = [(one.pod.uid, one.scores[self.resource]) for one in candidates]
+        if not all(key in known for key in keys):
+            uses = np.stack([self.use(one, forecast) for one in candidates])
+            known.update(zip(keys, self._relief(candidates, uses, forecast).tolist(), strict=True))
+        return np.array([known[key] for key in keys])
 
-    def miss_costs(self, forecast: "ClusterForecast") -> MissCosts | None:
+    def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: "ClusterForecast") -> Floats:
+        relief = overload.relief(self.nodes(forecast), forecast.occupancy.rows.row[candidates[0].node], uses)
+        costs = self._miss_costs(forecast)
+        return relief if costs is None else relief + costs.relief(candidates, uses)
+
+    def _miss_costs(self, forecast: "ClusterForecast") -> MissCosts | None:
         """Return the cost of missed objectives, if it counts."""
         if not (forecast.context.tolerances.services and self.resource == CPU):
             return None
@@ -169,12 +177,12 @@ class OverloadGain:
     def _gains(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
         def compute() -> Floats:
             source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
-            nodes, costs = self.nodes(forecast), self.miss_costs(forecast)
+            nodes, costs = self.nodes(forecast), self._miss_costs(forecast)
             gains = overload.move_gains(nodes, source, use[None]).ravel()
             if costs is None:
                 return gains
             added = overload.added_overload(nodes, use) + costs.added(candidate, use)
-            return np.where(np.isfinite(gains), self.relief([candidate], forecast) - added, -np.inf)
+            return np.where(np.isfinite(gains), self._known_relief([candidate], forecast) - added, -np.inf)
 
         return forecast.memo((self, candidate.pod.uid), compute)
 

@@ -80,6 +80,7 @@ class SignalAnalysis:
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_pressure: Traces = field(default_factory=Traces)
     tolerances: Tolerances = NO_TOLERANCES
+    examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
     goals: Goals = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
 
@@ -229,9 +230,14 @@ def arithmetic(signals: Signals) -> ResourceArithmetic:
     )
 
 
+def lasting_misses(analysis: SignalAnalysis) -> Iterator[Pod]:
+    """Yield the pods for whose missed objective a move is looked for."""
+    return (pod for objective in analysis.objectives if analysis.examines_misses for pod in objective.lasting())
+
+
 def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes that pods may be evicted from because of oversubscription, memory or a lasting SLO breach."""
-    lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
+    lasting = lasting_misses(analysis)
     short = short_of_memory(analysis.contention, analysis.policy)
     return frozenset((*analysis.contention.oversubscribed, *short)) | {
         pod.node for pod in lasting if pod.node is not None
@@ -246,7 +252,7 @@ def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
     short = (MEMORY,) if short_of_memory(analysis.contention, analysis.policy) else ()
-    lasting = (pod for objective in analysis.objectives for pod in objective.lasting())
+    lasting = lasting_misses(analysis)
     cures = analysis.policy.protects_services
     limited = (CPU,) if CPU in signals.resources and any(cures or pod.limits[CPU] for pod in lasting) else ()
     return frozenset(name for name in (*contested, *short, *limited) if name is not None and signals.measure_pods(name))
@@ -276,7 +282,7 @@ def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:
     """Return the pods whose own CPU limit may explain a node's pressure, or their missed objective."""
     nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
     pods = [pod for node in nodes for pod in analysis.bound_pods.on(node)]
-    pods.extend(pod for objective in analysis.objectives for pod in objective.lasting())
+    pods.extend(lasting_misses(analysis))
     return [pod for pod in pods if pod.limits[CPU]]
 
 

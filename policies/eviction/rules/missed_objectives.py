@@ -9,12 +9,12 @@ from functools import partial
 
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
 from policies.eviction.rules import buoyancy
-from policies.eviction.rules.analysis import SignalAnalysis, build_candidate, check_memory_known
+from policies.eviction.rules.analysis import SignalAnalysis, build_candidate, check_memory_known, lasting_misses
 from policies.eviction.rules.expected_overload import pressure_by_node
 from policies.eviction.rules.rule import Rule, RuleInput
 from policies.eviction.rules.soft_slo import NOT_PLACEMENT
 from policies.eviction.services.attempts import MOST_NEIGHBOURS, service_keys
-from policies.eviction.services.cure_gain import CureGain
+from policies.eviction.services.cure_gain import CureGain, cure_model
 from policies.eviction.services.replicas import (
     Replica,
     cpu_use,
@@ -39,7 +39,7 @@ def build(settings: ObjectivesRule) -> Rule:
 def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal]:
     """Yield a proposal for each node with a curable miss, and a refusal for each service with another."""
     seen = given.signals
-    if not given.policy.protects_services or not any(any(one.lasting()) for one in seen.objectives):
+    if not given.policy.protects_services or not any(lasting_misses(seen)):
         return
     by_node, trials = dict[str, list[Replica]](), set[str]()
     for name, replicas in sorted(replicas_by_service(seen).items()):
@@ -53,7 +53,8 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
         yield from refused.values()
         if all(one.misses for one in replicas):
             trials.update(service_keys(name))
-    model = replace(risk_model(given.policy.buoyancy), price=settings.price)
+    pods_per_node = len(given.cluster.pods) / max(1, len(given.cluster.nodes))
+    model = cure_model(risk_model(given.policy.buoyancy), price=settings.price, pods_per_node=pods_per_node)
     gain = CureGain(CPU, model, pressure=pressure_by_node(seen, CPU), trials=trials)
     use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen) or check_memory_known(seen)
     for node, sufferers in sorted(by_node.items(), key=lambda each: (-len(each[1]), -each[1][0].use, each[0])):

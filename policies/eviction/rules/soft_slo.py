@@ -26,7 +26,7 @@ FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
     """Return the proposals for all SLOs, in the order in which the policy lists the SLOs and then by workload."""
-    verified = (objective for objective in analysis.objectives if objective.verified)
+    verified = (objective for objective in analysis.objectives if objective.verified and analysis.examines_misses)
     return tuple(proposal for objective in verified for proposal in _of_objective(analysis, objective))
 
 

@@ -2,16 +2,26 @@
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import ClassVar
+from typing import ClassVar, Final
 
 import numpy as np
 
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import NOT_WORTH_MOVING, OverloadGain
 from policies.eviction.services.attempts import check_attempts
+from policies.scoring.overload import RiskModel
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.resources import CPU
 from policies.values.signals import Floats
+
+_USUAL_PODS: Final = 20  # on a node
+_DOUBLING, _STEEPNESS = 0.065, 4  # a busy cluster always has a miss to cure, so the price must stop the day's moves
+
+
+def cure_model(usual: RiskModel, *, price: float, pods_per_node: float) -> RiskModel:
+    """Return the model for cures. Where nodes have many pods, each counts for less, and so must its move."""
+    price *= _USUAL_PODS / max(_USUAL_PODS, pods_per_node)
+    return replace(usual, price=price, doubling=_DOUBLING, steepness=_STEEPNESS)
 
 
 @dataclass(frozen=True, eq=False)
@@ -44,12 +54,10 @@ class CureGain(OverloadGain):
         noted = super().explain(victim, forecast).candidate
         return replace(victim, candidate=replace(noted, reason=victim.candidate.reason))
 
-    def relief(self, candidates: Sequence[Candidate], forecast: ClusterForecast) -> Floats:
-        """Return what the pods' node gains without each. A neighbour that is too small gets its share of the cure."""
-        alone, costs = super().relief(candidates, forecast), self.miss_costs(forecast)
-        shared = np.zeros(len(candidates))
-        for at, one in enumerate(candidates):
-            if costs is not None and one.excess_use is not None and one.scores[CPU] < one.excess_use:
-                count = np.ceil(one.excess_use / one.scores[CPU])
-                shared[at] = costs.relief(one, count * self.use(one, forecast)) / count
-        return np.maximum(alone, shared)
+    def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
+        """Give a neighbour that is too small its share of the cure."""
+        alone, costs = super()._relief(candidates, uses, forecast), self._miss_costs(forecast)
+        counts = np.ceil([(one.excess_use / one.scores[CPU]) if one.excess_use else 1.0 for one in candidates])
+        if costs is None or counts.max() == 1:
+            return alone
+        return np.maximum(alone, costs.relief(candidates, counts[:, None] * uses) / counts)

@@ -1,6 +1,7 @@
 """The pods with a limit on each node of a forecast, and what a move is expected to do to their objectives."""
 
 import math
+from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, NamedTuple
@@ -20,7 +21,7 @@ if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
 
 
-class Residents(NamedTuple):
+class _Residents(NamedTuple):
     """One element for each pod with a limit: its UID, workload, node's row, and the limit that its neighbours keep."""
 
     uids: NDArray[np.object_]
@@ -29,12 +30,12 @@ class Residents(NamedTuple):
     limits: Floats
 
 
-def residents_of(forecast: "ClusterForecast") -> Residents:
+def residents_of(forecast: "ClusterForecast") -> _Residents:
     """Return the pods with a limit, once the moves that are chosen or in flight are complete."""
-    return forecast.memo(Residents, lambda: _find_residents(forecast))
+    return forecast.memo(_Residents, lambda: _find_residents(forecast))
 
 
-def _find_residents(forecast: "ClusterForecast") -> Residents:
+def _find_residents(forecast: "ClusterForecast") -> _Residents:
     context, rows, known = forecast.context, forecast.occupancy.rows.row, forecast.context.tolerances
 
     def bound() -> list[tuple[Pod, str, str]]:
@@ -42,11 +43,11 @@ def _find_residents(forecast: "ClusterForecast") -> Residents:
         return [one for one in named if one[1] in known.services and not one[0].terminating]
 
     # The memo keeps the tolerances, so that no others can get their id.
-    _, present = context.view.memo((Residents, id(known)), lambda: (known, bound()))
+    _, present = context.view.memo((_Residents, id(known)), lambda: (known, bound()))
     places = [one for one in present if forecast.stays(one[0])]
     places += [(pod, workload_of(pod), node) for pod, node, sign in forecast.shifted if sign > 0]
     places = [one for one in places if one[2] in rows and known.own_limit(one[1]) < math.inf]
-    return Residents(
+    return _Residents(
         uids=np.array([pod.uid for pod, _, _ in places], object),
         workloads=np.array([workload for _, workload, _ in places], object),
         rows=np.array([rows[node] for _, _, node in places], np.intp),
@@ -75,16 +76,20 @@ class MissCosts:
     forecast: "ClusterForecast"
     nodes: NodeLoads
 
-    def relief(self, candidate: Candidate, use: Floats) -> float:
-        """Return how far the cost on a pod's node falls without it, its own included."""
-        residents, row = residents_of(self.forecast), self.forecast.occupancy.rows.row[candidate.node]
+    def relief(self, candidates: Sequence[Candidate], uses: Floats) -> Floats:
+        """Return how far the cost on a node falls without each of these pods of it, their own included."""
+        residents, row = residents_of(self.forecast), self.forecast.occupancy.rows.row[candidates[0].node]
         here = np.flatnonzero(residents.rows == row)
-        others = here[residents.uids[here] != candidate.pod.uid]
-        after = self._cost(self._load[row] - use / self.nodes.capacity[row], residents.limits[others])
-        known, workload = self.forecast.context.tolerances, workload_of(candidate.pod)
-        slowed = candidate.node in known.suspects and workload in known.services
-        own = self._cost(self._load[row], -math.inf if slowed else known.own_limit(workload))
-        return float(own + (self._present[others] - after).sum())
+        stays = residents.uids[here] != np.array([one.pod.uid for one in candidates], object)[:, None]
+        after = self._cost((self._load[row] - uses / self.nodes.capacity[row])[:, None, :], residents.limits[here])
+        own = self._cost(self._load[row], np.array([*map(self._limit_at_source, candidates)]))
+        return np.asarray(own + ((self._present[here] - after) * stays).sum(axis=1))
+
+    def _limit_at_source(self, candidate: Candidate) -> float:
+        """Return a pod's limit where it runs. One that misses there for another reason than load is over any."""
+        if candidate.for_services and candidate.tolerated_use is None:
+            return -math.inf
+        return self.forecast.context.tolerances.own_limit(workload_of(candidate.pod))
 
     def added(self, candidate: Candidate, use: Floats) -> Floats:
         """Return how far the cost on each node rises with a pod, its own included."""

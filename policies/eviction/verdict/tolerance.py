@@ -27,7 +27,20 @@ def intolerable_nodes(candidate: Candidate, intent: Intent, forecast: ClusterFor
     after = expected_cpu_use(forecast) + added + MARGIN
     yield RejectedNodes("busier than this service tolerates", after > _own_limit(candidate, forecast))
     hurt = residents_of(forecast).rows[_hurt_residents(after, added, intent, forecast)]
-    yield RejectedNodes("with a service that would not tolerate the load", np.bincount(hurt, minlength=len(after)) > 0)
+    too_many = max(1, _cured_by(candidate, forecast)) if intent.for_load and len(hurt) else 1
+    reason = "with a service that would not tolerate the load"
+    yield RejectedNodes(reason, np.bincount(hurt, minlength=len(after)) >= too_many)
+
+
+def _cured_by(candidate: Candidate, forecast: ClusterForecast) -> int:
+    """Count the pods that a move brings within their limits, if its gain weighs them against those that it hurts."""
+    source = forecast.occupancy.rows.row.get(candidate.node)
+    if source is None or not forecast.context.policy.protects_services or candidate.gain is None:
+        return 0
+    residents, use = residents_of(forecast), expected_cpu_use(forecast)[source]
+    over = np.flatnonzero((residents.rows == source) & (residents.limits < use + MARGIN))
+    relieved = residents.limits[over] > use - candidate.scores.get(CPU, 0.0)
+    return int(np.count_nonzero(relieved | (residents.uids[over] == candidate.pod.uid)))
 
 
 def check_tolerated(

@@ -1,0 +1,34 @@
+"""Paces the search for cures. A busy cluster always has misses, and each search queries the pods of their nodes."""
+
+import math
+
+from descheduler.cycle.state import CycleState
+from policies.eviction.rules import soft_slo
+from policies.model.loading import LoadedPolicy
+from policies.model.rules.objectives import ObjectivesRule
+from policies.values.evictions import Outcome
+from policies.values.resources import CPU
+
+
+class OpenMisses:
+    """While misses remain, they are examined once in a rate window. The cycles between repeat the refusals."""
+
+    def __init__(self) -> None:
+        self._refused: tuple[Outcome, ...] = ()
+        self._at, self._policy_hash = -math.inf, ""
+
+    def are_due(self, loaded: LoadedPolicy, now: float) -> bool:
+        """Return whether this cycle examines them."""
+        signals = loaded.policy.signals
+        is_recent = 0 <= now - self._at < signals.resources[CPU].rate_window - signals.step / 2
+        return not (self._refused and is_recent and loaded.hash == self._policy_hash)
+
+    def add_to(self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy) -> tuple[Outcome, ...]:
+        """Return the outcomes for a cycle to report."""
+        if state.analysis is not None and not state.analysis.examines_misses:
+            return outcomes + self._refused
+        rules = {soft_slo.NAME, *(name for name, one in state.policy.rules.items() if isinstance(one, ObjectivesRule))}
+        own = (one for one in outcomes if one.proposal.rule in rules)
+        self._refused = tuple(one for one in own if one.victim is None)
+        self._at, self._policy_hash = state.cluster.now, loaded.hash
+        return outcomes
