@@ -49,6 +49,7 @@ def _encode_service(service: Service) -> dict[str, Any]:
         "replicas": [service.measured, service.missing, service.crowded],
         "tolerates": service.tolerates,
         "problem": service.problem,
+        "oddSince": service.odd_since,
         "curve": [[round(use, 3), round(ratio, 3), round(weight, 2)] for use, ratio, weight in service.curve],
     }
 
@@ -80,6 +81,7 @@ def _decode_service(stored: Mapping[str, Any]) -> Service:
         crowded=crowded,
         tolerates=None if stored["tolerates"] is None else _number(stored["tolerates"]),
         problem=str(stored["problem"]),
+        odd_since=None if stored.get("oddSince") is None else _number(stored["oddSince"]),
         curve=tuple(CurvePoint(*map(_number, point)) for point in stored["curve"]),
     )
 

@@ -6,6 +6,7 @@ The rule finds the misses that a move can cure. Which pod goes, and where, is le
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import Final
 
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
 from policies.eviction.rules import buoyancy
@@ -19,6 +20,7 @@ from policies.eviction.services.replicas import (
     Replica,
     cpu_use,
     lacks_another_resource,
+    odd_node,
     replicas_by_service,
     unexplained_misses,
 )
@@ -29,6 +31,8 @@ from policies.values.evictions import Candidate, Overload, Proposal, Refusal
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.tolerances import MARGIN, SHARED_UP_TO, Service
+
+_TRY_AFTER: Final = 180.0  # seconds; longer than it takes to name a suspect, which needs the pod as a witness
 
 
 def build(settings: ObjectivesRule) -> Rule:
@@ -60,7 +64,7 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     for node, sufferers in sorted(by_node.items(), key=lambda each: (-len(each[1]), -each[1][0].use, each[0])):
         # Without the load that has left, since its effect on latency shows later.
         present = [replace(one, use=use[node]) for one in sufferers if node in use]
-        if left := [one for one in present if node in seen.tolerances.suspects or one.is_over(_limit(seen, one))]:
+        if left := [one for one in present if _must_leave(seen, one) or one.is_over(_limit(seen, one))]:
             proposal = _proposal(seen, left, gain)
             if blind is not None:
                 proposal = replace(proposal, candidates=(), overload=None, refusal=blind)
@@ -74,11 +78,15 @@ def _judge_misses(
     lasting = [one for one in replicas if one.lasting and not lacks_another_resource(seen, one.node)]
     unexplained = unexplained_misses(replicas, service.curve) if lasting else {}
     everywhere = all(one.misses for one in replicas) and len({one.node for one in replicas}) > 1
+    has_waited = service.odd_since is not None and seen.cluster.now - service.odd_since >= _TRY_AFTER
+    odd = odd_node(replicas, service) if has_waited else None
     for one in sorted(lasting, key=lambda one: one.slack):
         if throttled := describe_throttling(seen, one.pod) or describe_unknown_use(seen, one.pod):
             yield one, Refusal(OWN_LIMIT, f"{one}, but {throttled}")
         elif one.node in seen.tolerances.suspects and not everywhere:
             yield one, None
+        elif one.node == odd and odd not in seen.tolerances.slow_since:
+            yield replace(one, is_odd=True), None
         elif why := unexplained.get(one.pod.uid) or _why_not_crowded(one, service):
             message = f"{one.pod} has {one} on {one.node} at {one.use:.0%} CPU, but {why}"
             yield one, Refusal(NOT_PLACEMENT, message)
@@ -92,20 +100,25 @@ def _why_not_crowded(replica: Replica, service: Service) -> str | None:
     return None if replica.is_over(service.tolerates) else f"this service is usually well below {service.tolerates:.0%}"
 
 
+def _must_leave(seen: SignalAnalysis, replica: Replica) -> bool:
+    """Return whether a pod's node is blamed for something other than load, so that no neighbour's move would help."""
+    return replica.is_odd or replica.node in seen.tolerances.suspects
+
+
 def _limit(seen: SignalAnalysis, replica: Replica) -> float:
     return seen.tolerances.own_limit(workload_of(replica.pod))
 
 
 def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain) -> Proposal:
     """Offer a node's pods that miss, and the neighbours that could cure the one that needs least."""
-    easiest, scores = max(sufferers, key=partial(_limit, seen)), seen.pod_scores.get(CPU, {})
+    easiest, scores = max(sufferers, key=lambda one: (not one.is_odd, _limit(seen, one))), seen.pod_scores.get(CPU, {})
     own = [_candidate(seen, one.pod, one, gain) for one in sufferers if str(one.pod) in scores]
     node, limit, taken = easiest.node, _limit(seen, easiest), {one.pod.uid for one in sufferers}
     empty = Proposal(rule="", trouble=f"{workload_of(easiest.pod)} misses its objective on {node}", node=node)
     if not own:
         message = f"{easiest.pod} has {easiest}, but no fresh, verified measurement of its cpu"
         return replace(empty, refusal=Refusal("no-candidate", message))
-    if node in seen.tolerances.suspects or easiest.use <= SHARED_UP_TO:
+    if _must_leave(seen, easiest) or easiest.use <= SHARED_UP_TO:
         return replace(empty, candidates=tuple(own))
     excess = max(0.0, easiest.use - limit) + MARGIN
     # A series of moves stops at the use that every service must share.
@@ -122,12 +135,13 @@ def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain
 
 
 def _candidate(seen: SignalAnalysis, pod: Pod, sufferer: Replica, gain: CureGain) -> Candidate:
-    limit = None if sufferer.node in seen.tolerances.suspects else _limit(seen, sufferer)
-    cause = (
-        f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"
-        if limit is None
-        else f"this service is well below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
-    )
+    limit = None if _must_leave(seen, sufferer) else _limit(seen, sufferer)
+    if sufferer.is_odd:
+        cause = f"this service is fast on other nodes, and {sufferer.node}'s {sufferer.use:.0%} CPU does not explain it"
+    elif limit is None:
+        cause = f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"
+    else:
+        cause = f"this service is well below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
     who = "it" if pod is sufferer.pod else f"its neighbour {pod}, which uses {seen.pod_scores[CPU][str(pod)]:.0%}"
     reason = f"{sufferer.pod} has {sufferer}; {cause}; moving {who}"
     candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)

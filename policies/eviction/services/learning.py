@@ -3,6 +3,7 @@
 import math
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from policies.eviction.rules.analysis import SignalAnalysis
@@ -11,6 +12,7 @@ from policies.eviction.services.replicas import (
     Replica,
     cpu_use,
     lacks_another_resource,
+    odd_node,
     replicas_by_service,
     unexplained_misses,
 )
@@ -49,6 +51,9 @@ def learn(known: Tolerances, seen: SignalAnalysis, *, earlier_use: Sequence[Mapp
             last = known.services[name]
             if (kept := _learn_service(last, DeclaredObjective(last.objective), (), (), elapsed=now - known.at)).curve:
                 services[name] = kept
+    for name, service in services.items():
+        if odd_node(replicas.get(name, ()), service) in usable:
+            services[name] = replace(service, odd_since=min(now, known.services.get(name, service).odd_since or now))
     slow, recovered = _judge_nodes(services, replicas)
     slow_since = {node: min(now, known.slow_since.get(node, now)) for node in sorted(slow & usable)}
     suspects = {

@@ -14,7 +14,7 @@ from policies.scoring.latency_curve import expected_latency, log_ratio
 from policies.scoring.resource_scores import Saturation
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
-from policies.values.tolerances import MARGIN, SHARED_UP_TO, CurvePoint
+from policies.values.tolerances import MARGIN, SHARED_UP_TO, CurvePoint, Service
 
 _CLEARLY_SLOWER: Final = math.log(1.5)
 _SIMILAR_USE: Final = 0.05
@@ -25,7 +25,10 @@ _MET_BY: Final = 0.5  # the slack that stands for a met `atLeast`: availability 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Replica:
-    """A pod under the objective that it does worst by. `use` is its node's, and `latency` is as in a `CurvePoint`."""
+    """A pod under the objective that it does worst by. `use` is its node's, and `latency` is as in a `CurvePoint`.
+
+    If `is_odd`, it may try another node although load does not explain its miss.
+    """
 
     pod: Pod
     node: str
@@ -34,6 +37,7 @@ class Replica:
     slack: float
     latency: float
     lasting: bool
+    is_odd: bool = False
 
     @property
     def misses(self) -> bool:
@@ -91,6 +95,20 @@ def unexplained_misses(replicas: Sequence[Replica], curve: Sequence[CurvePoint])
         why = f"all {len(missing)} measured replicas miss, by more than their nodes' load explains"
         return {one.pod.uid: why for one in missing}
     return found
+
+
+def odd_node(replicas: Sequence[Replica], service: Service) -> str | None:
+    """Return the only node on which a service keeps missing for another reason than load, if it is fast elsewhere."""
+    if not (lasting := [one for one in replicas if one.lasting]):
+        return None
+    unexplained, well = unexplained_misses(replicas, service.curve), [one for one in replicas if not one.misses]
+    nodes = {one.node for one in replicas if one.pod.uid in unexplained}
+    if len(nodes) != 1 or not well or any(one.node in nodes for one in well):
+        return None
+    slow = min(one.latency for one in well) + _CLEARLY_SLOWER
+    odd = (one for one in lasting if one.pod.uid in unexplained and one.latency > slow)
+    # Near the limit, a small miss is no more than the noise of both measurements.
+    return next((one.node for one in odd if one.latency > _CLEARLY_SLOWER or not one.is_over(service.tolerates)), None)
 
 
 def _why_not_load(replica: Replica, well: Sequence[Replica], curve: Sequence[CurvePoint]) -> str | None:

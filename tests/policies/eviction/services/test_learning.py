@@ -37,7 +37,9 @@ def learned(*looks):
 
 
 def proposed(*looks):
-    given = RuleInput(looks[-1].cluster, POLICY, replace(looks[-1], tolerances=learned(*looks)))
+    known = learned(*looks)
+    cluster = replace(looks[-1].cluster, now=known.at)
+    given = RuleInput(cluster, POLICY, replace(looks[-1], cluster=cluster, tolerances=known))
     return [one for rule in rules_for(POLICY) for one in rule.proposals(given)]
 
 
@@ -57,7 +59,7 @@ def test_no_neighbour_leaves_a_node_that_is_half_idle():
     [
         pytest.param([-1.0], id="a single replica's bad release"),
         pytest.param([-1.0, -0.1], id="all replicas"),
-        pytest.param([-1.0, 0.6, 0.3], id="a hot key"),
+        pytest.param([-1.0, -1.0, 0.3], id="hot keys on two nodes"),
     ],
 )
 def test_a_miss_at_an_unchanged_load_moves_nothing_and_keeps_the_limit(after):
@@ -67,6 +69,23 @@ def test_a_miss_at_an_unchanged_load_moves_nothing_and_keeps_the_limit(after):
     assert victims(proposed(*looks)) == []
     assert rails(proposed(*looks)) == ["not-a-placement-problem"]
     assert learned(*looks).own_limit("default/web") > 0.75
+
+
+def test_a_lone_slow_replica_tries_another_node_after_three_minutes_in_a_row():
+    well, slow = (look([0.75, 0.3, 0.75], web=[slack, 0.6, 0.3], batch=[0.4]) for slack in (0.3, -1.0))
+
+    assert victims(proposed(well, *[slow] * 3, well, *[slow] * 3)) == []
+    assert victims(proposed(well, *[slow] * 4)) == [["web-0"]]
+    assert learned(*[well] * 10, *[slow] * 10).own_limit("default/web") > 0.75
+
+
+def test_a_try_waits_while_its_node_is_becoming_suspect():
+    well, one, both = (
+        look([0.2, 0.2], web=[web, 0.6], api=[api, 0.6]) for web, api in ((0.6, 0.6), (-1, 0.6), (-1, -1))
+    )
+
+    assert victims(proposed(*[well] * 5, *[one] * 4)) == [["web-0"]]
+    assert victims(proposed(*[well] * 5, *[one] * 3, both)) == []
 
 
 def test_nothing_is_learned_while_a_nodes_load_jumps():
