@@ -7,6 +7,7 @@ from typing import Final
 
 from policies.model.objectives import LatencyGoal
 from policies.model.policy import Policy
+from policies.values.pods import LATENCY
 from simulator import cluster
 from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS
 from simulator.kube.encoding import manifest
@@ -14,7 +15,6 @@ from simulator.kube.objects import Raw, merged
 from simulator.kube.server import ApiServer
 from simulator.scenarios.model import ScenarioSpec, WorkloadSpec
 
-_LATENCY: Final = "bayplan.dev/latency"
 _KINDS: Final = {kind.name: kind for kind in (DEPLOYMENTS, STATEFUL_SETS)}
 
 
@@ -76,6 +76,6 @@ def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
 
 
 def _objective(workload: WorkloadSpec, policy: Policy) -> Mapping[str, str]:
-    if workload.latency is None or not is_annotated(workload, policy) or _LATENCY in workload.annotations:
+    if workload.latency is None or not is_annotated(workload, policy) or LATENCY in workload.annotations:
         return {}
-    return {_LATENCY: str(LatencyGoal(99, workload.latency.at_most))}
+    return {LATENCY: str(LatencyGoal(99, workload.latency.at_most))}

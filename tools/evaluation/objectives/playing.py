@@ -10,6 +10,7 @@ import numpy as np
 from evaluation.objectives.world import World
 from evaluation.recorded import services
 from policies.model.policy import Policy
+from policies.values.pods import LATENCY
 from policies.values.signals import Floats
 from simulator.controllers.replicas import is_active
 from simulator.kube.store import StoreChange, key_of
@@ -39,7 +40,7 @@ class _LatentDemand(services.RecordedDemand):
         self._samples: Counter[tuple[bool, str]] = Counter()
 
     def annotations(self, workload: int) -> Mapping[str, str]:
-        return {"bayplan.dev/latency": f"p99 <= {1000 * _OBJECTIVE:.0f}ms"} if self._exports[workload] else {}
+        return {LATENCY: f"p99 <= {1000 * _OBJECTIVE:.0f}ms"} if self._exports[workload] else {}
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         pod = change.now
