@@ -396,7 +396,8 @@ def without_destination(outcome: Outcome) -> tuple[str, ...]:
         return ()
     overload = outcome.proposal.overload
     lacking = (each for each, refusal in outcome.refused if refusal.rail == NO_DESTINATION and not each.hypothetical)
-    moves = (each for each in lacking if each.action is Action.MOVE)
+    # A plan's records name no service, so its moves would escape the price and the bounds on cures.
+    moves = (each for each in lacking if each.action is Action.MOVE and not each.for_services)
     worthwhile = (each.pod.uid for each in moves if overload is None or overload.suffices(each))
     return tuple(itertools.islice(worthwhile, _RELIEF_TRIES))
 

@@ -93,7 +93,7 @@ def retention(policy: Policy) -> float:
     windows += [limit.window for limit in policy.plan.consolidation.limits if policy.plan.consolidation.enabled]
     if policy.plan.active:
         windows += [purpose.looks_back for purpose in enabled_purposes(policy)]
-    if eviction.rest_after:
+    if eviction.rest_after or policy.protects_services:
         windows.append(REMEMBER_FOR)
     return max(*windows, 2 * longest, policy.steering.avoid_source, eviction.landing_timeout, 0.0)
 

@@ -40,18 +40,18 @@ def verdict_of(record: EvictionRecord) -> Verdict:
         return Verdict.IN_VAIN
     if seen.landing is not Landing.MOVED or not seen.before.keys() & seen.after.keys():
         return Verdict.UNKNOWN
-    if _is_for_objective(record) and "slack" not in seen.after:
-        return Verdict.UNKNOWN
-    return Verdict.IN_VAIN if is_no_better(record) else Verdict.HELPED
+    if is_no_better(record):
+        return Verdict.IN_VAIN
+    return Verdict.UNKNOWN if _is_for_objective(record) and "slack" not in seen.after else Verdict.HELPED
 
 
 def is_no_better(record: EvictionRecord) -> bool:
     """Return whether headroom or slack was measured before and after a move, and neither clearly improved.
 
-    A move for an objective must have brought the service within it.
+    A move for an objective must have brought the service within it. Without slack, `soft-slo` goes by headroom.
     """
     before, after = record.verification.before, record.verification.after
-    if _is_for_objective(record):
+    if _is_for_objective(record) and ("slack" in after or record.for_services):
         return "slack" in after and not _is_cured(record)
     both = before.keys() & after.keys()
     return bool(both) and not any(after[name] > before[name] + _MIN_IMPROVEMENT for name in both)

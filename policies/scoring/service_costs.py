@@ -99,8 +99,7 @@ class ServiceCosts:
 
     def shuns(self, workload: str, rows: NDArray[np.intp]) -> Flags:
         """Return which of the nodes a workload avoids, because it has an objective and they are suspect."""
-        service = self._known.services.get(workload)
-        return self._suspect.take(rows) & (service is not None and not service.problem)
+        return self._suspect.take(rows) & self._known.avoids_suspects(workload)
 
     def _cost(self, rows: NDArray[np.intp], load: NDArray[np.float32]) -> NDArray[np.float32]:
         at = ((load - SHARED_UP_TO) / _STEP).clip(0, len(_USES) - 2)

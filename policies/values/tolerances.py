@@ -56,6 +56,11 @@ class Tolerances:
         service = self.services.get(workload)
         return math.inf if service is None or service.tolerates is None else service.tolerates
 
+    def avoids_suspects(self, workload: str) -> bool:
+        """Return whether a workload has an objective that is measured, or a limit from when it was."""
+        service = self.services.get(workload)
+        return service is not None and (not service.problem or service.tolerates is not None)
+
     def node_limit(self, residents: Iterable[str]) -> float:
         """Return the CPU use up to which a node with pods of these workloads takes others; infinity if none minds."""
         return max(SHARED_UP_TO, min(map(self.own_limit, residents), default=math.inf))

@@ -180,6 +180,18 @@ def test_swap_spares_a_service_beside_the_partner(limit, count):
     assert len(swaps) == count
 
 
+@pytest.mark.parametrize(
+    ("kind", "problem", "nodes"),
+    [("load", "", ["n3"]), ("repair", "", ["n3", "n2"]), ("load", "invalid", ["n3", "n2"])],
+)
+def test_a_suspect_is_the_last_resort_of_a_repair_and_of_a_disabled_objective(kind, problem, nodes):
+    scene = Scene()
+    known = Tolerances(services={workload_of(scene.pod): Service(problem=problem)}, suspects={"n2": NOW + 60})
+    scene.context = replace(scene.context, tolerances=known)
+
+    assert scene.ranked(kind) == nodes
+
+
 def test_no_room_is_made_for_a_pending_pod_on_a_node_that_has_filled_up_meanwhile():
     pending = [make_pod("api-0", node=None, workload="api", cpu=4000)]
     cool, hot = (Scene(pods=pending, demands={"n1": cores, "n2": 0.5, "n3": 0.5}) for cores in (1.0, 3.9))

@@ -14,6 +14,7 @@ from policies.values.evictions import Candidate, EvictionRecord, Refusal
 from policies.values.formatting import format_count, format_duration
 
 MOST_NEIGHBOURS: Final = 6  # that leave one node in a day for the services of one namespace
+_MOST_ESCAPES: Final = 2  # of one service in a day, from nodes that are neither too busy nor suspect
 _DAY: Final = 86400.0
 _MEASURED_WITHIN: Final = 600.0  # seconds after a move
 _FIRST_WAIT: Final = 3600.0
@@ -42,7 +43,22 @@ def check_attempts(candidate: Candidate, context: EvictionContext, *, is_trial: 
         return Refusal(
             LIMITS, f"{neighbours} neighbours have left {candidate.node} for that namespace's services within a day"
         )
-    return _check_in_vain(own, now=context.now)
+    is_escape = candidate.tolerated_use is None and candidate.node not in context.tolerances.suspects
+    return (_check_escape(candidate, own) if is_escape else None) or _check_in_vain(own, now=context.now)
+
+
+def _check_escape(candidate: Candidate, moves: Sequence[EvictionRecord]) -> Refusal | None:
+    """Stop blaming nodes for a miss that keeps coming back. After a leak or a hot key, each move looks like a cure."""
+    escapes = [one for one in moves if one.tolerated_use is None]
+    if first := next((one for one in escapes if one.verification.replacement_uid == candidate.pod.uid), None):
+        return Refusal(MOVED_IN_VAIN, f"its predecessor missed on {first.node} too, so the node may not be the cause")
+    # Replicas that shared a node leave it for the same reason.
+    others = sum(one.node != candidate.node or one.at < candidate.pod.created_at for one in escapes)
+    if others >= _MOST_ESCAPES:
+        return Refusal(
+            MOVED_IN_VAIN, f"{others} replicas have moved within a day for a miss that load does not explain"
+        )
+    return None
 
 
 def _moves(context: EvictionContext) -> Mapping[str, Sequence[EvictionRecord]]:

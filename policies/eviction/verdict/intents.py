@@ -85,7 +85,7 @@ _CURE: Final = replace(LOAD, cures=True)
 REPAIR: Final = Intent(
     may_congest=True,
     ignores=Nodes.CAUSING_REPAIRS,
-    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.EMPTY | Nodes.RELIEVED | Nodes.FAILED_THERE,
+    last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.EMPTY | Nodes.RELIEVED | Nodes.FAILED_THERE | Nodes.SUSPECT,
 )
 RESTART: Final = replace(REPAIR, reserves=False, ignores=Nodes.CAUSING_REPAIRS | Nodes.LEFT_LATELY)
 OPTIONAL: Final = Intent(needs_signals=True, yields_to_relief=True, ignores=Nodes.CAUSING_REPAIRS)

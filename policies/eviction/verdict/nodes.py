@@ -167,7 +167,7 @@ def _failed_there(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes
 
 def _suspect(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     known = forecast.context.tolerances
-    if known.suspects and workload_of(pod) in known.services:
+    if known.suspects and known.avoids_suspects(workload_of(pod)):
         yield RejectedNodes("suspected of slowing services", forecast.occupancy.rows.named(known.suspects))
 
 

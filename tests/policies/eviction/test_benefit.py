@@ -189,3 +189,11 @@ def test_a_move_for_an_objective_has_helped_only_if_the_service_is_within_it(rul
     (benefit,) = judged(record, pods={"a": 0.3}, n1=0.8, n2=0.5)
 
     assert benefit.verdict is verdict
+
+
+@pytest.mark.parametrize(("headroom", "verdict"), [(0.2, Verdict.IN_VAIN), (0.5, Verdict.UNKNOWN)])
+def test_soft_slo_backs_off_by_headroom_if_the_replacement_has_no_slack(headroom, verdict):
+    record = replace(move(before={"slack": -1.0, "headroom": 0.2}, after={"headroom": headroom}), rule="soft-slo")
+
+    assert verdict_of(record) is verdict
+    assert history.is_unhelpful(record) == (verdict is Verdict.IN_VAIN)

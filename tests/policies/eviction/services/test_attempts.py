@@ -1,17 +1,24 @@
 """Earlier moves for a service hold back later ones."""
 
+from dataclasses import replace
+
 import pytest
 
+from descheduler.cycle.state import without_destination
+from descheduler.ledger.keeper import retention
 from policies.eviction.context import preview_context
 from policies.eviction.services.attempts import check_attempts, service_keys
-from policies.values.evictions import Candidate, Landing, as_evidence
-from tests.builders import make_cluster, make_pod
+from policies.model.loading import load
+from policies.values.evictions import Candidate, Landing, Outcome, Proposal, Refusal, as_evidence
+from policies.values.tolerances import Tolerances
+from tests.builders import NOW, make_cluster, make_pod
 from tests.descheduler.builders import make_policy
 from tests.policies.situations import make_record
 
 
 def moved(ago, slack_after, service="shop/db", **facts):
     evidence = as_evidence(for_services=service_keys(service), sufferers={"uid-db": 1}, slack=-1.0, **facts)
+    evidence = {**evidence, **as_evidence(tolerated_use=0.7)}
     after = {} if slack_after is None else {"slack": slack_after}
     return make_record(f"old-{ago}", ago=ago, landing=Landing.MOVED, evidence=evidence, after=after)
 
@@ -37,3 +44,43 @@ def test_a_neighbour_moves_unless_earlier_moves_speak_against_it(records, rail):
     refusal = check_attempts(neighbour, context, is_trial=False)
 
     assert (refusal and refusal.rail) == rail
+
+
+def escaped(node, ago=9000, replacement=None):
+    evidence = as_evidence(for_services=service_keys("shop/db"), slack=-1.0)
+    return make_record(
+        f"{node}-{ago}", node=node, ago=ago, replacement=replacement, evidence=evidence, after={"slack": 1}
+    )
+
+
+@pytest.mark.parametrize(
+    ("records", "suspects", "refused"),
+    [
+        pytest.param([escaped("n2")], {}, False, id="a second slow node"),
+        pytest.param([escaped("n2", replacement="db")], {}, True, id="a leak"),
+        pytest.param([escaped("n2"), escaped("n3")], {}, True, id="a hot key passes to a sibling"),
+        pytest.param([escaped("n2"), escaped("n3")], {"n1": NOW + 1}, False, id="other services miss there too"),
+        pytest.param([escaped("n1", 900), escaped("n1", 1800)], {}, False, id="three replicas on one node"),
+        pytest.param([escaped("n1", 9000), escaped("n1", 18000)], {}, True, id="replicas keep coming back"),
+    ],
+)
+def test_a_miss_that_load_does_not_explain_is_not_chased_from_node_to_node(records, suspects, refused):
+    context = preview_context(make_cluster([], []), make_policy(), observing=False, records=tuple(records))
+    odd = Candidate(
+        pod=make_pod("db", created_at=NOW - 8000), node="n1", rule="", reason="", evidence=records[0].evidence
+    )
+
+    refusal = check_attempts(odd, replace(context, tolerances=Tolerances(suspects=suspects)), is_trial=False)
+
+    assert bool(refusal) == refused
+
+
+def test_a_days_moves_are_remembered_although_no_rule_rests():
+    assert retention(load("{preset: recommended-v2, eviction: {restAfter: 0}}", file="policy.yaml").policy) >= 86400
+
+
+def test_no_relief_plan_takes_a_cure_past_these_bounds():
+    neighbour = Candidate(pod=make_pod("b"), node="n1", rule="", reason="", evidence=moved(0, 0).evidence)
+    stuck = Outcome(proposal=Proposal(rule="", trouble=""), refused=((neighbour, Refusal("no-destination", "")),))
+
+    assert without_destination(stuck) == ()
