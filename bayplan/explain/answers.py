@@ -16,7 +16,7 @@ from bayplan.explain.reported import ServiceFindings
 from bayplan.explain.services import explain_services
 from bayplan.explain.steering import explain_steering
 from descheduler.reporting.reporter import in_shares, top_users
-from policies.eviction.benefit import describe_benefit, verdict_of
+from policies.eviction.benefit import describe_effect, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
 from policies.eviction.own_limits import limit_troubles
 from policies.eviction.reservations import landed_on
@@ -382,7 +382,7 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "after": dict(one.verification.after),
             "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(one)),
             "benefit": (benefit := one.verification.benefit)
-            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_benefit(benefit)},
+            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(record, benefit)},
             "surge": one.surge and {"phase": one.surge.phase, "cause": one.surge.cause, "message": one.surge.message},
         }
         for one in sorted(records, key=lambda one: one.at, reverse=True)

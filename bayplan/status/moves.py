@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Any, Final
 
-from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
+from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
 from policies.values.evictions import Action, EvictionRecord, Landing, RecordState, Verdict
 from policies.values.plans import Plan
 from sources.kube.decode_fields import rfc3339
@@ -79,7 +79,7 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
     if verdict is Verdict.UNKNOWN and not is_for_load(record):
         return "moved", details or record.reason
     if not details and seen.benefit is not None:
-        details = describe_benefit(seen.benefit) + ("" if seen.benefit.final else " so far")
+        details = describe_effect(record, seen.benefit) + ("" if seen.benefit.final else " so far")
     elif not details and record.has_long_grace and seen.left_at is None:
         details = f"judged once the old pod has gone; its grace period ends at {rfc3339(record.gone_by)}"
     return _OUTCOMES[verdict], details

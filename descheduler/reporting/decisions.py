@@ -12,7 +12,7 @@ from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import events
 from descheduler.reporting.events import Notice
-from policies.eviction.benefit import describe_benefit
+from policies.eviction.benefit import describe_effect
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
@@ -85,6 +85,7 @@ class EvictionDecision:
     answer_kind: AnswerKind | None = None
     evidence: Mapping[str, float] = field(default_factory=dict)
     surge: bool = False
+    sufferers: tuple[str, ...] = ()  # the UIDs of the pods for whose objective this neighbour would move
 
     def texts(self) -> dict[str, str | None]:
         """Return the fields that the report and the JSON output share."""
@@ -190,6 +191,7 @@ def _refused(proposal: Proposal, refusal: Refusal, candidate: Candidate | None =
         rail=refusal.rail,
         message=refusal.message,
         evidence={} if candidate is None else candidate.evidence,
+        sufferers=() if candidate is None else tuple(candidate.sufferers),
     )
 
 
@@ -214,6 +216,7 @@ def _attempted(proposal: Proposal, attempt: EvictionAttempt) -> EvictionDecision
         answer_kind=None if answer is None else answer.kind,
         evidence=candidate.evidence,
         surge=candidate.surge,
+        sufferers=tuple(candidate.sufferers),
     )
 
 
@@ -240,6 +243,7 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
     for line in result.decisions:
         if line.kind is not DecisionKind.REFUSED:
             yield from _eviction_events(line, result.policy_hash, cluster.workloads)
+            yield from _sufferer_events(line, result.policy_hash, cluster)
     for record in result.moves:
         yield from _surge_events(record, cluster.workloads)
     for record, seen in result.landed:
@@ -248,8 +252,10 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
         if reason := _VERDICT_REASONS.get(benefit.verdict):
             message = _describe_verdict(record, benefit)
             yield from _to_workload(record.workload, cluster.workloads, reason, message, record.name)
+    helped = {uid for line in result.decisions if line.kind is not DecisionKind.REFUSED for uid in line.sufferers}
     for line in result.decisions:
-        if line.kind is DecisionKind.REFUSED:
+        # A neighbour's team has nothing to do about a move that was only considered.
+        if line.kind is DecisionKind.REFUSED and not line.sufferers and not (line.pod and line.pod.uid in helped):
             yield from _refusal_events(line, result.policy_hash, cluster)
 
 
@@ -295,6 +301,12 @@ def _eviction_events(
     yield from _to_workload(line.workload, workloads, _EVENT_REASONS[line.kind], message, line.pod.uid)
 
 
+def _sufferer_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) -> Iterator[Notice]:
+    reason = "WouldMoveNeighbour" if line.kind is DecisionKind.OBSERVED else "MovingNeighbour"
+    for ref in map(cluster.workload_of.get, line.sufferers):
+        yield from _to_workload(ref, cluster.workloads, reason, _why(line, policy_hash), str(line.pod))
+
+
 def _route(line: EvictionDecision) -> str:
     if line.pod is not None and line.pod.ended:
         return f"from {line.node}"
@@ -335,7 +347,7 @@ def _landing_events(
 
 def _describe_verdict(record: EvictionRecord, benefit: Benefit) -> str:
     move = f"eviction of {record.namespace}/{record.pod} from {record.node} (rule {record.rule})"
-    return f"{move}: {benefit.verdict}; {describe_benefit(benefit)}"
+    return f"{move}: {benefit.verdict}; {describe_effect(record, benefit)}"
 
 
 def _to_workload(

@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, TypeAlias
 
 from extender.state import ReportStatus
-from policies.eviction.benefit import describe_benefit, is_for_load, verdict_of
+from policies.eviction.benefit import describe_effect, is_for_load, verdict_of
 from policies.eviction.rails.limits import frees_at, limit_usage
 from policies.eviction.rails.order import Trait, rails_with
 from policies.model.eviction import Limit
@@ -107,7 +107,7 @@ def describe_record(record: EvictionRecord) -> Json:
             "before": dict(seen.before),
             "after": dict(seen.after),
             "verdict": _VERDICTS[verdict_of(record)] if is_for_load(record) else None,
-            "benefit": seen.benefit and describe_benefit(seen.benefit),
+            "benefit": seen.benefit and describe_effect(record, seen.benefit),
         },
     }
 

@@ -98,6 +98,15 @@ def describe_benefit(benefit: Benefit) -> str:
     return f"{' and '.join(parts)} over {span}" if parts else f"removed no overload in {span}"
 
 
+def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
+    """Describe what a move has achieved for its purpose: an objective, or else less overload."""
+    if not _is_for_objective(record):
+        return describe_benefit(benefit)
+    if (slack := record.verification.after.get("slack")) is None:
+        return "the service has not been measured since"
+    return f"the service {'is now within' if slack >= 0 else 'still misses'} its objective"
+
+
 def _describe_change(resource: str, removed: float) -> str:
     share = format_share(abs(removed)) if abs(removed) >= _LEAST_SHOWN else f"under {format_share(_LEAST_SHOWN)}"
     return f"{'cut' if removed > 0 else 'raised'} {resource} overload by {share} of a node"

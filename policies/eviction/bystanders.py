@@ -107,6 +107,8 @@ def _still_needed(candidate: Candidate, overload: Overload, context: EvictionCon
 
 def _in_set(victim: Victim, *, count: int, outstanding: float) -> Victim:
     candidate = victim.candidate
+    if candidate.for_services:  # its gain words the reason
+        return replace(victim, candidate=candidate.noting(outstanding=outstanding if count > 1 else None))
     if count == 1:
         return replace(
             victim, candidate=replace(candidate, reason=f"{candidate.reason}; no more evictions should be needed")

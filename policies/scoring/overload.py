@@ -39,7 +39,6 @@ class RiskModel:
     present: float = 0.1
     price: float = DEFAULT_PRICE
     doubling: float = 0.05
-    steepness: int = 2  # the power with which the price rises
 
     def weights(self, scenarios: int) -> Floats:
         """Return the probability of each scenario. The first one is the present."""
@@ -127,7 +126,7 @@ class NodeLoads:
 
 def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
     """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""
-    return model.price * (1.0 + (recent_moves / (max(pods, _FEWEST_PODS) * model.doubling)) ** model.steepness)
+    return model.price * (1.0 + (recent_moves / (max(pods, _FEWEST_PODS) * model.doubling)) ** 2)
 
 
 def is_cluster_overloaded(nodes: NodeLoads) -> bool:

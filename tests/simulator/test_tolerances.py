@@ -33,6 +33,8 @@ def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_
             "ms against 180; this service is well below 70% CPU, and n1 is at 81%; moving its neighbour"
             in record.reason
         )
+        told = {(one["reason"], one["involvedObject"]["name"]) for one in shop.server.all("events")}
+        assert ("MovingNeighbour", "db") in told
         assert verdict_of(record) is Verdict.HELPED
         assert known.curve[-1].use == pytest.approx(0.81, abs=0.02)
 

@@ -142,7 +142,6 @@ def _candidate(seen: SignalAnalysis, pod: Pod, sufferer: Replica, gain: CureGain
         cause = f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"
     else:
         cause = f"this service is well below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
-    who = "it" if pod is sufferer.pod else f"its neighbour {pod}, which uses {seen.pod_scores[CPU][str(pod)]:.0%}"
-    reason = f"{sufferer.pod} has {sufferer}; {cause}; moving {who}"
+    reason = f"{sufferer.pod} has {sufferer}; {cause}"
     candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)
     return candidate.noting(for_services=service_keys(workload_of(sufferer.pod)), tolerated_use=limit)

@@ -1,6 +1,7 @@
 """What earlier moves for a service allow: one trial at a time, a wait after one in vain, and few neighbours a day."""
 
 import hashlib
+import math
 from collections.abc import Mapping, Sequence
 from itertools import takewhile
 from typing import Final
@@ -12,6 +13,8 @@ from policies.eviction.verdict.destinations import MOVED_IN_VAIN
 from policies.scoring.latency_curve import log_ratio
 from policies.values.evictions import Candidate, EvictionRecord, Refusal
 from policies.values.formatting import format_count, format_duration
+from policies.values.resources import CPU
+from policies.values.tolerances import MARGIN
 
 MOST_NEIGHBOURS: Final = 6  # that leave one node in a day for the services of one namespace
 _MOST_ESCAPES: Final = 2  # of one service in a day, from nodes that are neither too busy nor suspect
@@ -44,7 +47,16 @@ def check_attempts(candidate: Candidate, context: EvictionContext, *, is_trial: 
             LIMITS, f"{neighbours} neighbours have left {candidate.node} for that namespace's services within a day"
         )
     is_escape = candidate.tolerated_use is None and candidate.node not in context.tolerances.suspects
-    return (_check_escape(candidate, own) if is_escape else None) or _check_in_vain(own, now=context.now)
+    return (_check_escape(candidate, own) if is_escape else None) or _check_in_vain(
+        [one for one in own if not _was_refilled(one, candidate)], now=context.now
+    )
+
+
+def _was_refilled(move: EvictionRecord, candidate: Candidate) -> bool:
+    """Return whether new load has taken most of what a neighbour freed, so that its move proves nothing."""
+    then, now = (one.node_scores.get(CPU, math.nan) - (one.pressure or 0.0) for one in (move, candidate))
+    freed = move.pod_scores.get(CPU, 0.0)
+    return bool(move.sufferers) and move.node == candidate.node and freed > 2 * MARGIN and now > then - freed / 2
 
 
 def _check_escape(candidate: Candidate, moves: Sequence[EvictionRecord]) -> Refusal | None:

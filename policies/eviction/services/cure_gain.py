@@ -15,13 +15,13 @@ from policies.values.resources import CPU
 from policies.values.signals import Floats
 
 _USUAL_PODS: Final = 20  # on a node
-_DOUBLING, _STEEPNESS = 0.065, 4  # a busy cluster always has a miss to cure, so the price must stop the day's moves
+_DOUBLING: Final = 0.028  # a busy cluster always has a miss to cure, so the price must stop the day's moves
 
 
 def cure_model(usual: RiskModel, *, price: float, pods_per_node: float) -> RiskModel:
     """Return the model for cures. Where nodes have many pods, each counts for less, and so must its move."""
     price *= _USUAL_PODS / max(_USUAL_PODS, pods_per_node)
-    return replace(usual, price=price, doubling=_DOUBLING, steepness=_STEEPNESS)
+    return replace(usual, price=price, doubling=_DOUBLING)
 
 
 @dataclass(frozen=True, eq=False)
@@ -50,9 +50,11 @@ class CureGain(OverloadGain):
         return candidate.excess_use
 
     def explain(self, victim: Victim, forecast: ClusterForecast) -> Victim:
-        """Return the victim with its gain and price as evidence. Its reason has the numbers that matter."""
+        """Return the victim with its gain and price as evidence, and a reason that says who moves."""
         noted = super().explain(victim, forecast).candidate
-        return replace(victim, candidate=replace(noted, reason=victim.candidate.reason))
+        who = f"its neighbour {noted.pod}, which uses {noted.scores[CPU]:.0%}" if noted.sufferers else "it"
+        more = "" if noted.outstanding is None else ", and more may follow"
+        return replace(victim, candidate=replace(noted, reason=f"{victim.candidate.reason}; moving {who}{more}"))
 
     def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: ClusterForecast) -> Floats:
         """Give a neighbour that is too small its share of the cure."""

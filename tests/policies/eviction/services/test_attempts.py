@@ -30,6 +30,10 @@ def moved(ago, slack_after, service="shop/db", **facts):
         pytest.param([moved(200, -0.3)], None, id="faster"),
         pytest.param([moved(3000, -1.0)], "moved-in-vain", id="no faster"),
         pytest.param([moved(3000, -1.0, outstanding=0.1)], None, id="the first of a series"),
+        pytest.param([moved(300, -1.0, node_scores={"cpu": 0.8}, pod_scores={"cpu": 0.2})], None, id="new load came"),
+        pytest.param(
+            [moved(300, -1.0, node_scores={"cpu": 1}, pod_scores={"cpu": 0.2})], "moved-in-vain", id="none came"
+        ),
         pytest.param([moved(4000, -1.0)], None, id="an hour later"),
         pytest.param([moved(9000, -1.0), moved(4000, -1.0)], "moved-in-vain", id="the wait doubles"),
         pytest.param([moved(3000, -1.0), moved(900, 0.2)], None, id="cured since"),
@@ -41,7 +45,7 @@ def test_a_neighbour_moves_unless_earlier_moves_speak_against_it(records, rail):
     context = preview_context(make_cluster([], []), make_policy(), observing=False, records=tuple(records))
     neighbour = Candidate(pod=make_pod("b"), node=records[0].node, rule="", reason="", evidence=moved(0, 0).evidence)
 
-    refusal = check_attempts(neighbour, context, is_trial=False)
+    refusal = check_attempts(neighbour.noting(node_scores={"cpu": 0.8}), context, is_trial=False)
 
     assert (refusal and refusal.rail) == rail
 
