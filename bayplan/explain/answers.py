@@ -382,7 +382,7 @@ def _records(records: Iterable[EvictionRecord]) -> list[Json]:
             "after": dict(one.verification.after),
             "helped": {Verdict.HELPED: True, Verdict.IN_VAIN: False}.get(verdict_of(one)),
             "benefit": (benefit := one.verification.benefit)
-            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(record, benefit)},
+            and encode_benefit(benefit) | {"at": rfc3339(benefit.at), "message": describe_effect(one, benefit)},
             "surge": one.surge and {"phase": one.surge.phase, "cause": one.surge.cause, "message": one.surge.message},
         }
         for one in sorted(records, key=lambda one: one.at, reverse=True)
