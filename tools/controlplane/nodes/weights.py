@@ -1,6 +1,5 @@
 """Pods' CPU time and pressure, and their CPU weights on a machine whose CPU controller belongs to cgroup v1."""
 
-from collections.abc import Iterable
 from pathlib import Path
 
 from controlplane.nodes import machine
@@ -37,20 +36,28 @@ def waited_seconds(group: Path) -> float:
     return int((group / "cpu.pressure").read_text().splitlines()[0].rpartition("total=")[2]) / 1e6
 
 
-def apply_weights(cluster: RealCluster, pods: Iterable[Object]) -> None:
-    """Weigh running pods by their requests in millicores, if their kubelets cannot. Call it once for a cluster."""
-    if machine.enforces_limits():
-        return
-    if not (_VERSION_1 / "cpu.shares").exists():
-        raise ProgramError(f"expected a CPU controller in cgroup v2 or in {_VERSION_1}, found none")
-    own = cluster.plane.run.cgroup(_VERSION_1)
-    (own / "cpu.shares").write_text(str(_MOST_SHARES))  # the machine's other work would not be on a node
-    for pod in pods:
+class PodWeights:
+    """Weighs a cluster's pods by their CPU requests, if their kubelets cannot."""
+
+    def __init__(self, cluster: RealCluster) -> None:
+        self._cluster, self._group = cluster, None if machine.enforces_limits() else _own_group(cluster)
+
+    def apply(self, pod: Object) -> None:
+        """Give a running pod its weight, unless it has it. Its requests must be in millicores."""
+        if self._group is None or (group := self._group / pod["metadata"]["uid"]).exists():
+            return
         requests = (one["resources"]["requests"]["cpu"] for one in pod["spec"]["containers"])
         millicores = sum(int(request.removesuffix("m")) for request in requests)
-        group = own / pod["metadata"]["uid"]
         group.mkdir()
         (group / "cpu.shares").write_text(str(millicores * _SHARES_PER_CORE // 1000))
-        for members in pod_cgroup(cluster, pod).glob("*/cgroup.procs"):
+        for members in pod_cgroup(self._cluster, pod).glob("*/cgroup.procs"):
             for process in members.read_text().split():
                 (group / "cgroup.procs").write_text(process)
+
+
+def _own_group(cluster: RealCluster) -> Path:
+    if not (_VERSION_1 / "cpu.shares").exists():
+        raise ProgramError(f"expected a CPU controller in cgroup v2 or in {_VERSION_1}, found none")
+    group = cluster.plane.run.cgroup(_VERSION_1)
+    (group / "cpu.shares").write_text(str(_MOST_SHARES))  # the machine's other work would not be on a node
+    return group

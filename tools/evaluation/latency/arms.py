@@ -9,6 +9,7 @@ import yaml
 from bench import peer, setup
 from controlplane import configs
 from controlplane.cluster import ControlPlane
+from controlplane.evictors import software
 from controlplane.objects import Object
 from controlplane.processes import Command, Program
 from evaluation.experiments import ResultsError
@@ -23,6 +24,12 @@ ARMS: Final = {
     "peer": "LowNodeUtilization by use",
     "bayplan": "Bayplan",
     "objective": "Bayplan with an objective",
+}
+_PRESETS: Final = {
+    "bayplan": "recommended",
+    "objective": "recommended",
+    "v2": "recommended-v2",
+    "annotated": "recommended-v2",
 }
 _SCHEDULER: Final = "default-scheduler"
 _WINDOW: Final = "20s"  # the shortest that the kubelet's samples allow
@@ -41,11 +48,11 @@ _SLO: Final = {
 }
 
 
-def bayplan_policy(prometheus: str, *, objective: bool) -> Object:
-    """Return `recommended` as it enforces here."""
+def bayplan_policy(prometheus: str, *, objective: bool, preset: str = "recommended") -> Object:
+    """Return a preset as it enforces here, with or without an entry in `slos`."""
     limits = (("workload", 1), ("namespace", 5), ("node", 1), ("cluster", 10))
     return {
-        "preset": "recommended",
+        "preset": preset,
         "scope": {"schedulerNames": [_SCHEDULER], "enrolment": False},
         "signals": {
             "prometheus": {"url": prometheus},
@@ -69,12 +76,12 @@ def bayplan_policy(prometheus: str, *, objective: bool) -> Object:
 @contextmanager
 def running(arm: str, plane: ControlPlane, prometheus: str) -> Iterator[None]:
     """Run kube-scheduler and an arm's programs within the block."""
-    if arm in {"bayplan", "objective"}:
-        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective")):
+    if arm in _PRESETS:
+        with _bayplan(plane, bayplan_policy(prometheus, objective=arm == "objective", preset=_PRESETS[arm])):
             yield
         return
     plane.start_scheduler("kube-scheduler", configs.without_extender())
-    if arm == "stock":
+    if arm != "peer":
         yield
         return
     with plane.run.program(_peer(plane, prometheus)) as program:
@@ -129,7 +136,10 @@ def _peer(plane: ControlPlane, prometheus: str) -> Command:
     plane.kubectl("create", "serviceaccount", "peer", f"--namespace={OWN}")
     *in_pod, _bayplan = as_in_pod(plane, "peer")
     command = peer.command(
-        peer.ensure_peer(), plane.run, policy=yaml.safe_dump(policy), kubeconfig=plane.admin_kubeconfig
+        software.current() / "sigs-descheduler",
+        plane.run,
+        policy=yaml.safe_dump(policy),
+        kubeconfig=plane.admin_kubeconfig,
     )
     return Command(
         name="peer", arguments=[*in_pod, *command, f"--descheduling-interval={_REST}", "-v=2"], environment=DIRECT

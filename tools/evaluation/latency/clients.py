@@ -16,7 +16,7 @@ from evaluation.experiments import Figures
 from evaluation.latency.servers import POD_HEADER, PORT, WEB_ADDRESS
 
 OBJECTIVE: Final = 0.02  # seconds; about three times the median without neighbours
-METRIC: Final = "http_request_duration_seconds"
+METRIC: Final = "http_server_request_duration_seconds"  # OpenTelemetry's name
 _RATE: Final = 20
 _TIMEOUT: Final = 5.0
 _BUCKETS: Final = (0.005, 0.01, 0.015, OBJECTIVE, 0.03, 0.05, 0.1, 0.2, 0.5, 1)

@@ -7,7 +7,6 @@ import os
 import time
 from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from copy import deepcopy
 from functools import partial
 from itertools import product
 from pathlib import Path
@@ -60,9 +59,8 @@ def _bodies(requests: str, node: str) -> Iterator[Object]:
         **{str(number): (servers.neighbour(number), _NEIGHBOUR_MILLICORES) for number in range(max(_LEVELS))},
     }
     for name, (deployment, millicores) in wanted.items():
-        spec = deepcopy(deployment["spec"]["template"]["spec"]) | {"nodeName": node}
+        spec = servers.requesting(deployment, millicores)["spec"]["template"]["spec"] | {"nodeName": node}
         for container in spec["containers"]:
-            container["resources"]["requests"]["cpu"] = f"{millicores // len(spec['containers'])}m"
             container["startupProbe"] = container.pop("readinessProbe", None)  # no probes while measuring
         yield {"metadata": {"name": f"{requests}-{name}"}, "spec": spec}
 
@@ -77,7 +75,9 @@ def _lay_out(cluster: RealCluster, seed: int) -> dict[str, Object]:
     pods = {pod["metadata"]["name"]: pod for pod in admin.items(_PODS)}
     for requests in _MILLICORES:
         _tell(pods[f"{requests}-redis"], "/SET/page", servers.page()[:_VALUE_BYTES])
-    weights.apply_weights(cluster, pods.values())
+    weighing = weights.PodWeights(cluster)
+    for pod in pods.values():
+        weighing.apply(pod)
     return pods
 
 

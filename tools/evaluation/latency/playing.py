@@ -2,7 +2,9 @@
 
 import time
 from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from typing import Final
 
 from controlplane import objects
@@ -10,6 +12,7 @@ from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
 from controlplane.nodes.cluster import RealCluster, real_cluster
 from controlplane.nodes.namespaced import NamespacedShape
+from controlplane.nodes.weights import PodWeights
 from controlplane.objects import Object
 from controlplane.observer import Observer, is_healthy
 from controlplane.programs.prometheus import scrape
@@ -24,8 +27,8 @@ from policies.values.signals import Floats
 from sources.kube.custom_resources import records_path
 
 SLOT_SECONDS: Final = 15
-_NAMESPACE: Final = "shop"
-_PODS: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
+NAMESPACE: Final = "shop"
+PODS: Final = f"/api/v1/namespaces/{NAMESPACE}/pods"
 _QUIET_SECONDS: Final = 40  # before the neighbours begin, for the rates to fill
 _PHASES: Final = (0.0, 7.5, 15.0, 22.5)  # more seconds, so that the load begins at another point of the peer's interval
 _SHAPE: Final = NamespacedShape(pinned=True, kubelet_flags=("--housekeeping-interval=2s",))
@@ -33,50 +36,50 @@ _SHAPE: Final = NamespacedShape(pinned=True, kubelet_flags=("--housekeeping-inte
 
 def play(arm: str, episode: Floats, *, seed: int, keep: bool = False) -> Figures:
     """Return the requests' figures and the number of moves. `episode` has each neighbour's cores in each slot."""
-    options, generator = ControlPlaneOptions(kwok=False, scheduler=None, keep=keep), RequestGenerator(_NAMESPACE)
+    generator = RequestGenerator(NAMESPACE)
+    places = {servers.WEB: [0, 1] * (servers.WEB_REPLICAS // 2), servers.STORE: [0]}
+    places |= {f"neighbour-{number}": [number % 2] for number in range(len(episode))}
+    with monitored_cluster(generator, keep=keep) as (cluster, prometheus):
+        lay_out(cluster, [*servers.web_objects(), *map(servers.neighbour, range(len(episode)))], places, servers.page())
+        with arms.running(arm, cluster.plane, prometheus), Observer(cluster.plane.admin, PODS) as pods, favoured():
+            quiet = figures_of(generator.send(_QUIET_SECONDS + _PHASES[seed % len(_PHASES)], seed=seed))
+            with ThreadPoolExecutor(1) as pool:
+                following = pool.submit(follow, episode, pods)
+                responses = generator.send(episode.shape[1] * SLOT_SECONDS, seed=seed)
+                unserved = following.result()
+            moves = len(pods.bound()) - sum(map(len, places.values()))
+            rules = [one["spec"]["rule"] for one in cluster.plane.admin.items(records_path(cluster_objects.OWN))]
+    others = {"moves": moves, "unserved": unserved, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
+    return {**figures_of(responses), **others, "moves_for_objective": rules.count(soft_slo.NAME)}
+
+
+@contextmanager
+def monitored_cluster(generator: RequestGenerator, *, keep: bool) -> Iterator[tuple[RealCluster, str]]:
+    """Yield two nodes without a scheduler, and the URL of a Prometheus that scrapes them and the requests."""
+    options = ControlPlaneOptions(kwok=False, scheduler=None, keep=keep)
     with (
         real_cluster(2, shape=_SHAPE, options=options) as cluster,
         Exporter() as exporter,
         cluster.prometheus(interval="3s", jobs=[scrape("requests", exporter.address)]) as prometheus,
     ):
         exporter.put("requests", generator.exposition)
-        _lay_out(cluster, neighbours=len(episode))
-        with (
-            arms.running(arm, cluster.plane, prometheus.url),
-            Observer(cluster.plane.admin, _PODS) as pods,
-            favoured(),
-        ):
-            quiet = figures_of(generator.send(_QUIET_SECONDS + _PHASES[seed % len(_PHASES)], seed=seed))
-            with ThreadPoolExecutor(1) as pool:
-                following = pool.submit(_follow, episode, pods)
-                responses = generator.send(episode.shape[1] * SLOT_SECONDS, seed=seed)
-                unserved = following.result()
-            moves = len(pods.bound()) - _pod_count(len(episode))
-            rules = [one["spec"]["rule"] for one in cluster.plane.admin.items(records_path(cluster_objects.OWN))]
-    others = {"moves": moves, "unserved": unserved, "quiet_slow": quiet["slow"], "quiet_p50": quiet["p50"]}
-    return {**figures_of(responses), **others, "moves_for_objective": rules.count(soft_slo.NAME)}
+        yield cluster, prometheus.url
 
 
-def _pod_count(neighbours: int) -> int:
-    return servers.WEB_REPLICAS + 1 + neighbours
-
-
-def _lay_out(cluster: RealCluster, *, neighbours: int) -> None:
-    """Spread the pods evenly, as kube-scheduler does with equal requests, but alike in every arm."""
+def lay_out(cluster: RealCluster, bodies: Sequence[Object], places: Mapping[str, Sequence[int]], page: bytes) -> None:
+    """Create the objects, and bind each app's pods to the nodes with these indexes, so that all arms begin alike."""
     plane, nodes = cluster.plane, [*cluster.nodes]
     cluster_objects.install(plane)
     servers.import_images(cluster)
-    plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
-    for body in (*servers.web_objects(), *map(servers.neighbour, range(neighbours))):
-        plane.admin.create(objects.collection(body, _NAMESPACE), body)
-    wait_until(lambda: len(plane.admin.items(_PODS)) == _pod_count(neighbours), "all pods")
-    seen = Counter[str]()
-    for pod in plane.admin.items(_PODS):
-        number = _app(pod).partition("-")[2]
-        _bind(plane, pod, nodes[int(number or seen[_app(pod)]) % len(nodes)])
-        seen[_app(pod)] += 1
-    wait_until(lambda: all(map(is_healthy, plane.admin.items(_PODS))), "the pods to be Ready", timeout=120, interval=1)
-    wait_until(lambda: call(servers.STORE_ADDRESS, "/SET/page", body=servers.page()) is not None, "Redis", interval=1)
+    plane.admin.create("/api/v1/namespaces", {"metadata": {"name": NAMESPACE}})
+    for body in bodies:
+        plane.admin.create(objects.collection(body, NAMESPACE), body)
+    wait_until(lambda: len(plane.admin.items(PODS)) == sum(map(len, places.values())), "all pods")
+    left = {app: iter(indexes) for app, indexes in places.items()}
+    for pod in plane.admin.items(PODS):
+        _bind(plane, pod, nodes[next(left[_app(pod)])])
+    wait_until(lambda: all(map(is_healthy, plane.admin.items(PODS))), "the pods to be Ready", timeout=120, interval=1)
+    wait_until(lambda: call(servers.STORE_ADDRESS, "/SET/page", body=page) is not None, "Redis", interval=1)
     wait_until(lambda: call(servers.WEB_ADDRESS, "/page"), "nginx", interval=1)
 
 
@@ -87,10 +90,10 @@ def _app(pod: Object) -> str:
 def _bind(plane: ControlPlane, pod: Object, node: str) -> None:
     name = pod["metadata"]["name"]
     body = {"kind": "Binding", "metadata": {"name": name}, "target": {"kind": "Node", "name": node}}
-    plane.admin.create(f"{_PODS}/{name}/binding", body)
+    plane.admin.create(f"{PODS}/{name}/binding", body)
 
 
-def _follow(episode: Floats, pods: Observer) -> float:
+def follow(episode: Floats, pods: Observer, weights: PodWeights | None = None) -> float:
     """Give each neighbour its load, shared among its Ready pods as a Service would.
 
     Return the percentage of all that load for which there was no Ready pod.
@@ -98,7 +101,11 @@ def _follow(episode: Floats, pods: Observer) -> float:
     demanded = served = 0.0
     began, given = time.monotonic(), dict[str, float]()
     while (slot := int((time.monotonic() - began) / SLOT_SECONDS)) < episode.shape[1]:
-        ready = [pod for pod in pods.newest().values() if is_healthy(pod) and _app(pod).startswith("neighbour-")]
+        healthy = [*filter(is_healthy, pods.newest().values())]
+        if weights is not None:
+            for pod in healthy:
+                weights.apply(pod)
+        ready = [pod for pod in healthy if _app(pod).startswith("neighbour-")]
         replicas = Counter(map(_app, ready))
         demanded += episode[:, slot].sum()
         served += sum(episode.item(int(app.partition("-")[2]), slot) for app in replicas)

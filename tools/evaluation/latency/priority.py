@@ -27,12 +27,24 @@ def favoured() -> Iterator[None]:
 
 @contextmanager
 def in_real_time() -> Iterator[None]:
-    """Put this thread and those that it starts before all pods, whatever their weights."""
-    os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
+    """Put this process's threads, and all that they start, before the pods, whatever their weights."""
+    _schedule_threads(os.SCHED_FIFO, 1)
     try:
         yield
     finally:
-        os.sched_setscheduler(0, os.SCHED_OTHER, os.sched_param(0))
+        _schedule_threads(os.SCHED_OTHER, 0)
+
+
+def keep_real_time_from_children() -> None:
+    """Within `in_real_time`, give what this thread starts from now on the normal priority."""
+    os.sched_setscheduler(0, os.SCHED_FIFO | os.SCHED_RESET_ON_FORK, os.sched_param(1))
+
+
+def _schedule_threads(policy: int, priority: int) -> None:
+    """Change all threads, since any of them may hold the interpreter's lock."""
+    for task in Path("/proc/self/task").iterdir():
+        with suppress(ProcessLookupError):
+            os.sched_setscheduler(int(task.name), policy, os.sched_param(priority))
 
 
 def _renice(processes: Iterable[int], nice: int) -> None:

@@ -3,6 +3,7 @@
 import random
 import re
 import string
+from copy import deepcopy
 from pathlib import Path
 from typing import Final
 
@@ -22,7 +23,7 @@ STORE_ADDRESS: Final = "10.96.0.79"
 PORT: Final = 8080
 POD_HEADER: Final = "X-Pod"
 _PAGE_WORDS: Final = 25_000
-_FILE_BYTES: Final = 50_000
+SHORT_PAGE_BYTES: Final = 50_000
 _PROGRAMS: Final = {"nginx": "usr/sbin/nginx", "redis-server": "usr/bin/redis-server", "webdis": "usr/bin/webdis"}
 _PACKAGES: Final = ("nginx", "redis-server", "redis-tools", "webdis")
 _NGINX: Final = f"""\
@@ -56,7 +57,7 @@ def import_images(cluster: RealCluster) -> None:
     root = software.ensure_packages(_PACKAGES)
     for name, path in _PROGRAMS.items():
         files = _libraries(root / path, root) | {"etc/nginx.conf": _NGINX.encode(), "etc/webdis.json": _WEBDIS.encode()}
-        image = ProgramImage(_image(name), root / path, files=files | {"srv/file": page()[:_FILE_BYTES]})
+        image = ProgramImage(_image(name), root / path, files=files | {"srv/file": page()[:SHORT_PAGE_BYTES]})
         cluster.import_image(image.write(cluster.plane.run.folder / "image.tar"), image.name)
 
 
@@ -102,6 +103,15 @@ def neighbour(number: int) -> Object:
     probe = {"httpGet": {"path": "/ready", "port": PORT}, "periodSeconds": 2, "timeoutSeconds": 10}
     container = _container("main", "-serve", image=WORKLOAD_IMAGE, readinessProbe=probe)
     return objects.deployment(f"neighbour-{number}", 1, PodShape(spec={"containers": [container]}))
+
+
+def requesting(deployment: Object, millicores: int) -> Object:
+    """Return a Deployment whose containers together request this much CPU."""
+    changed = deepcopy(deployment)
+    containers = changed["spec"]["template"]["spec"]["containers"]
+    for container in containers:
+        container["resources"]["requests"]["cpu"] = f"{millicores // len(containers)}m"
+    return changed
 
 
 def _service(app: str, address: str) -> Object:
