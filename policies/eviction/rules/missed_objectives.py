@@ -64,7 +64,7 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     for node, sufferers in sorted(by_node.items(), key=lambda each: (-len(each[1]), -each[1][0].use, each[0])):
         # Without the load that has left, since its effect on latency shows later.
         present = [replace(one, use=use[node]) for one in sufferers if node in use]
-        if left := [one for one in present if _must_leave(seen, one) or one.is_over(_limit(seen, one))]:
+        if left := [one for one in present if one.is_odd or one.is_over(_limit(seen, one))]:
             proposal = _proposal(seen, left, gain)
             if blind is not None:
                 proposal = replace(proposal, candidates=(), overload=None, refusal=blind)
@@ -84,7 +84,9 @@ def _judge_misses(
         if throttled := describe_throttling(seen, one.pod) or describe_unknown_use(seen, one.pod):
             yield one, Refusal(OWN_LIMIT, f"{one}, but {throttled}")
         elif one.node in seen.tolerances.suspects and not everywhere:
-            yield one, None
+            # What load explains can be cured by a neighbour's move here too.
+            is_odd = one.pod.uid in unexplained or unexplained_misses([one], service.curve)
+            yield replace(one, is_odd=bool(is_odd) or not one.is_over(service.tolerates)), None
         elif one.node == odd and odd not in seen.tolerances.slow_since:
             yield replace(one, is_odd=True), None
         elif why := unexplained.get(one.pod.uid) or _why_not_crowded(one, service):
@@ -100,11 +102,6 @@ def _why_not_crowded(replica: Replica, service: Service) -> str | None:
     return None if replica.is_over(service.tolerates) else f"this service is usually well below {service.tolerates:.0%}"
 
 
-def _must_leave(seen: SignalAnalysis, replica: Replica) -> bool:
-    """Return whether a pod's node is blamed for something other than load, so that no neighbour's move would help."""
-    return replica.is_odd or replica.node in seen.tolerances.suspects
-
-
 def _limit(seen: SignalAnalysis, replica: Replica) -> float:
     return seen.tolerances.own_limit(workload_of(replica.pod))
 
@@ -118,7 +115,7 @@ def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain
     if not own:
         message = f"{easiest.pod} has {easiest}, but no fresh, verified measurement of its cpu"
         return replace(empty, refusal=Refusal("no-candidate", message))
-    if _must_leave(seen, easiest) or easiest.use <= SHARED_UP_TO:
+    if easiest.is_odd or easiest.use <= SHARED_UP_TO:
         return replace(empty, candidates=tuple(own))
     excess = max(0.0, easiest.use - limit) + MARGIN
     # A series of moves stops at the use that every service must share.
@@ -135,8 +132,8 @@ def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain
 
 
 def _candidate(seen: SignalAnalysis, pod: Pod, sufferer: Replica, gain: CureGain) -> Candidate:
-    limit = None if _must_leave(seen, sufferer) else _limit(seen, sufferer)
-    if sufferer.is_odd:
+    limit = None if sufferer.is_odd else _limit(seen, sufferer)
+    if sufferer.is_odd and sufferer.node not in seen.tolerances.suspects:
         cause = f"this service is fast on other nodes, and {sufferer.node}'s {sufferer.use:.0%} CPU does not explain it"
     elif limit is None:
         cause = f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"

@@ -1,7 +1,7 @@
 """Learns from one more look at the signals what each service tolerates, and which nodes are suspect."""
 
 import math
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
@@ -22,6 +22,8 @@ from policies.values.tolerances import CurvePoint, Service, Tolerances
 
 _STEADY: Final = 0.1  # of a node; after a larger change, latency and use are averages of different times
 _DOUBTFUL: Final = 0.1  # the weight of a miss that load does not explain, so that only a long one changes the curve
+_STORED_LIMIT: Final = 5.0  # the weight of a limit whose samples are lost
+_FAR_WITHIN: Final = 0.1  # of a node; a small miss closer to the limit shows that this is too high
 _SEVERAL: Final = 2  # services
 _SUSPECT_AFTER: Final = 120.0  # seconds, on top of the soft limit's own wait
 _SUSPECT_FOR: Final = 3 * 3600.0
@@ -42,7 +44,7 @@ def learn(known: Tolerances, seen: SignalAnalysis, *, earlier_use: Sequence[Mapp
         name: _learn_service(
             known.services.get(name, Service()), declared, replicas.get(name, ()), sound, elapsed=now - known.at
         )
-        for name, declared in sorted(declared_objectives(seen).items())
+        for name, declared in sorted(declared_objectives(seen, known).items())
     }
     if seen.cluster.unreadable:  # a list that failed looks like objectives that were removed
         running = {*map(workload_of, seen.bound_pods)}
@@ -72,7 +74,10 @@ def _learn_service(
     known: Service, declared: DeclaredObjective, replicas: Sequence[Replica], nodes: Collection[str], *, elapsed: float
 ) -> Service:
     """Add the samples from `nodes` to a service's curve. Those that are well come first, to judge the others by."""
-    curve = faded(known.curve, max(0.0, elapsed)) if known.objective == declared.text else ()
+    curve = known.curve
+    if not curve and known.tolerates is not None:  # the report had no room for the samples
+        curve = (CurvePoint(known.tolerates, 0.0, _STORED_LIMIT),)
+    curve = faded(curve, max(0.0, elapsed)) if known.objective == declared.text and not declared.ignored else ()
     counted = [one for one in replicas if one.node in nodes]
     curve = with_samples(curve, (CurvePoint(one.use, one.latency, 1.0) for one in counted if not one.misses))
     unexplained, missing = unexplained_misses(replicas, curve), [one for one in replicas if one.misses]
@@ -101,17 +106,28 @@ def _judge_nodes(
     """Return the nodes that look slow, and those that clearly are not.
 
     A node looks slow if several services, and half of those that should be well there, miss there but not everywhere.
+    A team controls its own metrics, so one namespace cannot outvote another.
     """
     witnesses, accusers, missed = Counter[str](), Counter[str](), set[str]()
+    accusing, content = defaultdict[str, set[str]](set), defaultdict[str, set[str]](set)  # namespaces by node
     for name, service in services.items():
         own = replicas.get(name, ())
+        for one in (one for one in own if not one.misses):
+            content[one.node].add(one.pod.namespace)
         within = [one for one in own if service.tolerates is not None and not one.is_over(service.tolerates)]
         nodes, slow = {one.node for one in within}, {one.node for one in within if one.misses}
         missed.update(one.node for one in own if one.misses)
         witnesses.update(nodes)
         if len({one.node for one in own}) == 1 or (2 * len(slow) <= len(nodes) + 1 and service.missing < len(own)):
-            accusers.update({one.node for one in within if one.lasting})
+            unexplained, far = (
+                unexplained_misses(own, service.curve) if slow else {},
+                (service.tolerates or 0.0) - _FAR_WITHIN,
+            )
+            for node in {one.node for one in within if one.lasting and (one.use < far or one.pod.uid in unexplained)}:
+                accusers[node] += 1
+                accusing[node].add(name.partition("/")[0])
+    disputed = {node for node, teams in accusing.items() if len(teams) == 1 and content[node] - teams}
     return (
-        {node for node, count in accusers.items() if count >= max(_SEVERAL, witnesses[node] / 2)},
+        {node for node, count in accusers.items() if count >= max(_SEVERAL, witnesses[node] / 2)} - disputed,
         {node for node, count in witnesses.items() if count >= _SEVERAL and node not in missed},
     )

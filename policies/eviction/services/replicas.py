@@ -1,7 +1,7 @@
 """The measured replicas of each service, and whether their nodes' load explains a miss."""
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -90,7 +90,12 @@ def _replicas(objective: Objective, use: Mapping[str, float]) -> Iterator[Replic
 def unexplained_misses(replicas: Sequence[Replica], curve: Sequence[CurvePoint]) -> dict[str, str]:
     """Return, by UID, why a replica's miss is not due to its node's CPU use."""
     missing, well = [one for one in replicas if one.misses], [one for one in replicas if not one.misses]
-    found = {one.pod.uid: why for one in missing if (why := _why_not_load(one, well, curve))}
+    if not missing:
+        return {}
+    best, sound = _fastest_by_use(well), {*map(_release, well)}
+    found = {
+        one.pod.uid: why for one in missing if (why := _why_not_load(one, best, curve, is_sound=_release(one) in sound))
+    }
     if found and not well and len(missing) > 1:
         why = f"all {len(missing)} measured replicas miss, by more than their nodes' load explains"
         return {one.pod.uid: why for one in missing}
@@ -106,20 +111,37 @@ def odd_node(replicas: Sequence[Replica], service: Service) -> str | None:
     if len(nodes) != 1 or not well or any(one.node in nodes for one in well):
         return None
     slow = min(one.latency for one in well) + _CLEARLY_SLOWER
-    odd = (one for one in lasting if one.pod.uid in unexplained and one.latency > slow)
+    sound = {*map(_release, well)}
+    odd = (one for one in lasting if one.pod.uid in unexplained and one.latency > slow and _release(one) in sound)
     # Near the limit, a small miss is no more than the noise of both measurements.
     return next((one.node for one in odd if one.latency > _CLEARLY_SLOWER or not one.is_over(service.tolerates)), None)
 
 
-def _why_not_load(replica: Replica, well: Sequence[Replica], curve: Sequence[CurvePoint]) -> str | None:
+def _release(replica: Replica) -> Hashable:
+    """Return what the replicas of one release share: a ReplicaSet, or a revision of another controller."""
+    return replica.pod.owner, replica.pod.labels.get("controller-revision-hash")
+
+
+def _fastest_by_use(replicas: Sequence[Replica]) -> list[Replica]:
+    """Return those that are faster than all on busier nodes. Comparing every pair would be slow for a DaemonSet."""
+    found: list[Replica] = []
+    for one in sorted(replicas, key=lambda one: -one.use):
+        if not found or one.latency < found[-1].latency:
+            found.append(one)
+    return found
+
+
+def _why_not_load(
+    replica: Replica, well: Sequence[Replica], curve: Sequence[CurvePoint], *, is_sound: bool
+) -> str | None:
+    """`is_sound` says that a sibling of the same release is well, which rules out a bad one."""
     faster, quiet = replica.latency - _CLEARLY_SLOWER, replica.use < SHARED_UP_TO
     if replica.use < _SATURATED:
         for sibling in well:
             if sibling.use >= replica.use - MARGIN and sibling.latency < faster:
                 return f"{sibling.pod} is well on a node at {sibling.use:.0%} CPU"
         usual = expected_latency(curve, replica.use + _SIMILAR_USE, reach=math.inf if quiet else _KNOWN_BEYOND)
-        # A sibling that is well on a quieter node rules out a bad release.
-        if (quiet or not well) and usual < faster:
+        if (quiet or not is_sound) and usual < faster:
             return "this service is usually much faster at that load"
     return None
 

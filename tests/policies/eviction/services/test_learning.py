@@ -7,23 +7,26 @@ import pytest
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.services.learning import learn
 from policies.model.scope import Selector
-from policies.values.pods import Owner
-from policies.values.tolerances import NO_TOLERANCES
+from policies.values.pods import LATENCY, Owner
+from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
 from tests.builders import NOW, make_pod
 from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
 
 POLICY = make_policy("cpu", slos=[make_slo(selector=Selector())], rules={"objectives": {}})
 
 
-def look(use, *, batch=(), **slacks):
+def look(use, *, batch=(), changed=None, policy=POLICY, **slacks):
     """Return nodes at these uses, a replica of each service for each slack, and batch pods' shares of n0."""
     places = {(app, at): slack for app, some in slacks.items() for at, slack in enumerate(some)}
     pods = [make_pod(f"{app}-{at}", node=f"n{at}", owner=Owner("StatefulSet", app, app)) for app, at in places]
+    pods = [replace(pod, **(changed or {}).get(pod.name, {})) for pod in pods]
     cores = {pod.name: 0.2 for pod in pods} | {f"batch-{at}": 4 * share for at, share in enumerate(batch)}
     return Given(
-        policy=POLICY,
+        policy=policy,
         scores={"cpu": {f"n{at}": steady(one) for at, one in enumerate(use)}},
-        slack={"p99": {f"default/{app}-{at}": steady(slack) for (app, at), slack in places.items()}},
+        slack={
+            "p99": {str(pod): steady(one) for pod, one in zip(pods, places.values(), strict=True) if one is not None}
+        },
         use={"cpu": cores},
         pods=[*pods, *(make_pod(f"batch-{at}", node="n0", owner=None) for at in range(len(batch)))],
     ).world()
@@ -118,3 +121,59 @@ def test_only_those_that_miss_leave_a_suspect_and_it_is_cleared_when_they_recove
 
     assert victims(proposed(*slow)) == [["api-0", "web-0"]]
     assert not learned(*slow, look(QUIET, web=WELL, api=WELL)).suspects
+
+
+@pytest.mark.parametrize(("outsiders", "suspects"), [(["cart"], []), (["cart", "api"], ["n0"])])
+def test_one_namespace_makes_no_suspect_of_a_node_where_another_is_well(outsiders, suspects):
+    changed = {f"{app}-{at}": {"namespace": app} for app in outsiders for at in range(3)}
+
+    known = learned(*[look(QUIET, web=FIRST_SLOW, api=FIRST_SLOW, cart=WELL, changed=changed)] * 3)
+
+    assert [*known.suspects] == suspects
+
+
+def test_small_misses_near_the_limit_lower_it_and_make_no_suspect():
+    well, slow = (look([0.8, 0.2], web=[slack, 0.7], api=[slack, 0.7], batch=[0.3]) for slack in (0.3, -0.2))
+    looks = [well] * 10 + [slow] * 20
+
+    assert not learned(*looks).suspects
+    assert victims(proposed(*looks)) == [["api-0", "web-0", "batch-0"]]
+
+
+@pytest.mark.parametrize(("slack", "offered"), [(-1.0, ["db-0", "batch-0"]), (-9.0, ["db-0"])])
+def test_a_neighbour_may_leave_a_suspect_for_a_miss_that_load_explains(slack, offered):
+    before = look([0.7, 0.25, 0.25], db=[0.01, 0.74])
+    slow = look(QUIET, web=FIRST_SLOW, api=FIRST_SLOW, db=[0.74, 0.74])
+    looks = [before, *[slow] * 3, look([0.78, 0.25, 0.25], db=[slack, 0.74], batch=[0.3])]
+
+    assert [*learned(*looks).suspects] == ["n0"]
+    assert victims(proposed(*looks)) == [offered]
+
+
+@pytest.mark.parametrize("use", [0.3, 0.7])
+def test_a_bad_canary_moves_nothing_although_the_old_release_is_well(use):
+    canary = {"web-0": {"labels": {"controller-revision-hash": "new"}}}
+    looks = [look([use, 0.2], web=[0.4, 0.7])] * 10 + [
+        look([use, 0.2], web=[-2, 0.7], batch=[0.2], changed=canary)
+    ] * 10
+
+    assert victims(proposed(*looks)) == []
+    assert learned(*looks).own_limit("default/web") > use
+
+
+def test_a_limit_outlasts_its_series_but_not_its_age_query():
+    first, limit = look([0.81, 0.25], web=[-1.0, 0.74]), pytest.approx(0.7, abs=0.01)
+    unverified = make_policy("cpu", slos=[make_slo(selector=Selector(), age=None)])
+
+    assert learned(first, look(QUIET, web=[None])).services["default/web"].tolerates == limit
+    assert learned(first, look(QUIET, web=[None], policy=unverified)).services["default/web"].tolerates is None
+
+
+@pytest.mark.parametrize("curve", [(CurvePoint(0.7, 0.0, 30.0),), ()], ids=["with samples", "stored without"])
+@pytest.mark.parametrize(("allowed", "limit"), [("default", 0.7), ("other", None)])
+def test_a_stored_limit_holds_until_its_namespace_loses_the_annotation(allowed, limit, curve):
+    known = Tolerances(at=NOW, services={"default/web": Service(objective="p99 <= 250ms", tolerates=0.7, curve=curve)})
+    policy = make_policy("cpu", objectives={"namespaces": [allowed]})
+    seen = look(QUIET, web=[None], policy=policy, changed={"web-0": {"annotations": {LATENCY: "p99 <= 250ms"}}})
+
+    assert learn(known, seen).services["default/web"].tolerates == limit
