@@ -117,7 +117,7 @@ def moves(found: Iterable[RecordedMove]) -> Table:
 def ending(found: Results) -> RenderableType:
     """Return the final report: before and after, moves, decisions and checks."""
     rows = (
-        ("busiest node (score R)", *_columns(found, lambda one: f"{number(one.score)} {one.score_on}")),
+        ("busiest node (use + pressure)", *_columns(found, lambda one: f"{number(one.score)} {one.score_on}")),
         (
             "worst SLO slack",
             *_columns(found, lambda one: f"{number(one.slack, signed=True)} {one.slack_on}"),
