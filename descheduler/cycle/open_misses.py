@@ -30,5 +30,6 @@ class OpenMisses:
         rules = {soft_slo.NAME, *(name for name, one in state.policy.rules.items() if isinstance(one, ObjectivesRule))}
         own = (one for one in outcomes if one.proposal.rule in rules)
         self._refused = tuple(one for one in own if one.victim is None)
-        self._at, self._policy_hash = state.cluster.now, loaded.hash
+        # In step with learning, or a new limit or suspect would wait up to a window for its examination.
+        self._at, self._policy_hash = state.load.tolerances.at, loaded.hash
         return outcomes
