@@ -19,6 +19,7 @@ from typing import Any, Final
 from policies.drains.notices import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
+from policies.eviction.services.attempts import service_keys
 from policies.model.loading import load_preset
 from policies.model.objectives import parse_goal
 from policies.model.rules.catalog import RULE_TYPES
@@ -59,7 +60,8 @@ _VERBATIM: Final = frozenset(
     | {"node_features", "declared_features", "cause", "status", "role", "verdict"}
 )
 _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
-_FOR_RULE: Final = "forRule."
+_FOR_SERVICE: Final = "forService"
+_NAMING_FIGURES: Final = frozenset({"forRule", "sufferer"})
 _PROSE: Final = frozenset(
     {
         "reason",
@@ -167,7 +169,9 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     snapshot = replace(snapshot, cluster=replace(snapshot.cluster, pods=pods, templates=templates))
     plain = ADAPTER.dump_python(document(snapshot), mode="json")
     owned = ((pod.owner.name, workload_of(pod).partition("/")[2]) for pod in pods.values() if pod.owner)
-    masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload})
+    served = any(one.for_services for one in snapshot.records)
+    workloads = {workload_of(pod) for pod in pods.values() if served}
+    masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload}, workloads)
     masked = {key: masker.value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
 
@@ -217,7 +221,10 @@ def _scratch_segments() -> frozenset[str]:
 
 
 class _Mask:
-    def __init__(self, salt: str, deployments: Mapping[str, str] | None = None) -> None:
+    def __init__(
+        self, salt: str, deployments: Mapping[str, str] | None = None, workloads: Collection[str] = ()
+    ) -> None:
+        self._services = {key: name for name in workloads for key in service_keys(name)}
         self._salt = salt.encode()
         self._deployments = deployments or {}  # by ReplicaSet
         self._known: dict[str, str] = {}
@@ -247,9 +254,13 @@ class _Mask:
         return self._members(value, member)
 
     def _figure(self, key: str) -> str:
-        """Mask the name of a number. Except for requests and rules, it is our own word or a resource of the policy."""
-        if key.startswith(_FOR_RULE):
-            return _FOR_RULE + self.text(key.removeprefix(_FOR_RULE))
+        """Mask the name of a number. Most are our own words, or resources of the policy."""
+        kind, _, name = key.partition(".")
+        if kind in _NAMING_FIGURES:
+            return f"{kind}.{self.text(name)}"
+        if kind == _FOR_SERVICE:  # its digests have no salt, so a guessed name could be confirmed
+            (masked,) = service_keys(self.text(self._services.get(name, name.replace(".", "/"))))
+            return f"{kind}.{masked}"
         requested = key.removeprefix(REQUEST_PREFIX)
         return key if requested == key else REQUEST_PREFIX + self.resource(requested)
 

@@ -25,7 +25,7 @@ _FASTER: Final = 0.1  # in the logarithm of latency; more than its noise
 
 
 def service_keys(workload: str) -> dict[str, float]:
-    """Return how a record names a service and its namespace: by digests, which a masked snapshot may keep."""
+    """Return how a record names a service and its namespace: by short digests."""
     names = workload.partition("/")[0], workload
     return {".".join(hashlib.blake2s(name.encode(), digest_size=5).hexdigest() for name in names): 1.0}
 
