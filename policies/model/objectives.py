@@ -60,10 +60,12 @@ INDICATORS: Final = tuple(LatencyGoal(one).indicator for one in (0.0, *_PERCENTI
 @lru_cache(maxsize=1024)
 def parse_goal(line: str) -> LatencyGoal:
     """Parse a line such as `p99 <= 250ms`. Only two numbers come out, so that no text of it can reach a query."""
-    text = line.strip().strip("\"'“”").strip().lower()
+    if len(line := line.strip()) > _LONGEST_LINE:  # quoting an annotation of 256 KiB can take seconds
+        raise ValueError(f"expected one objective such as 'p99 <= 250ms', got {len(line):,} characters")
+    text = line.strip("\"'“”").strip().lower()
     if text == _SENSITIVE:
         return LatencyGoal()
-    found = _LINE.fullmatch(text) if len(text) <= _LONGEST_LINE else None
+    found = _LINE.fullmatch(text)
     if found is None:
         raise ValueError(f"expected one objective such as 'p99 <= 250ms', or '{_SENSITIVE}', got {shown(line)}")
     written = found["after_p"] or found["percent"] or "50"

@@ -121,3 +121,8 @@ def test_a_miss_lasts_only_in_two_windows(samples, evicted_at, lasts):
     )
 
     assert evaluate_soft_limit(given, limit).trouble.tolist() == [lasts]
+
+
+def test_a_document_pasted_into_the_annotation_is_not_searched():
+    with pytest.raises(ValueError, match=r"got 240,000 characters$"):
+        parse_goal("a://" * 60_000)
