@@ -13,7 +13,10 @@ from bayplan.policy import load_preset, preset_names, preset_text
 from policies.model.reference import json_schema
 from sources.policy_file import read_policy
 
-KEYS = "apiVersion, kind, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, drains, preset"
+KEYS = (
+    "apiVersion, kind, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, "
+    "drains, preset"
+)
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 
 
