@@ -11,6 +11,7 @@ import numpy as np
 from policies.model.policy import Policy
 from policies.values.signals import Grid, SignalHistory, Traces, UseHistory
 from sources.runtime import Clock
+from sources.signals.fail_fast import FailFastSource
 from sources.signals.latency_readings import goal_of, in_force
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.prometheus_reader import QuerySource
@@ -25,7 +26,9 @@ class CombinedReader:
     ) -> None:
         self._policy, self._load, self._inventory, self._clock = policy, load, inventory, clock
         self._asked = Inventory()
-        self._objectives = NarrowingReader(policy.without_load(), source, lambda: self._asked, clock=clock)
+        self._objectives = NarrowingReader(
+            policy.without_load(), FailFastSource(source), lambda: self._asked, clock=clock
+        )
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return load and objectives. Prometheus evaluates at multiples of the step, so up to a step earlier."""

@@ -4,11 +4,10 @@ A failure affects only the objectives that depend on the query. Nothing is asked
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final
 
 import numpy as np
 
@@ -18,7 +17,7 @@ from policies.scoring.goals import Goals, WorkloadGoal
 from policies.scoring.slack import samples_kept
 from policies.values.formatting import format_duration, format_milliseconds
 from policies.values.signals import Floats
-from sources.prometheus.responses import Series, SourceUnreachable, Span
+from sources.prometheus.responses import Series
 from sources.signals.grids import PodNameResolver, tabulate
 from sources.signals.latency_queries import (
     RANGE_LABEL,
@@ -27,17 +26,14 @@ from sources.signals.latency_queries import (
     cgroup_counters,
     histograms,
     least_requests,
-    pod_patterns,
-    titled,
 )
 from sources.signals.latency_readings import AGE, RANGE, VALUE, Reading, goal_of, pressure_reading, rows_of
-from sources.signals.queries import QueryFailure, QueryRunner, SampleSource, suppress_refusal
-from sources.signals.reader import QueryErrorLog
+from sources.signals.queries import QueryRunner, SampleSource
+from sources.signals.shared_queries import SharedQuery, SharedQueryRunner
 
 _SEARCH_AGAIN: Final = 600.0  # seconds; a rollout can change a workload's histogram or its buckets
 _SEARCH_MISSING_AGAIN: Final = 60.0
 _FEW_PODS: Final = 50  # their whole past costs less than a second query
-_LONG_QUERY: Final = 4_000  # characters; once it is encoded, a proxy may refuse it
 _CFS_PERIOD: Final = 0.1  # seconds
 _JUST_BEYOND: Final = 1.01
 _STALE: Final = "its histogram has no fresh samples"
@@ -45,13 +41,6 @@ _NO_HISTOGRAM: Final = (
     "Prometheus has no latency histogram with its pods' names: expected one of Istio, Linkerd, OpenTelemetry, Beyla or "
     "Micrometer, or one in the policy's objectives.histograms; `sensitive` needs none"
 )
-_Answer: TypeAlias = Sequence[Series] | QueryFailure
-
-
-class _Query(NamedTuple):
-    write: Callable[[PodPatterns | None], str]
-    goals: Goals
-    times: Floats
 
 
 @dataclass(slots=True)
@@ -73,13 +62,13 @@ class LatencyReader:
     """A `GoalReader` for Prometheus. It remembers where the histograms are, but no samples."""
 
     def __init__(self, policy: Policy, source: SampleSource, runner: QueryRunner) -> None:
-        self._policy, self._source, self._runner = policy, source, runner
+        self._policy, self._queries = policy, SharedQueryRunner(source, runner, step=policy.signals.step)
         self._histograms = tuple(histograms(policy))
         self._searches: dict[str, _Search] = {}
-        self._errors = QueryErrorLog()
 
     def read(self, goals: Goals, times: Floats, *, whole: bool) -> dict[str, Reading]:
         """Return the readings by workload. Unless `whole`, the past is read only for those that miss."""
+        self._queries.begin_reading(float(times[-1]))
         self._search({name: one for name, one in goals.items() if goal_of(one).percentile}, float(times[-1]))
         recent = times[-samples_kept(AVERAGED_OVER, self._policy.signals.step) :]
         if whole or len(recent) == len(times) or sum(len(one.pods) for one in goals.values()) <= _FEW_PODS:
@@ -103,7 +92,9 @@ class LatencyReader:
         for histogram in filter(present.__contains__, self._histograms):
             if wanted := {name: one for name, one in left.items() if histogram in self._searches[name].bounds}:
                 found |= self._read_histogram(histogram, wanted, times)
-                left = {name: one for name, one in left.items() if not found[name].measured}
+                # After a failure the next histogram is not tried: its other values would distort what was learned.
+                settled = {name for name in wanted if found[name].measured or found[name].cells is None}
+                left = {name: one for name, one in left.items() if name not in settled}
         return found
 
     def _search(self, goals: Goals, now: float) -> None:
@@ -115,17 +106,17 @@ class LatencyReader:
         ways = defaultdict[str, list[PodMetric]](list)
         for one in self._histograms:
             ways[f"{one.name} bounds"].append(one)
-        queries = {title: _Query(partial(_last_bounds, some), due, np.array([now])) for title, some in ways.items()}
+        queries = {
+            title: SharedQuery(partial(_last_bounds, some), due, np.array([now])) for title, some in ways.items()
+        }
         found = {name: _Search(now) for name in due}
         by_pod = {pod: found[name] for name, one in due.items() for pod in one.pods}
-        for title, answer in self._ask(queries).items():
-            if isinstance(answer, QueryFailure):
-                for name, search in found.items():
-                    before = known.get(name, search).bounds
-                    search.bounds |= {one: before[one] for one in ways[title] if one in before}
-                    search.lack = _unreadable(answer)
-                continue
-            for histogram, pod, bound in _bounds_in(answer, ways[title]):
+        for title, answer in self._queries.ask(queries).items():
+            for name, lack in answer.lacks.items():
+                before = known.get(name, found[name]).bounds
+                found[name].bounds |= {one: before[one] for one in ways[title] if one in before}
+                found[name].lack = lack
+            for histogram, pod, bound in _bounds_in(answer.series, ways[title]):
                 if pod in by_pod:
                     by_pod[pod].bounds.setdefault(histogram, set()).add(bound)
         known |= found
@@ -134,20 +125,20 @@ class LatencyReader:
         groups = defaultdict[float, dict[str, WorkloadGoal]](dict)
         for name, one in goals.items():
             groups[goal_of(one).percentile][name] = one
-        queries = {f"{histogram.name} times": _Query(histogram.sampled_at, goals, self._with_past(times))}
+        queries = {f"{histogram.name} times": SharedQuery(histogram.sampled_at, goals, self._with_past(times))}
         for percentile, some in groups.items():
-            queries[f"{histogram.name} p{percentile:g}"] = _Query(partial(histogram.quantile, percentile), some, times)
-        sampled, *answers = self._ask(queries).values()
-        if isinstance(sampled, QueryFailure):
-            return dict.fromkeys(goals, Reading(lack=_unreadable(sampled)))
+            queries[f"{histogram.name} p{percentile:g}"] = SharedQuery(
+                partial(histogram.quantile, percentile), some, times
+            )
+        sampled, *answers = self._queries.ask(queries).values()
         found: dict[str, Reading] = {}
         for some, answer in zip(groups.values(), answers, strict=True):
-            if isinstance(answer, QueryFailure):
-                found |= dict.fromkeys(some, Reading(lack=_unreadable(answer)))
-                continue
-            cells = _cells(answer, histogram, some, times)
-            self._add_ages(cells, _table(sampled, histogram, some, self._with_past(times)), times)
+            cells = _cells(answer.series, histogram, some, times)
+            self._add_ages(cells, _table(sampled.series, histogram, some, self._with_past(times)), times)
             for name, rows in _blocks(some):
+                if lack := sampled.lacks.get(name) or answer.lacks.get(name):
+                    found[name] = Reading(lack=lack)
+                    continue
                 search = self._searches[name]
                 reading = _latency_reading(some[name], cells[rows], search.bounds[histogram])
                 found[name] = replace(reading, histogram=histogram.metric)
@@ -157,24 +148,20 @@ class LatencyReader:
     def _read_pressure(self, goals: Goals, times: Floats) -> dict[str, Reading]:
         waits, *others = cgroup_counters(self._policy)
         queries = {
-            f"{waits.name} times": _Query(waits.sampled_at, goals, self._with_past(times)),
+            f"{waits.name} times": SharedQuery(waits.sampled_at, goals, self._with_past(times)),
             # A kernel without PSI reports that no task has ever waited.
-            f"{waits.name} rate": _Query(partial(waits.rate, counting=True), goals, times),
-            **{f"{one.name} rate": _Query(one.rate, goals, times) for one in others},
+            f"{waits.name} rate": SharedQuery(partial(waits.rate, counting=True), goals, times),
+            **{f"{one.name} rate": SharedQuery(one.rate, goals, times) for one in others},
         }
-        answers = []
-        for answer in self._ask(queries).values():
-            if isinstance(answer, QueryFailure):
-                return dict.fromkeys(goals, Reading(lack=_unreadable(answer)))
-            answers.append(answer)
-        cells, periods, cores = (_cells(one, waits, goals, times) for one in answers[1:])
-        self._add_ages(cells, _table(answers[0], waits, goals, self._with_past(times)), times)
+        answers = [*self._queries.ask(queries).values()]
+        cells, periods, cores = (_cells(one.series, waits, goals, times) for one in answers[1:])
+        self._add_ages(cells, _table(answers[0].series, waits, goals, self._with_past(times)), times)
         return {
             name: pressure_reading(
                 goals[name], cells[rows], cores=cores[rows, :, VALUE], throttled=periods[rows, :, VALUE] * _CFS_PERIOD
             )
             for name, rows in _blocks(goals)
-        }
+        } | {name: Reading(lack=lack) for one in answers for name, lack in one.lacks.items()}
 
     def _with_past(self, times: Floats) -> Floats:
         """Return the times, with enough earlier ones to show how often a pod is scraped."""
@@ -188,33 +175,6 @@ class LatencyReader:
         oldest = np.fmax(signals.stale_after, interval * (0 if "staleAfter" in signals.pinned else 2))
         cells[..., AGE] = times - sampled[:, -len(times) :]
         cells[~(np.abs(cells[..., AGE]) <= oldest)] = np.nan
-
-    def _ask(self, queries: Mapping[str, _Query]) -> dict[str, _Answer]:
-        texts = {title: titled(title, one.write(pod_patterns(one.goals))) for title, one in queries.items()}
-        titles = {text: title for title, text in texts.items()}
-
-        def run(text: str) -> Sequence[Series]:
-            query = queries[titles[text]]
-            if len(text) <= _LONG_QUERY:
-                return self._run(text, query.times)
-            with suppress_refusal(), suppress(SourceUnreachable):  # a proxy may also drop the connection
-                return self._run(text, query.times)
-            return self._run(titled(titles[text], query.write(None)), query.times)
-
-        answers = self._runner.ask(texts, run)
-        self._errors.tell_all(
-            {title: one.words if isinstance(one, QueryFailure) else None for title, one in answers.items()}
-        )
-        return answers
-
-    def _run(self, text: str, times: Floats) -> Sequence[Series]:
-        if len(times) == 1:
-            return self._source.instant(text, float(times[0]))
-        return self._source.range(text, Span(start=times.item(0), end=times.item(-1), step=self._policy.signals.step))
-
-
-def _unreadable(failure: QueryFailure) -> str:
-    return f"Prometheus could not be read: {failure.words}"
 
 
 def _last_bounds(ways: Sequence[PodMetric], pods: PodPatterns | None) -> str:

@@ -11,12 +11,17 @@ from policies.scoring.goals import Goals
 from sources.prometheus.responses import label_name
 
 RANGE_LABEL: Final = "range"
+JOINED: Final = "+target_info"  # ends the name of such a histogram
 _KNOWN: Final = {
     "istio": ("istio_request_duration_milliseconds", 'reporter="destination"'),
     "linkerd": ("response_latency_ms", 'direction="inbound",target_port!="4191"'),
     "opentelemetry": ("http_server_request_duration_seconds", ""),
     "micrometer": ("http_server_requests_seconds", 'uri!~"/actuator.*"'),
+    "opentelemetry-ms": ("http_server_duration_milliseconds", ""),
+    "micrometer-ms": ("http_server_requests_milliseconds", 'uri!~"/actuator.*"'),
+    "beyla-grpc": ("rpc_server_duration_seconds", ""),
 }
+_WITH_TARGET_INFO: Final = ("opentelemetry", "opentelemetry-ms", "micrometer-ms")
 _RESOURCE_LABELS: Final = ("k8s_namespace_name", "k8s_pod_name")
 _POD_LABELS: Final = (
     _RESOURCE_LABELS,
@@ -121,12 +126,13 @@ def pod_patterns(goals: Goals) -> PodPatterns:
     for name, one in goals.items():
         prefix = name.partition("/")[2][:_LONGEST_PREFIX]
         prefixes.update(prefix if each.name.startswith(prefix) else each.name for each in one.pods.values())
-    namespaces = _any_of({name.partition("/")[0] for name in goals})
-    return PodPatterns(json.dumps(namespaces), json.dumps(f"({_any_of(prefixes)}).*"))
+    namespaces = any_of({name.partition("/")[0] for name in goals})
+    return PodPatterns(json.dumps(namespaces), json.dumps(f"({any_of(prefixes)}).*"))
 
 
-def _any_of(names: Iterable[str]) -> str:
-    return "|".join(sorted(names)).replace(".", "[.]")
+def any_of(names: Iterable[str]) -> str:
+    """Return a regular expression for some names of Kubernetes objects or hosts."""
+    return "|".join(sorted(name.replace(".", "[.]") for name in set(names)))
 
 
 def histograms(policy: Policy) -> Iterator[PodMetric]:
@@ -137,9 +143,9 @@ def histograms(policy: Policy) -> Iterator[PodMetric]:
     ways = [(labels, False) for labels in dict.fromkeys((*_POD_LABELS, *named))]
     for name in dict.fromkeys((*sorted(own), *known)):
         one = own.get(name) or known[name]
-        for labels, joined in (*ways, (_RESOURCE_LABELS, True)) if name in {*own, "opentelemetry"} else ways:
+        for labels, joined in (*ways, (_RESOURCE_LABELS, True)) if name in {*own, *_WITH_TARGET_INFO} else ways:
             yield PodMetric(
-                name=f"{name}+target_info" if joined else name,
+                name=name + JOINED if joined else name,
                 metric=f"{one.family}_bucket",
                 labels=labels,
                 selector=signals.prometheus.selector or "",

@@ -47,6 +47,11 @@ class GoalReader(Protocol):
         ...
 
 
+def unreadable(failure: str) -> str:
+    """Return the `lack` of a workload whose query has failed."""
+    return f"Prometheus could not be read: {failure}"
+
+
 def in_force(goals: Goals) -> dict[str, WorkloadGoal]:
     """Return the objectives that are to be measured."""
     return {name: one for name, one in goals.items() if one.pods and not one.problem}

@@ -19,7 +19,7 @@ from policies.values.signals import Floats, Traces, Undecided
 from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable, label_name
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
-from sources.signals.latency_queries import title_of
+from sources.signals.latency_queries import any_of, title_of
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
 from sources.signals.queries import (
     QueryFailure,
@@ -72,10 +72,6 @@ def _preserved(query: str, labels: frozenset[str]) -> Sequence[str]:
     return preserved_labels(query, labels)
 
 
-def _any_of(names: Iterable[str]) -> str:
-    return "|".join(sorted(name.replace(".", "[.]") for name in set(names)))
-
-
 def sample_nodes(nodes: Mapping[str, Node]) -> Mapping[str, Node]:
     """Return the nodes that stand for the cluster in checks of pods' series: all, or some of many, evenly spaced."""
     if len(nodes) < _MANY_NODES:
@@ -94,12 +90,12 @@ def on_sampled_nodes(selector: str, policy: Policy, nodes: Mapping[str, Node]) -
 
 def _pod_pattern(pods: Collection[str], *, most: float = _MOST_NAMES) -> str:
     names = {pod.partition("/")[2] for pod in pods}
-    return _any_of(names) if len(names) <= most else f"({_any_of(name.rsplit('-', 1)[0] for name in names)}).*"
+    return any_of(names) if len(names) <= most else f"({any_of(name.rsplit('-', 1)[0] for name in names)}).*"
 
 
 def node_pattern(nodes: Iterable[Node]) -> str:
     """Return a regular expression for the names and addresses of some nodes, with or without a port."""
-    return rf"\[?({_any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:[-a-z0-9]+)?"
+    return rf"\[?({any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:[-a-z0-9]+)?"
 
 
 def _batches(

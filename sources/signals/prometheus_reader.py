@@ -12,6 +12,7 @@ from typing import Final, Protocol
 import numpy as np
 
 from policies.model.policy import Policy, with_rate_windows
+from policies.scoring.goals import Goals
 from policies.values.messages import RemarkCause, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
@@ -33,7 +34,7 @@ from sources.signals.grids import (
 )
 from sources.signals.history import HistoryCache
 from sources.signals.latency import LatencyReader
-from sources.signals.latency_readings import GoalReader, Reading, in_force, with_readings
+from sources.signals.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
@@ -140,12 +141,17 @@ class PrometheusReader:
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
         found = self._reported(self._read_history(texts, at, span))
-        goals, whole = in_force(self._inventory().goals), self._inventory().history is None
-        readings = self.goal_reader.read(goals, found.times, whole=whole) if goals else {}
+        goals = in_force(self._inventory().goals)
+        readings = self._read_goals(goals, found) if goals else {}
         if (skew := clock_skew(self._source.dated, at=at, began=began)) is not None:
             found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
         history = self._history(found, workloads=False)
         return with_readings(history, goals, readings) if goals else history
+
+    def _read_goals(self, goals: Goals, load: QueryRound) -> Mapping[str, Reading]:
+        if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
+            return dict.fromkeys(goals, Reading(lack=unreadable(next(iter(load.errors.values())))))
+        return self.goal_reader.read(goals, load.times, whole=self._inventory().history is None)
 
     @cached_property
     def goal_reader(self) -> GoalReader:
@@ -173,7 +179,11 @@ class PrometheusReader:
         """Return pods' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("pod", "pod_age"), resource=resource)
-        return self._grid(self._reported(self._read_pods(texts, at)), f"{resource}.pod")
+        found = self._read_pods(texts, at)
+        if self._inventory().only_new_pods:
+            texts = {name: text for name, text in texts.items() if found.errors.get(name) != NO_SERIES}
+        self._reported(replace(found, texts=texts))
+        return self._grid(found, f"{resource}.pod")
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces | None:
         """Return pods' past usage of a resource, and the nodes that they ran on according to the series' labels."""

@@ -118,7 +118,8 @@ class Inventory:
     set, say which past samples the caller needs, and a reader may omit the rest.
 
     `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
-    `goals` are the objectives in one line that a history is to cover.
+    `goals` are the objectives in one line that a history is to cover. With `only_new_pods`, a lack of their series
+    says nothing about the source.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
@@ -127,6 +128,7 @@ class Inventory:
     traces: TraceScope | None = None
     age: float = 0.0
     goals: Goals = field(default_factory=dict)
+    only_new_pods: bool = False
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

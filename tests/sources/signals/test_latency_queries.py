@@ -73,6 +73,14 @@ CASES = {
         + series("target_info", f'job="j",instance="i",{RESOURCE}', lambda _: 1),
         MISSES,
     ),
+    "older-conventions": (histogram(("http_server_duration_milliseconds", "", 1000), RESOURCE), MISSES),
+    "micrometer-otlp": (
+        histogram(("http_server_requests_milliseconds", "", 1000), 'job="m",instance="i"')
+        + series("target_info", f'job="m",instance="i",{RESOURCE}', lambda _: 1),
+        MISSES,
+    ),
+    "beyla-grpc": (histogram(("rpc_server_duration_seconds", "", 1), RESOURCE), MISSES),
+    "only-infinity": (histogram(MICROMETER, bounds=()), "no latency histogram"),
     "named": (histogram(("rpc_time", "", 1e6)), MISSES),
     "pod-name": (histogram(ISTIO, 'namespace="default",pod_name="POD"'), MISSES),
     "prefixed": (histogram(ISTIO, 'kubernetes_namespace="default",kubernetes_pod_name="POD"'), MISSES),
