@@ -69,6 +69,7 @@ from sources.signals.reader import (
 _NO_PAST: Final = "skipped because the recent memory of pods could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
 _SHORT_OUTAGE: Final = 300.0  # seconds; arbitrary: longer than a restart of Prometheus
+_FIRST_RATE: Final = 180.0  # seconds until a new pod has surely been scraped twice
 _POLL: Final = 0.02  # seconds
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
@@ -176,7 +177,7 @@ class CycleSignals:
         """Return the state's samples with the use of a few pods, or with why that could not be read."""
         if (seen := state.analysis) is None:
             return state.samples
-        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
+        reader = self._open_reader(loaded, _only(pods, state.cluster))
         grids = _additive_use(reader, state)
         failures = (
             pod_use_failure(grids[name], reader.failures(), name) for name in state.measured_resources if name in grids
@@ -391,7 +392,7 @@ def judge(state: CycleState, open_reader: Callable[[Inventory], SignalReader]) -
         return ()
     uids = (one.verification.replacement_uid for one in moves if one.verification.landing is Landing.MOVED)
     pods = [cluster.pods[uid] for uid in uids if uid is not None and uid in cluster.pods]
-    reader = open_reader(Inventory(nodes=cluster.nodes, pods={str(pod) for pod in pods}))
+    reader = open_reader(_only(pods, state.cluster))
     use = {
         name: _measured_use(state, name, reader, pods)
         for name, signal in policy.signals.resources.items()
@@ -427,9 +428,14 @@ def measure_pods(
     """Query the use of a few pods, and return them as candidates by UID."""
     if not pods or state.analysis is None:
         return {}
-    reader = open_reader(Inventory(nodes=state.cluster.nodes, pods={*map(str, pods)}))
+    reader = open_reader(_only(pods, state.cluster))
     measured = with_pod_use(state.analysis, _additive_use(reader, state))
     return {pod.uid: build_candidate(measured, pod, rule="", reason="", slack=None) for pod in pods}
+
+
+def _only(pods: Collection[Pod], cluster: Cluster) -> Inventory:
+    new = all(pod.ready_since is None or cluster.now - pod.ready_since < _FIRST_RATE for pod in pods)
+    return Inventory(nodes=cluster.nodes, pods={*map(str, pods)}, only_new_pods=new)
 
 
 def _traced(pods: Collection[Pod], state: CycleState) -> Inventory:

@@ -97,6 +97,8 @@ def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
         yield state.mixed
     # Requests substitute for missing workload usage; every other query is required.
     failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
+    if policy.signals.source != "prometheus":  # only objectives are lost, and moves for load go on
+        failed = (step for step in failed if not step.startswith("signal/slo/"))
     yield from (with_cause(f"{step}: {state.troubles[step]}", CauseKind.RUN_ERROR) for step in failed)
     if analysis is not None:
         yield from filter(None, (buoyancy.blind_spot(analysis), soft_slo.blind_spot(analysis)))
