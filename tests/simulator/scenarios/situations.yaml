@@ -15,7 +15,7 @@ the sufferer may not move:
   pods: {db: {at: [1], uses: 3, tolerates: 70, pinned: true}, video: {at: [1], uses: 5}, batch: {at: [1], uses: 1}}
   events: [{at: 1m, surge: {workload: batch, cpu: 4}}]
 a quiet node is slow for three services:
-  minutes: 15
+  minutes: 17  # a node gives one pod in about four minutes
   fewest: 3
   pods:
     web: &everywhere {at: [1, 2, 3], uses: 1, tolerates: 70}

@@ -11,10 +11,11 @@ import yaml
 from policies.model.loading import load
 from simulator.loads import NodeDemand
 from simulator.prometheus import running
-from simulator.scenarios.model import ScenarioSpec, read_scenario, shipped_scenarios
+from simulator.scenarios.model import ScenarioSpec
 from simulator.scenarios.trial import ScenarioTrial
 from simulator.trials.outcome import OutcomeCollector, TrialOutcome
 from tests.simulator.recommended import PINNED
+from tests.simulator.scenarios.test_scenarios import shipped
 
 pytestmark = pytest.mark.slow
 
@@ -83,7 +84,7 @@ def test_a_situation_ends_well(name):
 
 @pytest.mark.parametrize(("name", "moved"), [("slow-service", "reports"), ("noisy-neighbour", "frontend")])
 def test_a_shipped_scenarios_service_is_cured_by_one_move(name, moved):
-    ours = play(ScenarioTrial(read_scenario(shipped_scenarios()[name]), enforced()))
+    ours = play(shipped(name, enforced(), duration=600))
 
     assert [one.workload.name for one in ours.outcome.evictions] == [moved]
     assert not ours.missed_in_last_minute
