@@ -120,7 +120,7 @@ class StatusReader:
         return None
 
     def _report(self) -> Json:
-        return self._installation.find(reports_path(self._namespace, reporter.NAME)) or {}
+        return dict(self._installation.find(reports_path(self._namespace, reporter.NAME)) or {})
 
     def _policy(self) -> Policy:
         return self._inputs.loaded.policy

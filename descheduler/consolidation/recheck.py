@@ -74,8 +74,9 @@ def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str])
         for move in moves:
             message = message.replace(move.uid, move.pod)
         return Refusal(_REASONS.get(violation.rule, StayReason.CONSTRAINT), message, Scope.NODE)
-    if posed.limits and (why := posed.limits.why_broken(posed.problem.problem, {one.item: one.site for one in steps})):
-        return Refusal(StayReason.HEADROOM, why, Scope.NODE)
+    targets = {one.item: one.site for one in steps}
+    if posed.limits and (broken := posed.limits.why_broken(posed.problem.problem, targets)):
+        return Refusal(StayReason.HEADROOM, broken, Scope.NODE)
     fewer = why_fewer_zones(posed.layout, closed, {move.uid: move.target for move in moves})
     return None if fewer is None else Refusal(StayReason.CONSTRAINT, fewer, Scope.NODE)
 

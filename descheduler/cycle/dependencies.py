@@ -64,7 +64,7 @@ class CycleDependencies:
     tell_plans: MeasurementSink = lambda _, *, at: None  # noqa: ARG005  # a no-op with the protocol's signature
     rejection: Callable[[], str | None] = lambda: None
     tell_handover: Callable[[Cluster, Iterable[str]], None] | None = None
-    tell_misses: Callable[[Iterable[Miss]], None] = lambda _misses: None  # those that hold consolidation up
+    tell_misses: Callable[[Iterable[Miss]], None] | None = None  # those that hold consolidation up
     stops: StopTracker = field(default_factory=StopTracker)
     warm_up: float = 0.0
     controls: ControlsReader = field(init=False)

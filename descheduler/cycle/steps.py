@@ -188,11 +188,7 @@ class Cycle:
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
-        seen = state.analysis if loaded.policy.consolidates and loaded.policy.learns_tolerances else None
-        self._deps.tell_misses(find_misses(seen.cluster, seen.tolerances, cpu_use(seen.saturation)) if seen else ())
-        if self._deps.tell_handover is not None:
-            urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
-            self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
+        self._tell_consolidation(state, outcomes)
         with self._timed("act"):
             self.moves.end_needless(state.cluster, state.ledger)
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
@@ -389,6 +385,15 @@ class Cycle:
         return lambda: next(polls, None) is not None and not self._deps.pause(_GATE_POLL_SECONDS)
 
     # ------------------------------------------------------------------ plans
+
+    def _tell_consolidation(self, state: CycleState, outcomes: tuple[Outcome, ...]) -> None:
+        """Name the services that hold it up, and the pods that need a closed node."""
+        if self._deps.tell_misses is not None:
+            seen = state.analysis if state.policy.consolidates and state.policy.learns_tolerances else None
+            self._deps.tell_misses(find_misses(seen.cluster, seen.tolerances, cpu_use(seen.saturation)) if seen else ())
+        if self._deps.tell_handover is not None:
+            urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
+            self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
 
     def _serve_plans(
         self,

@@ -20,7 +20,7 @@ from policies.values.tolerances import NO_TOLERANCES, SHARED_UP_TO, Tolerances
 
 _VALID_FOR: Final = 3 * 3600.0  # seconds; outlasts two missed runs of an hourly CronJob
 _STEP: Final = 0.01
-_USES: Final = SHARED_UP_TO + _STEP * np.arange(81)  # the columns of the tables
+_USES: Final[Floats] = SHARED_UP_TO + _STEP * np.arange(81, dtype=np.float64)  # the columns of the tables
 
 
 def placement_tolerances(known: Tolerances, policy: Policy, *, now: float) -> Tolerances:
@@ -91,11 +91,13 @@ class ServiceCosts:
     def rough_excess(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> Floats:
         """Return how far a pod takes each node over its lowest limit, from a load between its mean and its peak."""
         load = self._usual.take(rows) + self._per_core.take(rows) * use.mean()
-        return load - np.minimum(self.limits(workload, rows), self._model.limit) + self.shuns(workload, rows)
+        return np.asarray(
+            load - np.minimum(self.limits(workload, rows), self._model.limit) + self.shuns(workload, rows)
+        )
 
     def limits(self, workload: str, rows: NDArray[np.intp]) -> Floats:
         """Return the CPU use that both a new pod of a workload and each node's residents tolerate."""
-        return np.minimum(self._limits.take(rows), self._known.own_limit(workload))
+        return np.asarray(np.minimum(self._limits.take(rows), self._known.own_limit(workload)))
 
     def shuns(self, workload: str, rows: NDArray[np.intp]) -> Flags:
         """Return which of the nodes a workload avoids, because it has an objective and they are suspect."""

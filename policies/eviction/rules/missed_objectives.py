@@ -3,9 +3,10 @@
 The rule finds the misses that a move can cure. Which pod goes, and where, is left to the candidates' `CureGain`.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from hashlib import blake2s
 from typing import Final
 
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
@@ -32,6 +33,7 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.tolerances import MARGIN, SHARED_UP_TO, Service
 
+_WORST_NODES = _OTHER_NODES = 10  # of one examination; each of their pods may need a search of all nodes
 _TRY_AFTER: Final = 180.0  # seconds; longer than it takes to name a suspect, which needs the pod as a witness
 
 
@@ -61,14 +63,21 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     model = cure_model(risk_model(given.policy.buoyancy), price=settings.price, pods_per_node=pods_per_node)
     gain = CureGain(CPU, model, pressure=pressure_by_node(seen, CPU), trials=trials)
     use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen) or check_memory_known(seen)
-    for node, sufferers in sorted(by_node.items(), key=lambda each: (-len(each[1]), -each[1][0].use, each[0])):
+    for node in _examined(by_node, now=seen.cluster.now):
         # Without the load that has left, since its effect on latency shows later.
-        present = [replace(one, use=use[node]) for one in sufferers if node in use]
+        present = [replace(one, use=use[node]) for one in by_node[node] if node in use]
         if left := [one for one in present if one.is_odd or one.is_over(_limit(seen, one))]:
             proposal = _proposal(seen, left, gain)
             if blind is not None:
                 proposal = replace(proposal, candidates=(), overload=None, refusal=blind)
             yield from buoyancy.without_slow_followers(seen, proposal, CPU)
+
+
+def _examined(by_node: Mapping[str, Sequence[Replica]], *, now: float) -> list[str]:
+    """Return the nodes with the most misses, and some others by turns, since the worst may have no cure."""
+    ranked = sorted(by_node, key=lambda node: (-len(by_node[node]), -by_node[node][0].use, node))
+    drawn = sorted(ranked[_WORST_NODES:], key=lambda node: blake2s(f"{now // 60}/{node}".encode()).digest())
+    return [*ranked[:_WORST_NODES], *sorted(drawn[:_OTHER_NODES], key=ranked.index)]
 
 
 def _judge_misses(

@@ -39,7 +39,7 @@ def _find_residents(forecast: "ClusterForecast") -> _Residents:
     context, rows, known = forecast.context, forecast.occupancy.rows.row, forecast.context.tolerances
 
     def bound() -> list[tuple[Pod, str, str]]:
-        named = ((pod, workload_of(pod), node) for node, pods in context.view.pods_on.items() for pod in pods)
+        named = ((pod, workload_of(pod), node) for node, pods in context.view.pods_on.items() if node for pod in pods)
         return [one for one in named if one[1] in known.services and not one[0].terminating]
 
     # The memo keeps the tolerances, so that no others can get their id.
