@@ -52,6 +52,7 @@ def test_every_event_reason_stands_there() -> None:
     text = Path(plan_telling.__file__).read_text()
     of_plans = set(re.findall(r'"((?:Plan|WouldPlan|NoPlan)[A-Za-z]*)"', text)) - {"PlacementPlan"}
     of_cycles = {*decisions._EVENT_REASONS.values(), *decisions._LANDING_REASONS.values(), decisions._UNDONE}
+    of_cycles |= set(re.findall(r'"(Objective\w+|\w+Neighbour)"', Path(decisions.__file__).read_text()))
     of_nodes = set(re.findall(r'"(Node[A-Z][a-z]+)"', Path(handover.__file__).read_text()))
 
     assert names("Events") == of_cycles | of_plans | of_nodes | {*decisions._VERDICT_REASONS.values()}

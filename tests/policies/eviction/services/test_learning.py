@@ -181,9 +181,8 @@ def test_a_stored_limit_holds_until_its_namespace_loses_the_annotation(allowed, 
 
 def test_twenty_nodes_are_examined_at_a_time_and_each_gets_its_turn():
     seen = look([0.81] * 24, web=[-1.0] * 24)
-    later = (replace(seen, cluster=replace(seen.cluster, now=NOW + 60 * minute)) for minute in range(8))
 
-    turns = [{one.node for one in proposed(then)} for then in later]
+    turns = [{one.node for one in proposed(*[seen] * minutes)} for minutes in range(1, 9)]
 
     assert {*map(len, turns)} == {20}
     assert len(set().union(*turns)) == 24
