@@ -79,7 +79,7 @@ def test_unmeasured_nodes_do_not_stop_evictions_and_still_get_their_own_pods():
         service, why = cluster.extender.service, "Windows node without series"
         assert [row.get("leftOut") for row in service.nodes()["nodes"]] == [None, None, why, why]
         rows = FrameReader(service.memory).frame(now=cluster.clock.now())["nodes"]
-        assert {row[0]: row[-1] for row in rows if row[2] == "left out"} == {"w1": why, "w2": why}
+        assert {row[0]: row[-2] for row in rows if row[2] == "left out"} == {"w1": why, "w2": why}
 
 
 @pytest.mark.slow

@@ -7,7 +7,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
-from typing import TYPE_CHECKING, TypeAlias, TypeVar
+from typing import TypeAlias, TypeVar
 
 import numpy as np
 
@@ -17,9 +17,8 @@ from policies.model.policy import Policy
 from policies.model.scope import Selector
 from policies.model.signals import samples_wanted
 from policies.model.slos import Slo
-from policies.scope import workload_of
 from policies.scoring.contention import Trigger
-from policies.scoring.goals import Goals, replicas_by_workload
+from policies.scoring.goals import Goals
 from policies.scoring.node_scores import NodeSlacks
 from policies.scoring.resource_scores import fresh_values
 from policies.scoring.slack import IndicatorSamples, SoftLimit, SoftLimitResults, evaluate_soft_limit, samples_kept
@@ -29,10 +28,6 @@ from policies.values.index import bound_node
 from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.signals import Floats, Grid, SignalHistory
-from policies.values.tolerances import NO_TOLERANCES, Tolerances
-
-if TYPE_CHECKING:
-    from policies.eviction.rules.analysis import SignalAnalysis
 
 Key = TypeVar("Key")
 PodMatcher: TypeAlias = Callable[[Pod], bool]
@@ -103,18 +98,6 @@ class SloReading:
     average: float | None
     trouble: bool
     breaching: bool
-
-
-@dataclass(frozen=True, slots=True)
-class DeclaredObjective:
-    """A workload's objectives in words, such as `p99 <= 250ms`. `problem` says why none of them is measured.
-
-    They are `ignored` if the policy gives them no effect, as opposed to lacking data for now.
-    """
-
-    text: str
-    problem: str = ""
-    ignored: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)
@@ -229,54 +212,6 @@ def _as_slo(goal: LatencyGoal) -> Slo:
     """Return the soft limit of an objective in one line. Its selector and query are never used."""
     slo = Slo(name="line", selector=Selector(), indicator="none", at_most=goal.limit, window=AVERAGED_OVER)
     return slo.model_copy(update={"name": goal.indicator})
-
-
-def declared_objectives(seen: "SignalAnalysis", known: Tolerances = NO_TOLERANCES) -> dict[str, DeclaredObjective]:
-    """Return the objectives of each workload (`namespace/name`) that has any. Those `known` outlast their series."""
-    each = {
-        name: [
-            DeclaredObjective(
-                str(one.goal or "invalid"),
-                one.problem or seen.unmeasured.get(name, "" if one.pods else "it has no pod"),
-                ignored=bool(one.problem),
-            )
-        ]
-        for name, one in seen.goals.items()
-    }
-    for objective in seen.objectives:
-        if objective.goal is None:
-            for name, declared in _declared_by_slo(objective, seen, known):
-                each.setdefault(name, []).append(declared)
-    return {
-        name: DeclaredObjective(
-            ", ".join(one.text for one in some),
-            min((one.problem for one in some), key=bool),
-            ignored=all(one.ignored for one in some),
-        )
-        for name, some in each.items()
-    }
-
-
-def _declared_by_slo(
-    objective: Objective, seen: "SignalAnalysis", known: Tolerances
-) -> Iterator[tuple[str, DeclaredObjective]]:
-    """Yield an SLO's workloads. An empty selector leaves it to the query to say which are meant."""
-    slo, text = objective.slo, objective.text
-    measured = dict.fromkeys(workload_of(one.pods[0]) for one in objective.subjects)
-    declared = DeclaredObjective(
-        text, "" if objective.verified else f"{slo.name} has no age query", ignored=not slo.age
-    )
-    yield from ((name, declared) for name in measured)
-    lost = {
-        name
-        for name, one in known.services.items()
-        if name not in measured and one.curve and text in one.objective.split(", ")
-    }
-    if (selects := slo.selector.compiled().requirements) or lost:
-        reached, lacking = slo_matcher(slo, seen.policy), replace(declared, problem=f"{slo.name} has no series for it")
-        for name, (_, newest) in replicas_by_workload(seen.cluster).items():
-            if name not in measured and (selects or name in lost) and reached(newest):
-                yield name, lacking
 
 
 def soft_limit(slo: Slo, *, consecutive: int) -> SoftLimit:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.rules.analysis import SignalAnalysis
-from policies.eviction.rules.objectives import DeclaredObjective, declared_objectives
+from policies.eviction.services.declared import DeclaredObjective, declared_objectives
 from policies.eviction.services.replicas import (
     Replica,
     cpu_use,

@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 
 from policies.eviction.rules.analysis import analyse_signals, undecided
-from policies.eviction.rules.objectives import declared_objectives
+from policies.eviction.services.declared import declared_objectives
 from policies.scoring.goals import find_goals
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
