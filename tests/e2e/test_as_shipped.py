@@ -10,6 +10,7 @@ import pytest
 
 from controlplane import objects
 from controlplane.waiting import wait_until
+from extender.page.frames import _NodeRow
 from tests.e2e.hosting import steered
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import (
@@ -203,18 +204,19 @@ def check_agreement(installation, way, leaving):
 def check_agreement_on_nodes(installation, status, assessment, page):
     explained = {node: installation.ask("explain", "node", node)[1] for node in NODES}
     standings = {node: one["standing"] for node, one in explained.items()}
+    rows = [_NodeRow(*row) for row in page["nodes"]]
     hot_nodes = {
         "status": {one["node"]: one["resource"] for one in status["load"]["hot"]},
         "explain": {node: one["contested"] for node, one in standings.items() if one["congested"]},
         "assess": {one["node"]: one["resource"] for one in assessment["hotNow"]},
-        "page": {row[0]: row[4] for row in page["nodes"] if row[7]},
+        "page": {row.name: row.contested for row in rows if row.congested},
     }
 
     assert hot_nodes == dict.fromkeys(hot_nodes, HOT)
     if assessment["source"]["kind"] == "prometheus":
         assert {one["node"]: one["resource"] for one in assessment["overloaded"]} == HOT
     assert re.search(rf"{MEMORY_HOT} +memory 9\d% \(limit 95%\)", installation.run("status").stdout)
-    for node, *_, scores, assumed, _ in page["nodes"]:
+    for node, scores, assumed in ((row.name, row.scores, row.assumed) for row in rows):
         # Without the load that is assumed for new pods, which changes from one answer to the next.
         measured = [one["score"] - one["assumed"] for _, one in sorted(standings[node]["resources"].items())]
         shown = zip(scores, assumed or [0] * len(scores), strict=True)
