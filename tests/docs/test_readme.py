@@ -94,6 +94,11 @@ _THREE_CELLS = r"\| (\S+) [^|]*" * 3
 # By link text: patterns for the linked page, whose groups are the headline's figures in order.
 HEADLINES = {
     "Overload": [rf"\| (50) nodes, 2 h \| stock {_THREE_CELLS}.*\n.*\n\|  \| `recommended` {_THREE_CELLS}"],
+    "Objectives": [
+        r"each 12 hours on (\d+) nodes",
+        *(rf"{row} \| 9 \| (\S+) " for row in ("stock", "without objectives", "with objectives")),
+        *(rf"{row} objectives \| 9 .* (\S+) \|\n" for row in ("without", "with")),
+    ],
     "Slow requests": [
         r"\| stock \| 4 \| (\S+) ",
         r"\| Bayplan \| 4 \| (\S+) .* (\d+) \| \S+ \|\n",
