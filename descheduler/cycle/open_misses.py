@@ -3,11 +3,11 @@
 import math
 
 from descheduler.cycle.state import CycleState
+from descheduler.cycle.tolerances import is_look_due
 from policies.eviction.rules import soft_slo
 from policies.model.loading import LoadedPolicy
 from policies.model.rules.objectives import ObjectivesRule
 from policies.values.evictions import Outcome
-from policies.values.resources import CPU
 
 
 class OpenMisses:
@@ -19,9 +19,8 @@ class OpenMisses:
 
     def are_due(self, loaded: LoadedPolicy, now: float) -> bool:
         """Return whether this cycle examines them."""
-        signals = loaded.policy.signals
-        is_recent = 0 <= now - self._at < signals.resources[CPU].rate_window - signals.step / 2
-        return not (self._refused and is_recent and loaded.hash == self._policy_hash)
+        can_repeat = self._refused and loaded.hash == self._policy_hash
+        return not can_repeat or is_look_due(loaded.policy.signals, last=self._at, now=now)
 
     def add_to(self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy) -> tuple[Outcome, ...]:
         """Return the outcomes for a cycle to report."""

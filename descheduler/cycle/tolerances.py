@@ -10,6 +10,7 @@ from descheduler.cycle.state import CycleState
 from descheduler.reporting.reporter import Reporter
 from policies.eviction.services.learning import learn
 from policies.eviction.services.replicas import cpu_use
+from policies.model.signals import Signals
 from policies.values.resources import CPU
 from policies.values.tolerances import NO_TOLERANCES
 from sources.kube.api import ApiError
@@ -17,6 +18,15 @@ from sources.kube.tolerances import encode_tolerances
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
 _LOOKS_COMPARED: Final = 2  # a latency is an average of rates, and so reaches two windows back
+
+
+def is_look_due(signals: Signals, *, last: float, now: float) -> bool:
+    """Return whether a rate window has passed since the last look at services, to the nearest step."""
+    return abs(now - last) > _window(signals) - signals.step / 2
+
+
+def _window(signals: Signals) -> float:
+    return max(signals.resources[CPU].rate_window, signals.step)
 
 
 class ToleranceKeeper:
@@ -35,12 +45,10 @@ class ToleranceKeeper:
         """Return the state with what is known, after learning from it if a sample is due."""
         if (seen := state.analysis) is None:
             return state
-        signals, age = state.policy.signals, abs(state.cluster.now - self._known.at)
-        window = max(signals.resources[CPU].rate_window, signals.step)
-        if self.annotation is None or age > (_LOOKS_COMPARED + 1) * window:
+        signals, now = state.policy.signals, state.cluster.now
+        if self.annotation is None or abs(now - self._known.at) > (_LOOKS_COMPARED + 1) * _window(signals):
             self._read_stored()
-        is_due = abs(state.cluster.now - self._known.at) > window - signals.step / 2
-        if is_due and state.mixed is None:
+        if is_look_due(signals, last=self._known.at, now=now) and state.mixed is None:
             self._known = learn(self._known, seen, earlier_use=self._earlier_use)
             self._earlier_use.append(cpu_use(seen.saturation))
             if self.annotation is not None:

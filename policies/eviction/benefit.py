@@ -10,6 +10,7 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from policies.model.policy import Policy
+from policies.model.rules.load import SOFT_SLO
 from policies.scoring.contention import NOTABLE_SHARE
 from policies.scoring.overload import SMALL_SHARE
 from policies.scoring.resource_scores import capacity_ratio
@@ -26,7 +27,6 @@ _FEWEST_SECONDS: Final = 900.0  # of samples, before a move that removed nothing
 _MIN_REMOVED: Final = 0.6  # node-seconds: 1% of a node for a minute
 _LEAST_SHOWN: Final = 0.001  # of a node; less would be printed as 0%
 _MIN_IMPROVEMENT: Final = 0.05  # of headroom or slack; arbitrary: more than the noise on a quiet node
-_SOFT_SLO: Final = "soft-slo"
 _PLANS_FOR_LOAD: Final = frozenset({RELIEF})
 _FAILED: Final = frozenset({Landing.RETURNED, Landing.TIMED_OUT})
 
@@ -58,7 +58,7 @@ def is_no_better(record: EvictionRecord) -> bool:
 
 
 def _is_for_objective(record: EvictionRecord) -> bool:
-    return "slack" in record.verification.before and (record.rule == _SOFT_SLO or bool(record.for_services))
+    return "slack" in record.verification.before and (record.rule == SOFT_SLO or bool(record.for_services))
 
 
 def _is_cured(record: EvictionRecord) -> bool:

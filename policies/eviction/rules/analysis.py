@@ -5,9 +5,9 @@ that has a problem.
 """
 
 import math
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final, Literal
+from typing import Any, Final, Literal
 
 import numpy as np
 
@@ -83,6 +83,7 @@ class SignalAnalysis:
     examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
     goals: Goals = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
+    memo: dict[Hashable, Any] = field(default_factory=dict, repr=False)  # shared with copies: keys name their inputs
 
 
 def analyse_signals(

@@ -13,12 +13,13 @@ from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describ
 from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, check_memory_known
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.eviction.services.replicas import lacks_another_resource
+from policies.model.rules.load import SOFT_SLO
 from policies.model.slos import Slo
 from policies.scoring.resource_scores import above, below, round_to_tolerance
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope
 from policies.values.formatting import format_count, format_duration, format_headroom, format_share, format_slack
 
-NAME: Final = "soft-slo"
+NAME: Final = SOFT_SLO
 NOT_PLACEMENT: Final = "not-a-placement-problem"
 MOST_NAMED: Final = 3
 FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is already half

@@ -60,8 +60,16 @@ def cpu_use(saturation: Saturation) -> dict[str, float]:
     return {saturation.nodes[row]: use.item(row) for row in np.flatnonzero(known)}
 
 
-def replicas_by_service(seen: SignalAnalysis) -> dict[str, list[Replica]]:
+def replicas_by_service(seen: SignalAnalysis) -> Mapping[str, Sequence[Replica]]:
     """Return the replicas whose slack and node are measured, by `namespace/name` of their workload."""
+    inputs = seen.objectives, seen.saturation
+    if (key := (Replica, *map(id, inputs))) not in seen.memo:
+        seen.memo[key] = _find_replicas(seen), inputs  # kept, so that no others can get their ids
+    found: Mapping[str, Sequence[Replica]] = seen.memo[key][0]
+    return found
+
+
+def _find_replicas(seen: SignalAnalysis) -> dict[str, list[Replica]]:
     use, worst = cpu_use(seen.saturation), dict[str, Replica]()
     for objective in seen.objectives:
         for one in _replicas(objective, use) if objective.verified else ():

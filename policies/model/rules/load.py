@@ -1,9 +1,11 @@
 """The settings of the rules for measured load. Their thresholds are in the sections `slos` and `buoyancy`."""
 
-from typing import ClassVar, Literal
+from typing import ClassVar, Final, Literal
 
 from policies.model.rules.base import RuleSettings
 from policies.values.evictions import Urgency
+
+SOFT_SLO: Final = "soft-slo"
 
 
 class SoftSloRule(RuleSettings):
@@ -13,7 +15,7 @@ class SoftSloRule(RuleSettings):
     urgency: ClassVar[Urgency] = Urgency.LOAD
     built_in: ClassVar[bool] = True
 
-    type: Literal["soft-slo"] = "soft-slo"
+    type: Literal["soft-slo"] = SOFT_SLO
 
 
 class BuoyancyRule(RuleSettings):

@@ -6,6 +6,7 @@ import pytest
 
 from policies.eviction.rules.registry import RuleInput, rules_for
 from policies.eviction.services.learning import learn
+from policies.eviction.services.replicas import replicas_by_service
 from policies.model.scope import Selector
 from policies.values.pods import LATENCY, Owner
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
@@ -51,6 +52,14 @@ def test_the_pod_and_the_neighbours_that_matter_are_offered():
 
     assert victims(proposals) == [["web-0", "batch-1", "batch-2"]]
     assert "well below 70% CPU, and n0 is at 81%" in proposals[0].candidates[1].reason
+
+
+def test_replicas_are_found_once_for_the_same_signals():
+    seen = look([0.8], web=[-1.0])
+    first = replicas_by_service(seen)
+
+    assert replicas_by_service(replace(seen, tolerances=learned(seen))) is first
+    assert replicas_by_service(replace(seen, objectives=())) == {} != first
 
 
 def test_no_neighbour_leaves_a_node_that_is_half_idle():
