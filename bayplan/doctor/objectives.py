@@ -1,14 +1,19 @@
 """Checks the objectives as `policy check --live` does."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import Any
 
-from bayplan.doctor.findings import Finding
+from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.signals import connect_from_here
 from bayplan.objective_findings import objective_findings
 from bayplan.objective_probes import probe_objectives, read_tolerances
 from policies.values.cluster import NODES, PODS
+from policies.values.formatting import name_some
+from policies.values.pods import LATENCY
+from sources.kube.api import ApiError, KubeApi
+from sources.kube.listing import by_path, list_raw
 
 
 def check_objectives(installation: InstallationReader) -> Iterator[Finding]:
@@ -18,3 +23,22 @@ def check_objectives(installation: InstallationReader) -> Iterator[Finding]:
     known = read_tolerances(installation.api, installation.namespace, policy_hash=loaded.hash, at=cluster.now)
     probes = probe_objectives(loaded.policy, cluster, known=known, connect=lambda: connect_from_here(installation))
     yield from objective_findings(probes)
+    if loaded.policy.objectives.namespaces and (names := _annotated_in_vain(installation.api)):
+        yield warning(
+            f"the annotation {LATENCY} has no effect on a CronJob itself: {name_some(names)}",
+            "move it to spec.jobTemplate.metadata.annotations",
+        )
+
+
+def _annotated_in_vain(api: KubeApi) -> list[str]:
+    """Return the CronJobs whose objective is on neither template. The descheduler may not read them, but a user may."""
+    try:
+        listed = list_raw(api, "/apis/batch/v1/cronjobs").items
+    except ApiError:
+        return []
+    jobs = {by_path(one): one["spec"]["jobTemplate"] for one in listed if _is_annotated(one)}
+    return sorted(name for name, job in jobs.items() if not any(map(_is_annotated, (job, job["spec"]["template"]))))
+
+
+def _is_annotated(raw: Mapping[str, Any]) -> bool:
+    return LATENCY in ((raw.get("metadata") or {}).get("annotations") or {})

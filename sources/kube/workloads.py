@@ -17,7 +17,7 @@ from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
 from policies.values.indexer import Indexer, as_indexer, index_by
-from policies.values.pods import Owner, Pod
+from policies.values.pods import LATENCY, Owner, Pod
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT, WATCHED, namesake_of, traits_of
 from sources.kube import api
 from sources.kube.api import KubeApi
@@ -247,8 +247,16 @@ def _made_of(ref: WorkloadRef, controllers: list[Workload]) -> Workload:
         ref=ref,
         wanted=sum(wanted) if wanted else None,
         rollout=rollouts[0] if rollouts else None,
+        annotations=_objective_of_jobs(controllers),
         node_storage=tuple(sorted({each for one in controllers for each in one.node_storage}, key=str)),
     )
+
+
+def _objective_of_jobs(controllers: Iterable[Workload]) -> dict[str, str]:
+    """Return the objective that the newest Job has from its template. A scheduled Job's name ends in its minute."""
+    jobs = (one for one in controllers if traits_of(one.ref).finishes)
+    newest = max(jobs, key=lambda one: (one.ref.name.rpartition("-")[2].isdigit(), one.ref.name), default=None)
+    return {LATENCY: newest.annotations[LATENCY]} if newest and LATENCY in newest.annotations else {}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

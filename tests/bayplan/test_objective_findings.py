@@ -190,3 +190,16 @@ def test_a_forwarded_prometheus_leaves_the_kubelets_to_the_extenders_word(instal
     reader = InstallationReader(fake, NAMESPACE, get_page=fake._page, prometheus_url=prometheus.url)
 
     assert [*check_signals(reader)] == []
+
+
+def test_an_annotation_on_a_cron_job_alone_is_told(install):
+    fake, noted = install({}), {"annotations": {LATENCY: P99}}
+    for name, job, pod in (("night", {}, {}), ("on-job", noted, {}), ("on-pod", {}, noted)):
+        spec = {"jobTemplate": {"metadata": job, "spec": {"template": {"metadata": pod}}}}
+        metadata = {"name": name, "namespace": "shop"} | noted
+        fake.objects.append({"apiVersion": "batch/v1", "kind": "CronJob", "metadata": metadata, "spec": spec})
+
+    report = fake.report("objectives")
+
+    assert "no effect on a CronJob itself: shop/night" in report
+    assert "shop/on-" not in report

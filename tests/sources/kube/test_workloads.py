@@ -5,9 +5,10 @@ from typing import Any
 
 import pytest
 
+from policies.scoring.goals import find_goals
 from policies.values import cluster
 from policies.values.cluster import PODS, WorkloadRef
-from policies.values.pods import Owner
+from policies.values.pods import LATENCY, Owner
 from sources.kube.decode_controllers import (
     decode_daemon_set,
     decode_deployment,
@@ -17,6 +18,7 @@ from sources.kube.decode_controllers import (
 )
 from sources.kube.workloads import assemble_cluster, workload_of, workloads_of
 from tests.builders import make_pod
+from tests.goals import LINE, policy_with
 from tests.sources.kube.raw import raw_owned
 
 
@@ -173,6 +175,19 @@ def test_workload_of_a_kind_that_is_not_read_is_made_of_its_controllers() -> Non
     assert (one[ref("Rollout", "canary")].wanted, one[ref("Rollout", "canary")].rollout) == (3, None)
     assert two[ref("Rollout", "canary")].rollout == "2 of its ReplicaSets are scaled above zero"
     assert cron[ref("CronJob", "night")].wanted is None
+
+
+@pytest.mark.parametrize(("notes", "expected"), [({LATENCY: LINE}, [LINE]), ({}, [])], ids=["changed", "removed"])
+def test_cron_job_has_the_objective_of_its_newest_job(notes: dict[str, str], expected: list[str]) -> None:
+    old = {LATENCY: "sensitive"}
+    jobs = {
+        f"shop/{name}": decode_job(raw_owned("Job", name, owner=("CronJob", "night"), metadata__annotations=own))
+        for name, own in {"night-1": old, "night-2": notes, "night-by-hand": old}.items()
+    }
+
+    found = assemble_cluster({cluster.JOBS: jobs}, now=0.0, unreadable={}, skipped={})
+
+    assert [str(one.goal) for one in find_goals(found, policy_with()).values()] == expected
 
 
 def test_workload_of_a_kind_that_is_not_read_may_be_scaled_to_nothing() -> None:
