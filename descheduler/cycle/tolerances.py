@@ -46,21 +46,25 @@ class ToleranceKeeper:
         if (seen := state.analysis) is None:
             return state
         signals, now = state.policy.signals, state.cluster.now
-        if self.annotation is None or abs(now - self._known.at) > (_LOOKS_COMPARED + 1) * _window(signals):
-            self._read_stored()
+        is_first, recent = self.annotation is None, (_LOOKS_COMPARED + 1) * _window(signals)
+        if is_first or abs(now - self._known.at) > recent:
+            self._read_stored(use_since=now - recent)
         if is_look_due(signals, last=self._known.at, now=now) and state.mixed is None:
             self._known = learn(self._known, seen, earlier_use=self._earlier_use)
             self._earlier_use.append(cpu_use(seen.saturation))
             if self.annotation is not None:
-                self.annotation = encode_tolerances(self._known)
+                # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
+                self.annotation = encode_tolerances(self._known, self._earlier_use[-1] if is_first else None)
         return replace(state, analysis=replace(seen, tolerances=self._known))
 
-    def _read_stored(self) -> None:
+    def _read_stored(self, *, use_since: float) -> None:
         try:
-            stored = self._reporter.read_tolerances()
+            stored, use = self._reporter.read_tolerances()
         except ApiError as error:
             _LOG.warning("failed to read from the report what services tolerate: %s", error)
             return
         if self.annotation is None or stored.at > self._known.at:
-            self._known, self.annotation = stored, encode_tolerances(stored)
+            self._known, self.annotation = stored, encode_tolerances(stored, use)
             self._earlier_use.clear()
+            if stored.at >= use_since:
+                self._earlier_use.append(use)

@@ -32,7 +32,7 @@ from sources.kube.consolidation_report import encode_closed, encode_consolidatio
 from sources.kube.custom_resources import encode_plan_status
 from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
 from sources.kube.sightings import MISPLACED_SINCE, decode_sightings
-from sources.kube.tolerances import TOLERANCES, decode_tolerances
+from sources.kube.tolerances import TOLERANCES, decode_last_use, decode_tolerances
 from sources.runtime import Clock, SystemClock
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
@@ -68,13 +68,14 @@ class Reporter:
         """
         return decode_sightings(self._read())
 
-    def read_tolerances(self) -> Tolerances:
-        """Return what the last run, of any process, knew about services.
+    def read_tolerances(self) -> tuple[Tolerances, Mapping[str, float]]:
+        """Return what the last run, of any process, knew about services, and the nodes' CPU use if it stored that.
 
         Raises:
             ApiError: the report cannot be read.
         """
-        return decode_tolerances(self._read())
+        report = self._read()
+        return decode_tolerances(report), decode_last_use(report)
 
     def _read(self) -> Mapping[str, Any]:
         try:

@@ -17,12 +17,18 @@ from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Toler
 TOLERANCES: Final = "bayplan.dev/tolerances"
 _MOST_BYTES: Final = 128 * 1024  # an object's annotations may have 256 KiB
 _MOST_UNPACKED: Final = 16 * 2**20
+_UNREADABLE: Final = (ValueError, TypeError, KeyError, AttributeError, zlib.error)
 
 
-def encode_tolerances(known: Tolerances) -> str:
-    """Return the annotation. If it would be too long, curves are left out, and then the most tolerant services."""
+def encode_tolerances(known: Tolerances, use: Mapping[str, float] | None = None) -> str:
+    """Return the annotation, with the nodes' CPU `use` at the last look.
+
+    If it would be too long, that is left out, then the curves, and then the most tolerant services.
+    """
     if not known.services:
         return ""
+    if use and len(text := _packed(known, known.services, use)) <= _MOST_BYTES:
+        return text
     text = _packed(known, known.services)
     if len(text) > _MOST_BYTES:
         names = sorted(known.services, key=known.own_limit)
@@ -32,12 +38,13 @@ def encode_tolerances(known: Tolerances) -> str:
     return text
 
 
-def _packed(known: Tolerances, services: Mapping[str, Service]) -> str:
+def _packed(known: Tolerances, services: Mapping[str, Service], use: Mapping[str, float] | None = None) -> str:
     document = {
         "at": known.at,
         "services": {name: _encode_service(one) for name, one in services.items()},
         "suspects": known.suspects,
         "slowSince": known.slow_since,
+        "use": {node: round(share, 2) for node, share in (use or {}).items()},
     }
     return base64.b64encode(zlib.compress(orjson.dumps(document))).decode()
 
@@ -56,19 +63,29 @@ def _encode_service(service: Service) -> dict[str, Any]:
 
 def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
     """Return what a report's annotation holds. If it cannot be parsed, nothing is known."""
-    text = ((report.get("metadata") or {}).get("annotations") or {}).get(TOLERANCES)
-    if not text:
-        return NO_TOLERANCES
     try:
-        document = orjson.loads(zlib.decompressobj().decompress(base64.b64decode(text), _MOST_UNPACKED))
+        document = _unpacked(report)
         return Tolerances(
             at=_number(document["at"]),
             services={name: _decode_service(one) for name, one in document["services"].items()},
             suspects={node: _number(until) for node, until in document["suspects"].items()},
             slow_since={node: _number(since) for node, since in document["slowSince"].items()},
         )
-    except (ValueError, TypeError, KeyError, AttributeError, zlib.error):
+    except _UNREADABLE:
         return NO_TOLERANCES
+
+
+def decode_last_use(report: Mapping[str, Any]) -> dict[str, float]:
+    """Return the nodes' CPU use at the last look, if the annotation holds it."""
+    try:
+        return {node: _number(share) for node, share in _unpacked(report)["use"].items()}
+    except _UNREADABLE:
+        return {}
+
+
+def _unpacked(report: Mapping[str, Any]) -> dict[str, Any]:
+    packed = base64.b64decode(report["metadata"]["annotations"][TOLERANCES])
+    return dict(orjson.loads(zlib.decompressobj().decompress(packed, _MOST_UNPACKED)))
 
 
 def _decode_service(stored: Mapping[str, Any]) -> Service:

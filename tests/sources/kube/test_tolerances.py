@@ -7,7 +7,7 @@ import pytest
 
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
 from sources.kube import tolerances
-from sources.kube.tolerances import TOLERANCES, decode_tolerances, encode_tolerances
+from sources.kube.tolerances import TOLERANCES, decode_last_use, decode_tolerances, encode_tolerances
 
 CURVE = (CurvePoint(0.5, -0.25, 3.0),)
 
@@ -28,6 +28,16 @@ def test_everything_is_read_as_it_was_written():
 @pytest.mark.parametrize("text", ["", "?", "abcd", "ü", base64.b64encode(zlib.compress(b'{"at": "x"}')).decode()])
 def test_a_damaged_annotation_means_that_nothing_is_known(text):
     assert decoded(text) is NO_TOLERANCES
+
+
+@pytest.mark.parametrize(("nodes", "fits"), [(3, True), (500, False)])
+def test_the_nodes_use_never_displaces_a_curve(nodes, fits, monkeypatch):
+    monkeypatch.setattr(tolerances, "_MOST_BYTES", 600)
+    known, use = Tolerances(services={"shop/web": Service(curve=CURVE)}), {f"n{at}": 0.25 for at in range(nodes)}
+
+    report = {"metadata": {"annotations": {TOLERANCES: encode_tolerances(known, use)}}}
+
+    assert (decode_tolerances(report), decode_last_use(report)) == (known, use if fits else {})
 
 
 def test_the_most_sensitive_services_are_kept_if_not_all_fit(monkeypatch):
