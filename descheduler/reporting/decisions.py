@@ -302,6 +302,8 @@ def _eviction_events(
 
 
 def _sufferer_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) -> Iterator[Notice]:
+    if line.kind is DecisionKind.UNKNOWN:  # the eviction was denied or not answered
+        return
     reason = "WouldMoveNeighbour" if line.kind is DecisionKind.OBSERVED else "MovingNeighbour"
     for ref in map(cluster.workload_of.get, line.sufferers):
         yield from _to_workload(ref, cluster.workloads, reason, _why(line, policy_hash), str(line.pod))

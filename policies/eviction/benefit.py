@@ -103,7 +103,7 @@ def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
     if not _is_for_objective(record):
         return describe_benefit(benefit)
     if (slack := record.verification.after.get("slack")) is None:
-        return "the service has not been measured since"
+        return "the service has not been measured again"
     return f"the service {'is now within' if slack >= 0 else 'still misses'} its objective"
 
 

@@ -1,0 +1,20 @@
+"""What a service's team is told about the move of a neighbour."""
+
+from dataclasses import replace
+
+import pytest
+
+from descheduler.reporting.decisions import CycleResult, DecisionKind, EvictionDecision, notices
+from policies.values.cluster import Workload, WorkloadRef
+from tests.builders import NOW, make_cluster, make_pod
+
+
+@pytest.mark.parametrize("kind", DecisionKind)
+def test_only_a_move_that_has_begun_is_announced(kind):
+    ref = WorkloadRef("Deployment", "shop", "db")
+    cluster = replace(make_cluster([], []), workloads={ref: Workload(ref=ref, uid="db")}, workload_of={"db-0": ref})
+    line = EvictionDecision(kind=kind, rule="", trouble="", node="n1", pod=make_pod("batch"), sufferers=("db-0",))
+
+    told = notices(CycleResult(at=NOW, mode="enforce", policy_hash="", leading=True, decisions=(line,)), cluster)
+
+    assert any(one.reason == "MovingNeighbour" for one in told) == (kind in {"evicted", "surging"})
