@@ -61,6 +61,8 @@ from sources.signals.queries import (
     pod_pressure_query,
 )
 from sources.signals.reader import InventoryProvider
+from sources.signals.screening import ScreeningReader
+from sources.signals.screening_queries import lighter_form, screened_signal
 from sources.signals.slack import SlackPoller
 from sources.signals.slack_worker import SlackAggregator
 
@@ -251,7 +253,7 @@ class SimulatedPrometheus:
     def __post_init__(self) -> None:
         """Map each query's text to its name; if two queries have the same text, the first wins."""
         asked = reversed(all_queries(self.policy).items())
-        self._names = {age_as_timestamp(name, text): name for name, text in asked}
+        self._names = {age_as_timestamp(name, one): name for name, text in asked for one in (text, lighter_form(text))}
         newest = (newest_queries(self.policy, resource) for resource in self.policy.signals.resources)
         self._newest = {text: name for some in newest for name, text in some.items() if text not in self._names}
 
@@ -267,6 +269,8 @@ class SimulatedPrometheus:
             return self._places(at, float(lately[1]))
         if _MIXED_UP.search(query):
             return []  # only one cluster is simulated
+        if (signal := screened_signal(query)) is not None:
+            return self._changes(signal, at)
         return self._evaluate(query, np.array([at]))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
@@ -300,6 +304,18 @@ class SimulatedPrometheus:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
             found = _means(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
+
+    def _changes(self, signal: str, at: float) -> Sequence[Series]:
+        """Answer a screen with every node's change for the worse. The reader drops the small ones."""
+        resource, _, measured = signal.rpartition(".")
+        if (query := self.policy.signals.queries(resource).get(measured)) is None:
+            return []  # the kernel's memory is not simulated
+        times, sign = np.array([at - self.policy.signals.calm_step, at]), -1 if measured == "available" else 1
+        return [
+            Series(one.labels, [at], [sign * (one.values[1] - one.values[0]) if len(one.values) > 1 else np.inf])
+            for one in self._evaluate(query, times)
+            if len(one.values) > 1 or (len(one.values) and sign < 0)
+        ]
 
     def _for_objectives(self, source: str, what: str, *, times: Floats) -> Sequence[Series]:
         """Answer a query for objectives in one line. Every service has enough requests for the shortest range."""
@@ -420,7 +436,7 @@ class SequentialQueries:
 def simulated_reader(policy: Policy, scraper: Scraper, inventory: InventoryProvider, clock: Clock) -> PrometheusReader:
     """Return Bayplan's real signal reader, connected to the simulated Prometheus."""
     source = SimulatedPrometheus(policy, scraper)
-    reader = PrometheusReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
+    reader = ScreeningReader(policy, source, inventory, clock=clock, asker=SequentialQueries())
     if scraper.replayed is not None:
         reader.goal_reader = RecordedGoalReader(policy, scraper.replayed.evaluate)
     return reader

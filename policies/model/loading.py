@@ -72,6 +72,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "rest_after"),
     ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),
+    ("signals", "calm_step"),
     ("plan", "consolidation", "keep_zones"),
     ("plan", "consolidation", "last_pods"),
     ("plan", "consolidation", "pack"),

@@ -274,6 +274,14 @@ class Signals(Section):
         description="The time between evaluations and extender polls; averages and waits are measured in these steps. "
         "Scrapes may be less frequent. Default 15s, about the kubelet's collection interval.",
     )
+    calm_step: Seconds = Field(
+        default=0.0,
+        le=120,
+        description="How often Prometheus is asked about nodes that are far from every threshold, the use of workloads "
+        "and objectives that are met; at most 2m. Rising pressure and memory are still noticed within a `step`. "
+        "Default 0s: everything is asked at every step.",
+        examples=["1m"],
+    )
     stale_after: Seconds = Field(
         default=60.0,
         gt=0,
@@ -385,6 +393,10 @@ class Signals(Section):
         if signal is None:
             return {}
         return {name: self.asked(query, window=signal.rate_window) for name, query in signal.queries().items()}
+
+    def is_survey_due(self, at: float, *, last: float) -> bool:
+        """Return whether what was calm at `last` must be read again."""
+        return not 0 <= at - last < self.calm_step - self.step / 2
 
     @property
     def with_history(self) -> tuple[str, ...]:

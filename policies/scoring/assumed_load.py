@@ -201,8 +201,9 @@ def use_ratios(
         if signal is None or not signal.additive or readings.workload is None or not readings.workload.objects:
             continue
         unsettled: Counter[str] = Counter()
+        settled_before = now - _carried_for(readings.workload) - signal.rate_window
         for turn in came:
-            if turn.at > now - signal.rate_window:
+            if turn.at > settled_before:
                 unsettled[turn.workload] += turn.pod.requests[resource]
         unit = per_unit(resource)
         for workload, use in zip(readings.workload.objects, readings.workload.values[:, -1].tolist(), strict=True):
@@ -365,7 +366,8 @@ def estimate_use(
     for name, readings in history.resources.items():
         signal = signals.resources.get(name)
         if signal is not None and signal.additive and readings.workload is not None and readings.history is not None:
-            unseen = _unseen_replicas(turns, SampleWindow(newest=now, rate_window=signal.rate_window))
+            read_at = now - _carried_for(readings.workload)
+            unseen = _unseen_replicas(turns, SampleWindow(newest=read_at, rate_window=signal.rate_window))
             by_resource[name] = _replica_use(readings.workload, readings.history, requested=requested, unseen=unseen)
     ratios = use_ratios(history, signals=signals, requested=requested, turns=turns)
     return ExpectedUse(ratios=ratios, replicas=by_resource)
@@ -406,7 +408,8 @@ def workloads_by_node(by_node: Mapping[str, Sequence[Pod]]) -> Mapping[str, Sequ
 
 def recent_bindings(pods: Iterable[Pod], *, signals: Signals, now: float) -> list[PodTransition]:
     """Return the bindings that even a fresh sample may not reflect yet."""
-    since = now - signals.stale_after - max((one.rate_window for one in signals.resources.values()), default=0)
+    window = max((one.rate_window for one in signals.resources.values()), default=0)
+    since = now - signals.stale_after - signals.calm_step - window
     return [
         PodTransition(pod.bound_at, pod, workload_of(pod))
         for pod in pods
@@ -439,7 +442,11 @@ def _by_full_name(readings: ResourceReadings, workloads: Collection[str]) -> Res
     )
     if past is not None:
         past = UseHistory(times=past.times, row=named.row, values=past.of(grid.objects)[rows])
-    return replace(readings, workload=named, history=past)
+    return replace(readings, workload=replace(named, carried=_carried_for(grid)), history=past)
+
+
+def _carried_for(grid: Grid) -> float:
+    return float(np.max(grid.carried, initial=0.0))
 
 
 def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> Mapping[str, float]:

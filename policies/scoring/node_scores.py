@@ -348,14 +348,14 @@ def next_expiry(history: SignalHistory, *, stale_after: float) -> float:
     for readings in history.resources.values():
         for grid in (readings.node, readings.pressure):
             if grid is not None and (fresh := grid.states == Freshness.FRESH).any():
-                oldest = max(oldest, float(np.nan_to_num(grid.ages[fresh]).max()))
+                oldest = max(oldest, float(np.nan_to_num((grid.ages - grid.carried)[fresh]).max()))
     return math.inf if math.isinf(oldest) else float(history.times[-1]) + max(0.0, stale_after - oldest)
 
 
 def _older(grid: Grid, elapsed: float, stale_after: float) -> Grid:
     ages = grid.ages + elapsed
-    known = np.where(np.isnan(ages), elapsed, ages)
-    expired = (grid.states == Freshness.FRESH) & (known > stale_after + TOLERANCE)
+    known = np.where(np.isnan(ages), elapsed + grid.carried, ages)
+    expired = (grid.states == Freshness.FRESH) & (known - grid.carried > stale_after + TOLERANCE)
     states = np.where(expired, np.uint8(Freshness.STALE), grid.states)
     values = np.where(expired, np.nan, grid.values)
     return replace(grid, values=values, states=states, ages=known)

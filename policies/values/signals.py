@@ -34,6 +34,9 @@ class Grid:
 
     `verified` is False if the query has no accompanying `age` query. Its values may then be used to score nodes, but
     not to filter out a node or evict a pod.
+
+    `carried` is for how many seconds each row's newest value has been kept because of `signals.calmStep`. They are part
+    of its age, but do not count towards `staleAfter`.
     """
 
     objects: tuple[str, ...] = ()
@@ -42,6 +45,7 @@ class Grid:
     ages: Floats
     verified: bool = True
     row: Mapping[str, int] = field(default_factory=dict)
+    carried: Floats | float = 0.0
 
     @staticmethod
     def of(objects: tuple[str, ...], *, values: Floats, states: States, ages: Floats, verified: bool) -> "Grid":

@@ -1,6 +1,7 @@
 """Converts node queries in cores or bytes to shares of each node's allocatable amount, which Prometheus may lack."""
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 import numpy as np
 
@@ -21,6 +22,4 @@ def share_of_allocatable(used: Grid, available: Grid | None, nodes: Mapping[str,
         values = np.maximum(values, allocatable - padded[[available.row.get(name, -1) for name in used.objects]])
     values = values / allocatable
     states = np.where((used.states == Freshness.FRESH) & np.isnan(values), np.uint8(Freshness.MISSING), used.states)
-    return Grid(
-        objects=used.objects, values=values, states=states, ages=used.ages, verified=used.verified, row=used.row
-    )
+    return replace(used, values=values, states=states)

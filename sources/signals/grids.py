@@ -8,7 +8,7 @@ standalone cAdvisor are always tried last.
 """
 
 from array import array
-from collections.abc import Container, Iterable, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from itertools import chain
@@ -174,6 +174,37 @@ class SampleTable:
     values: Floats
     present: Flags
     trouble: str | None = None
+
+    def only(self, objects: Container[str]) -> "SampleTable":
+        """Return the rows of some objects."""
+        rows = [row for row, name in enumerate(self.objects) if name in objects]
+        names = tuple(self.objects[row] for row in rows)
+        return replace(self, objects=names, values=self.values[rows], present=self.present[rows])
+
+    def with_rows(self, other: "SampleTable | None", objects: Collection[str]) -> "SampleTable":
+        """Return the table with the rows of `objects` from another, which has no other rows."""
+        if other is None:
+            return self
+        rest = self.only(set(self.objects).difference(objects))
+        return SampleTable(
+            objects=rest.objects + other.objects,
+            values=np.vstack([rest.values, other.values]),
+            present=np.vstack([rest.present, other.present]),
+            trouble=(self.trouble if rest.objects else None) or other.trouble,
+        )
+
+    def with_past(self, parts: Sequence[tuple["SampleTable", Floats]], times: Floats) -> "SampleTable":
+        """Return a table of one column as the last of `times`. The others come from tables with their own times."""
+        names = tuple(dict.fromkeys(chain(self.objects, *(part.objects for part, _ in parts))))
+        row = {name: at for at, name in enumerate(names)} if parts else {}
+        values, present = np.full((len(names), len(times)), np.nan), np.zeros((len(names), len(times)), np.bool_)
+        for part, moments in parts:
+            columns = _time_columns(moments, times)
+            inside = (columns >= 0) & (columns < len(times) - 1)
+            cells = np.ix_([row[name] for name in part.objects], columns[inside])
+            values[cells], present[cells] = part.values[:, inside], part.present[:, inside]
+        values[: len(self.objects), -1:], present[: len(self.objects), -1:] = self.values, self.present
+        return replace(self, objects=names, values=values, present=present)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

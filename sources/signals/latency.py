@@ -13,8 +13,8 @@ import numpy as np
 
 from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy
+from policies.model.signals import samples_wanted
 from policies.scoring.goals import Goals, WorkloadGoal
-from policies.scoring.slack import samples_kept
 from policies.values.formatting import format_duration, format_milliseconds
 from policies.values.signals import Floats
 from sources.prometheus.responses import Series
@@ -33,7 +33,7 @@ from sources.signals.shared_queries import SharedQuery, SharedQueryRunner
 
 _SEARCH_AGAIN: Final = 600.0  # seconds; a rollout can change a workload's histogram or its buckets
 _SEARCH_MISSING_AGAIN: Final = 60.0
-_FEW_PODS: Final = 50  # their whole past costs less than a second query
+_FORGET_AFTER: Final = 2 * _SEARCH_AGAIN
 _CFS_PERIOD: Final = 0.1  # seconds
 _JUST_BEYOND: Final = 1.01
 _STALE: Final = "its histogram has no fresh samples"
@@ -70,8 +70,8 @@ class LatencyReader:
         """Return the readings by workload. Unless `whole`, the past is read only for those that miss."""
         self._queries.begin_reading(float(times[-1]))
         self._search({name: one for name, one in goals.items() if goal_of(one).percentile}, float(times[-1]))
-        recent = times[-samples_kept(AVERAGED_OVER, self._policy.signals.step) :]
-        if whole or len(recent) == len(times) or sum(len(one.pods) for one in goals.values()) <= _FEW_PODS:
+        recent = times[-samples_wanted(AVERAGED_OVER, self._policy.signals.step) :]
+        if whole or len(recent) == len(times):
             return self._read(goals, times)
         found, missing = self._read(goals, recent), {}
         for name, one in found.items():
@@ -99,7 +99,8 @@ class LatencyReader:
 
     def _search(self, goals: Goals, now: float) -> None:
         """Find the histograms of the workloads that are due, with one query for each histogram."""
-        known = self._searches = {name: one for name, one in self._searches.items() if name in goals}
+        # A read may be for some of the workloads only.
+        known = self._searches = {name: one for name, one in self._searches.items() if now - one.at < _FORGET_AFTER}
         due = {name: one for name, one in goals.items() if name not in known or known[name].is_due(now)}
         if not due:
             return
@@ -128,13 +129,23 @@ class LatencyReader:
         queries = {f"{histogram.name} times": SharedQuery(histogram.sampled_at, goals, self._with_past(times))}
         for percentile, some in groups.items():
             queries[f"{histogram.name} p{percentile:g}"] = SharedQuery(
-                partial(histogram.quantile, percentile), some, times
+                partial(histogram.quantile, percentile, ranges=RANGES[:1]), some, times
             )
         sampled, *answers = self._queries.ask(queries).values()
         found: dict[str, Reading] = {}
-        for some, answer in zip(groups.values(), answers, strict=True):
+        for (percentile, some), answer in zip(groups.items(), answers, strict=True):
             cells = _cells(answer.series, histogram, some, times)
-            self._add_ages(cells, _table(sampled.series, histogram, some, self._with_past(times)), times)
+            sampled_at = _table(sampled.series, histogram, some, self._with_past(times))
+            # The longer ranges read seven times the samples, so only workloads with too few requests pay for them.
+            lacking = np.isfinite(sampled_at[:, -len(times) :]) & np.isnan(cells[..., VALUE])
+            quiet = [name for name, rows in _blocks(some) if name not in answer.lacks and lacking[rows].any()]
+            if quiet:
+                write = partial(histogram.quantile, percentile, ranges=RANGES[1:])
+                query = SharedQuery(write, {name: some[name] for name in quiet}, times)
+                (longer,) = self._queries.ask({f"{histogram.name} p{percentile:g}-longer": query}).values()
+                cells = _cells([*answer.series, *longer.series], histogram, some, times)
+                answer.lacks |= longer.lacks
+            self._add_ages(cells, sampled_at, times)
             for name, rows in _blocks(some):
                 if lack := sampled.lacks.get(name) or answer.lacks.get(name):
                     found[name] = Reading(lack=lack)

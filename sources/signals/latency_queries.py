@@ -75,7 +75,7 @@ class PodMetric:
         only = _ALL_REQUESTS if self.metric.endswith("_bucket") else ""
         return f"max by ({self._by}) ({self._select('timestamp({})', pods, only)})"
 
-    def quantile(self, percentile: float, pods: PodPatterns | None) -> str:
+    def quantile(self, percentile: float, pods: PodPatterns | None, *, ranges: Iterable[float] = RANGES) -> str:
         """Return the query for a percentile over the shortest range with enough requests."""
 
         def over(span: str) -> str:
@@ -85,16 +85,16 @@ class PodMetric:
             requests = _summed(self._select(counted, pods, _ALL_REQUESTS), self._by)
             return f"histogram_quantile({percentile / 100:g}, {buckets}) and {requests} >= {least_requests(percentile)}"
 
-        return self._shortest(over)
+        return self._shortest(over, ranges)
 
     def rate(self, pods: PodPatterns | None, *, counting: bool = False) -> str:
         """Return the query for the highest rate among a pod's cgroups; with `counting`, of counters above 0 only."""
         test = " and {0} > 0" if counting else ""
         return self._shortest(lambda span: f"max by ({self._by}) ({self._select(f'rate({{0}}[{span}]){test}', pods)})")
 
-    def _shortest(self, over: Callable[[str], str]) -> str:
+    def _shortest(self, over: Callable[[str], str], ranges: Iterable[float] = RANGES) -> str:
         """Take each pod's value from the first range that gives one, and name that range in a label."""
-        each = (f'label_replace({over(f"{one:g}s")}, "{RANGE_LABEL}", "{one:g}", "", "")' for one in RANGES)
+        each = (f'label_replace({over(f"{one:g}s")}, "{RANGE_LABEL}", "{one:g}", "", "")' for one in ranges)
         return f"\nor on ({self._by}) ".join(each)
 
     @property

@@ -20,7 +20,7 @@ from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.latency_queries import any_of, title_of
-from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, PrometheusReader, QueryRound
+from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, QueryRound
 from sources.signals.queries import (
     QueryFailure,
     RunQuery,
@@ -35,6 +35,7 @@ from sources.signals.queries import (
     without_any_value,
 )
 from sources.signals.reader import HistoryScope, Inventory
+from sources.signals.screening import ScreeningReader
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short
 _FEWEST_NODES: Final = 50  # in a smaller cluster, further requests cost more than the samples that they save
@@ -115,10 +116,10 @@ def _batches(
     return []
 
 
-class NarrowingReader(PrometheusReader):
+class NarrowingReader(ScreeningReader):
     """A Prometheus reader that, in large clusters, queries only the nodes and pods that the caller needs.
 
-    Samples are not cached between reads, so late or corrected samples are used as soon as Prometheus has them.
+    Without `signals.calmStep` it keeps no samples, so late or corrected ones are used as soon as Prometheus has them.
     """
 
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
@@ -168,22 +169,8 @@ class NarrowingReader(PrometheusReader):
         errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
         found = QueryRound(texts=dict(needed), tables=tables, errors=errors | failed, times=times)
         for name in query_texts.keys() - needed.keys():
-            resource = name.rpartition(".")[0]
-            measured = tables[f"{resource}.node"].objects if f"{resource}.node" in tables else ()
-            if nodes := undecided.resources.get(resource, frozenset()).intersection(measured):
-                self._add_newest(found, name, query_texts[name], nodes)
-            else:
-                self._troubles.tell(name, None)
+            self._add_optional(found, name, query_texts[name], undecided.resources)
         return found
-
-    def _add_newest(self, found: QueryRound, name: str, query: str, nodes: Collection[str]) -> None:
-        """Add a query's newest values for some nodes to a round."""
-        last = found.times[-1:]
-        newest = self._round({name: query}, last, self._only(name, nodes, self._over(last)))
-        found.texts[name] = query
-        found.errors.update(newest.errors)
-        if name in newest.tables:
-            found.tables[name] = _extended(newest.tables[name], None, (), columns=len(found.times))
 
     def _sample(self, selector: str) -> Sequence[str]:
         return on_sampled_nodes(selector, self._policy, self._inventory().nodes)

@@ -5,7 +5,7 @@ A failed query affects only its own signal and raises no exception.
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, Protocol
 
@@ -82,12 +82,28 @@ class QuerySource(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class QueryRound:
-    """The results of one batch of queries: a table or an error for each query name."""
+    """The results of one batch of queries: a table or an error for each query name.
+
+    `carried` has the queries whose newest values are from an earlier read: its age, and the objects read since.
+    """
 
     texts: dict[str, str]
     tables: dict[str, SampleTable]
     errors: dict[str, str]
     times: Floats
+    carried: dict[str, tuple[float, Collection[str]]] = field(default_factory=dict)
+
+    def add(self, other: "QueryRound") -> None:
+        """Add the results of other queries at the same times."""
+        self.texts.update(other.texts)
+        self.tables.update(other.tables)
+        self.errors.update(other.errors)
+
+    def fail(self, names: Iterable[str], error: str) -> None:
+        """Replace some queries' results by an error."""
+        for name in names:
+            self.tables.pop(name, None)
+            self.errors[name] = error
 
 
 class PrometheusReader:
@@ -118,7 +134,7 @@ class PrometheusReader:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
-        latest = self._history(self._reported(self._instant(texts, at)), workloads=True)
+        latest = self._history(self._reported(self._read_latest(texts, at)), workloads=True)
         resources, failures = dict(latest.resources), dict(latest.failures)
         for name, readings in latest.resources.items():
             query = f"{name}.history"
@@ -140,7 +156,7 @@ class PrometheusReader:
         began = self._clock.monotonic() - self._inventory().age  # before any query, whose time would look like skew
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "cache")) | queries.slo_queries(self._policy)
-        found = self._reported(self._read_history(texts, at, span))
+        found = self._reported(self._read_span(texts, at, span))
         goals = in_force(self._inventory().goals)
         readings = self._read_goals(goals, found) if goals else {}
         if (skew := clock_skew(self._source.dated, at=at, began=began)) is not None:
@@ -151,7 +167,10 @@ class PrometheusReader:
     def _read_goals(self, goals: Goals, load: QueryRound) -> Mapping[str, Reading]:
         if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
             return dict.fromkeys(goals, Reading(lack=unreadable(next(iter(load.errors.values())))))
-        return self.goal_reader.read(goals, load.times, whole=self._inventory().history is None)
+        return self._measure_goals(goals, load.times)
+
+    def _measure_goals(self, goals: Goals, times: Floats) -> Mapping[str, Reading]:
+        return self.goal_reader.read(goals, times, whole=self._inventory().history is None)
 
     @cached_property
     def goal_reader(self) -> GoalReader:
@@ -215,6 +234,12 @@ class PrometheusReader:
     def _for_nodes(self, nodes: Collection[str], ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
         """Return a function that runs a query for at least these nodes."""
         return ask
+
+    def _read_latest(self, texts: dict[str, str], at: float) -> QueryRound:
+        return self._instant(texts, at)
+
+    def _read_span(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        return self._read_history(texts, at, span)
 
     def _read_history(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
         return self._range(texts, at, span)
@@ -284,7 +309,7 @@ class PrometheusReader:
         """Return workloads' usage of one resource."""
         self._adapt_windows(at)
         texts = queries.resource_queries(self._policy, ("workload",), resource=resource)
-        return self._grid(self._reported(self._instant(texts, at)), f"{resource}.workload")
+        return self._grid(self._reported(self._read_latest(texts, at)), f"{resource}.workload")
 
     def use_history(self, resource: str, at: float) -> UseHistory:
         """Return the workloads' past usage per replica. Only moments that have not been read before are queried."""
@@ -417,7 +442,8 @@ class PrometheusReader:
         if name not in found.tables:
             # A failed query with an age query stays verified: its nodes count as uncovered, as with stale values.
             return Grid.empty(len(found.times), verified=ages is not None)
-        return grid_of(found.tables[name], ages)
+        grid = grid_of(found.tables[name], ages)
+        return _carried(grid, *found.carried[name]) if name in found.carried else grid
 
 
 class NameResolvers:
@@ -445,6 +471,14 @@ class NameResolvers:
         if field in {"workload", "history"}:
             return self._workloads
         return self._pods if field in {"pod", "pod_age"} else self._nodes
+
+
+def _carried(grid: Grid, seconds: float, exempt: Collection[str]) -> Grid:
+    """Return a grid whose newest values were read some seconds ago. They stay as fresh as they were then."""
+    carried = np.full((len(grid.objects), 1), seconds)
+    carried[[grid.row[name] for name in exempt if name in grid.row]] = 0.0
+    grid.ages[:, -1:] += carried
+    return replace(grid, carried=carried)
 
 
 def _ending_with(past: SampleTable, last: SampleTable) -> SampleTable:

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Final, Protocol
 
 from policies.model.policy import Policy
@@ -160,6 +161,19 @@ def with_matcher(query: str, matcher: str) -> str:
         return f"{token[0]}{{{matcher}}}" if token["metric"] and token[0].lower() not in _PROMQL_KEYWORDS else token[0]
 
     return _TOKENS.sub(extended, query)
+
+
+@lru_cache
+def with_offset(query: str, offset: str) -> str | None:
+    """Return a query for the values of some time ago; None if it has a subquery, or a time of its own."""
+    if re.search(r"(?i)@|\boffset\b|\btime\s*\(|\[[^\]]*:", re.sub(STRING_LITERAL, "", query)):
+        return None
+    for token in reversed([*_TOKENS.finditer(query)]):
+        if token["selector"] or (token["metric"] and token[0].lower() not in _PROMQL_KEYWORDS):
+            ranged = re.match(r"\s*\[[^\]]*\]", query[token.end() :])
+            end = token.end() + (ranged.end() if ranged else 0)
+            query = f"{query[:end]} offset {offset}{query[end:]}"
+    return query
 
 
 def without_any_value(query: str, label: str) -> str:

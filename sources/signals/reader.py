@@ -95,11 +95,13 @@ class HistoryScope:
     """The part of a history that the caller needs.
 
     The newest value of every node and the newest `slo_evaluations` values of every SLO are always read. `undecided`
-    receives those values and returns the objects whose full history is needed too.
+    receives those values and returns the objects whose full history is needed too. `moving` are the nodes
+    whose load a recent move changes, so that no earlier value will do for them.
     """
 
     slo_evaluations: int
     undecided: Callable[[SignalHistory], Undecided]
+    moving: Collection[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

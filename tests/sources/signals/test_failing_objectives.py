@@ -76,7 +76,7 @@ def test_a_huge_histogram_disables_only_its_namespace(query, error, readings):
     assert (source.unmeasured(4200), source.asked.count(query)) == (set(), 1)
 
 
-@pytest.mark.parametrize(("status", "count", "lost"), [(414, 12, set()), (422, 50, set()), (422, 12, {"a"})])
+@pytest.mark.parametrize(("status", "count", "lost"), [(414, 36, set()), (422, 150, set()), (422, 36, {"a"})])
 def test_a_long_query_is_widened_unless_it_already_reads_too_much(status, count, lost):
     pods, error = [f"{at:040}" for at in range(count)], QueryRefused(status, "")
     source = Teams({"a": "istio"}, lambda title, _, text: "p99" in title and pods[0] in text and error, pods)

@@ -39,7 +39,7 @@ def test_many_workloads_share_their_queries_and_only_a_miss_has_its_past_read():
     found = reader.read(goals, TIMES + 60, whole=False)
 
     asked = [(title.removeprefix("istio "), steps) for title, _, steps in source.asked]
-    assert asked == [("times", 20), ("p90", 5), ("p99", 5), ("times", 40), ("p99", 40)]
+    assert asked == [("times", 20), ("p90", 2), ("p99", 2), ("times", 40), ("p99", 40)]
     assert 'pod=~"(app-7).*"' in source.asked[-1][1]
     assert found["default/app-7"].cells[0, :, 0].tolist() == [0.4] * 40
 

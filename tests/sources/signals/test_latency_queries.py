@@ -1,17 +1,13 @@
 """What a real Prometheus makes of the queries for objectives in one line. Each pod is one case."""
 
 import math
-import socket
-import subprocess
-import time
-from contextlib import closing, suppress
+from contextlib import closing
 
 import pytest
 
 from policies.eviction.rules.analysis import analyse_signals
-from sources.prometheus.client import PrometheusSource
-from sources.prometheus.responses import QueryError
 from sources.signals.prometheus_reader import PrometheusReader
+from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_resources
 from tests.goals import LINE, annotated, inventory_for, policy_with
 
@@ -117,22 +113,8 @@ CASES = {
 def address(tmp_path_factory):
     folder = tmp_path_factory.mktemp("prometheus")
     lines = (line.replace("POD", pod) for pod, (some, _) in CASES.items() for line in some)
-    (folder / "series").write_text("\n".join([*lines, "# EOF\n"]))
-    (folder / "prometheus.yml").write_text("{}")
-    fill = ["promtool", "tsdb", "create-blocks-from", "openmetrics", "series", "data"]
-    subprocess.run(fill, cwd=folder, check=True, capture_output=True)
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        at = f"127.0.0.1:{free.getsockname()[1]}"
-    serve = ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={at}"]
-    with subprocess.Popen(serve, cwd=folder, stderr=subprocess.DEVNULL) as server:
+    with prometheus_with(lines, folder) as at:
         yield at
-        server.kill()
-
-
-class Undated(PrometheusSource):
-    """The samples are of a fixed day, which would look like clock skew."""
-
-    dated = property(lambda _: None, lambda *_: None)
 
 
 @pytest.fixture(scope="module")
@@ -141,11 +123,6 @@ def measured(address):
         signals={"prometheus": {"url": address, "selector": 'cluster="ours"', "timeout": "30s"}},
         objectives={"histograms": {"rpc": {"metric": "rpc_time", "unit": "us"}}},
     ).without_load()
-    for _ in range(200):
-        with closing(Undated(policy.signals.prometheus)) as source, suppress(QueryError):
-            source.instant("vector(1)", NOW)
-            break
-        time.sleep(0.2)
     lines = {pod: "sensitive" if pod.startswith("sensitive") else LINE for pod in CASES}
     cluster = annotated(lines, limits=make_resources(cpu=1000))
     inventory = inventory_for(cluster, policy)

@@ -3,6 +3,8 @@
 #
 # Needs what recommended needs. For all settings, run `bayplan policy check recommended-v2 --effective`.
 preset: recommended  # only what differs follows
+signals:  # where values come from
+  calmStep: 1m  # ask Prometheus at every step only about nodes that are near a threshold, or whose load has just risen
 rules:  # besides those of recommended
   objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
 objectives:  # what services need

@@ -1,0 +1,217 @@
+"""`signals.calmStep` on a real Prometheus, step by step beside a reader that asks for everything. A node is a case."""
+
+from contextlib import closing
+from dataclasses import replace
+from functools import partial
+from itertools import accumulate
+
+import numpy as np
+import pytest
+
+from policies.eviction.rules.analysis import analyse_signals, undecided
+from policies.scoring.node_scores import aged, next_expiry
+from policies.scoring.resource_scores import compute_saturation
+from sources.prometheus.responses import QueryRefused
+from sources.signals.narrowing import NarrowingReader
+from sources.signals.queries import with_offset
+from sources.signals.reader import HistoryScope, Inventory
+from sources.signals.screening_queries import lighter_form, screened_signal, screens_of
+from tests.backfilled import Undated, prometheus_with
+from tests.builders import GIB, NOW, make_cluster, make_node
+from tests.goals import policy_with
+
+pytestmark = [pytest.mark.promtool, pytest.mark.slow]
+SCRAPES, STEPS = range(-303, 420, 15), range(0, 420, 15)
+
+
+def during(*spans, high=0.98, low=0.3):
+    return lambda at: high if any(start <= at < end for start, end in spans) else low
+
+
+CASES = {
+    **{f"memory-jumps-{at}": {"memory": during((at, 999))} for at in (60, 75, 90, 105)},
+    "memory-creeps": {"memory": lambda at: min(0.99, max(0.3, 0.6 + at * 0.045 / 60))},
+    "memory-comes-back": {"memory": during((-999, 105), (135, 999))},
+    "kernel-fills": {"kernel": during((75, 999), high=0.68, low=0)},
+    "small-allocatable": {"memory": during((75, 999)), "total": 64},
+    "fills-after-a-gap": {"memory": during((135, 999)), "scraped": lambda at: not -303 < at < 100},
+    "cpu-jumps": {"cpu": during((65, 999))},
+    "cpu-hot": {"cpu": during((-999, 200))},
+    "cpu-flaps": {"cpu": during((-999, 30), (75, 999))},
+    "no-psi": {"cpu": during((65, 999)), "psi": False},
+    "disks-jump": {"io": during((65, 999), high=1, low=0)},
+    **{f"calm-{number}": {} for number in range(22)},
+}
+CLUSTER = make_cluster([make_node(name, addresses=(f"{name}.test",)) for name in CASES], [])
+USUAL = {"cpu": during(), "memory": during(), "kernel": during(low=0), "io": during(low=0), "scraped": lambda _: True}
+
+
+def series_of(node, case):
+    cpu, memory, kernel, io, scraped = ((USUAL | case)[name] for name in USUAL)
+    total, own, kubelet = case.get("total", 10), f'instance="{node}.test:9100"', f'node="{node}"'
+    pod = f'{kubelet},namespace="default",pod="web-0"'
+    counters = {
+        f'node_cpu_seconds_total{{{own},cpu="0",mode="idle"}}': lambda at: 1 - cpu(at),
+        f"node_pressure_io_waiting_seconds_total{{{own}}}": io,
+        f'node_disk_io_time_seconds_total{{{own},device="sda"}}': io,
+        f"container_cpu_usage_seconds_total{{{pod}}}": cpu,
+    }
+    if case.get("psi", True):
+        counters[f"node_pressure_cpu_waiting_seconds_total{{{own}}}"] = lambda at: max(0, cpu(at) - 0.6)
+    gauges = {
+        f"machine_memory_bytes{{{kubelet}}}": lambda _: total,
+        f"container_memory_working_set_bytes{{{pod}}}": lambda at: 8 * (memory(at) + kernel(at)),
+        f"node_memory_MemTotal_bytes{{{own}}}": lambda _: total,
+        f"node_memory_MemFree_bytes{{{own}}}": lambda at: total - 8 * (memory(at) + kernel(at)),
+        f"node_memory_Inactive_anon_bytes{{{own}}}": lambda at: 8 * memory(at),
+        **{f"node_memory_{one}_bytes{{{own}}}": lambda _: 0 for one in ("Active", "Unevictable", "Inactive_file")},
+    }
+    values = {name: [*accumulate(15 * rate(at) for at in SCRAPES)] for name, rate in counters.items()}
+    values |= {name: [GIB * size(at) for at in SCRAPES] for name, size in gauges.items()}
+    for name, some in values.items():
+        yield from (f"{name} {one} {NOW + at}" for at, one in zip(SCRAPES, some, strict=True) if scraped(at))
+
+
+@pytest.fixture(scope="module")
+def policy(tmp_path_factory):
+    lines = (line for node, case in CASES.items() for line in series_of(node, case))
+    with prometheus_with(lines, tmp_path_factory.mktemp("prometheus")) as address:
+        yield policy_with(signals={"prometheus": {"url": address, "timeout": "30s"}, "pinned": ["rateWindow"]})
+
+
+class Source(Undated):
+    """Notes what it returns, and answers screens with `status` if that is set."""
+
+    def __init__(self, policy):
+        super().__init__(policy.signals.prometheus)
+        self.returned, self.ranges, self.status = [], [], None
+
+    def instant(self, query, at):
+        """Note the series."""
+        if self.status and screened_signal(query):
+            raise QueryRefused(self.status, "no")
+        self.returned += (found := super().instant(query, at))
+        return found
+
+    def range(self, query, span):
+        """Note a query for the past."""
+        self.ranges += [span] if span.step == 15 and span.start < span.end else []
+        return super().range(query, span)
+
+
+@pytest.fixture
+def source(policy):
+    return Source(policy)
+
+
+@pytest.fixture
+def nodes():
+    return dict(CLUSTER.nodes)
+
+
+@pytest.fixture
+def screening(policy, source, nodes):
+    needs = partial(undecided, cluster=CLUSTER, records=(), policy=policy)
+    inventory = Inventory(nodes=nodes, history=HistoryScope(slo_evaluations=1, undecided=needs, moving={"calm-9"}))
+    with closing(NarrowingReader(policy, source, lambda: inventory)) as reader:
+        yield reader
+
+
+@pytest.fixture(scope="module")
+def exact(policy):
+    with closing(NarrowingReader(policy, Source(policy), lambda: Inventory(nodes=CLUSTER.nodes))) as reader:
+        return {at: reader.history(NOW + at, span=policy.history_span) for at in STEPS}
+
+
+def refused(history, policy):
+    scores = compute_saturation(history, policy.signals, nodes=[*CASES]).scores[..., -1]
+    return {node: round(one, 6) for node, one in zip(CASES, np.fmax.reduce(scores), strict=True) if one > 0.9}
+
+
+@pytest.mark.parametrize("status", [None, 400])
+def test_the_extender_sees_each_full_node_in_the_same_step(policy, screening, source, exact, status):
+    source.status, ever = status, set()
+    for at in STEPS:
+        latest = screening.latest(NOW + at)
+        assert (refused(latest, policy), latest.failures) == (refused(exact[at], policy), {}), at
+        ever.update(refused(latest, policy))
+
+    assert ever == {node for node, case in CASES.items() if case}
+
+
+@pytest.mark.parametrize("steps", [STEPS, STEPS[::2], STEPS[::7], (0, 0, 300, 90, 105, 105, 405)])
+def test_the_descheduler_finds_the_same_lasting_trouble(policy, screening, exact, steps):
+    for at in steps:
+        ours, theirs = (
+            analyse_signals(replace(CLUSTER, now=NOW + at), one, records=(), policy=policy).contention
+            for one in (screening.history(NOW + at, span=policy.history_span), exact[at])
+        )
+        assert (ours.hot, ours.troubled) == (theirs.hot, theirs.troubled), at
+        np.testing.assert_allclose(ours.saturation.scores[ours.trouble], theirs.saturation.scores[ours.trouble])
+
+    assert {"cpu-jumps", "memory-jumps-60"} <= ours.troubled
+
+
+def test_between_surveys_neither_a_calm_node_nor_the_past_is_asked_for(policy, screening, source):
+    screening.history(NOW, span=policy.history_span)
+    source.returned, source.ranges = [], []
+
+    screening.history(NOW + 15, span=policy.history_span)
+
+    named = {one.labels.get("node") or one.labels["instance"].split(".")[0] for one in source.returned}
+    assert ({one for one in named if one.startswith("calm")}, source.ranges) == ({"calm-9"}, [])
+
+
+def test_a_kept_value_has_its_true_age_and_expires_with_the_others(screening):
+    screening.latest(NOW + 300)
+    latest = screening.latest(NOW + 345)
+
+    grid = latest.resources["memory"].node
+    assert [grid.ages[grid.row[one], 0] for one in ("calm-0", "kernel-fills")] == [48, 3]
+    assert next_expiry(latest, stale_after=60) == NOW + 402
+    later = (aged(latest, at=NOW + at, stale_after=60).resources["cpu"].node.newest("calm-0") for at in (401, 403))
+    assert [*later] == [pytest.approx(0.3), None]
+
+
+def test_nothing_is_kept_while_the_screens_fail(screening, source):
+    screening.latest(NOW)
+    source.status, source.returned = 503, []
+
+    latest = screening.latest(NOW + 15)
+
+    assert [one.node.objects for one in latest.resources.values()] == [(), (), ()]
+    assert "cpu.node" in latest.failures
+    assert not [one for one in source.returned if "instance" in one.labels]
+
+
+def test_a_node_that_joins_is_measured_at_once(screening, nodes):
+    new = nodes.pop("calm-3")
+    screening.latest(NOW)
+    nodes[new.name] = new
+
+    assert screening.latest(NOW + 15).resources["cpu"].node.newest(new.name) == pytest.approx(0.3)
+
+
+def test_the_presets_costly_queries_have_lighter_forms():
+    signals = policy_with().signals
+
+    assert "rate(" not in lighter_form(signals.queries("cpu")["node"])
+    assert not any("5m:15s" in lighter_form(signals.queries(name)["age"]) for name in signals.resources)
+
+
+def test_a_resource_without_a_cheap_signal_is_not_screened():
+    signals = policy_with(signals={"resources": {"cpu": {"pressure": None}, "memory": {"available": None}}}).signals
+
+    assert [name for name in signals.resources if screens_of(signals, name)] == ["io"]
+
+
+@pytest.mark.parametrize(
+    ("query", "earlier"),
+    [
+        ('sum by (a) (rate(b{c="@"}[1m])) or d', 'sum by (a) (rate(b{c="@"}[1m] offset 1m)) or d offset 1m'),
+        ("a offset 5m", None),
+        ("max_over_time(a[5m:1m])", None),
+    ],
+)
+def test_with_offset(query, earlier):
+    assert with_offset(query, "1m") == earlier
