@@ -7,7 +7,7 @@ import shutil
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, Final
 
@@ -16,7 +16,7 @@ import yaml
 
 from controlplane import build, waiting
 from controlplane.processes import Command, Program, RunSandbox
-from launching.services import DIRECT, AdminClient, Kind, Launch, ServiceProcess
+from launching.services import BAYPLAN, DIRECT, AdminClient, Kind, Launch, ServiceProcess
 
 GO_MODULE: Final = Path(__file__).with_name("go")
 _PROGRAMS: Final = ("calls", "echo")
@@ -122,11 +122,10 @@ class BenchEnvironment:
         """Return the extender; `url("bayplan")` is where kube-scheduler calls it."""
         return ServiceProcess(self._launch("extender", policy, kubeconfig, *options, name="bayplan"))
 
-    def descheduler(self, policy: str, kubeconfig: Path, *, interval: str) -> ServiceProcess:
+    def descheduler(self, policy: str, kubeconfig: Path, *, interval: str, command: str = BAYPLAN) -> ServiceProcess:
         """Return the descheduler as a loop."""
-        return ServiceProcess(
-            self._launch("descheduler", policy, kubeconfig, f"--interval={interval}", name="descheduler")
-        )
+        launch = self._launch("descheduler", policy, kubeconfig, f"--interval={interval}", name="descheduler")
+        return ServiceProcess(replace(launch, launcher=(command,)))
 
     def webhook(self, policy: str, kubeconfig: Path, *options: str, kind: Kind = "webhook") -> ServiceProcess:
         """Return a replica of an admission webhook."""

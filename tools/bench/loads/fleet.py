@@ -1,6 +1,7 @@
 """A large cluster in which one node in fifty is hot, and a mock API server with all that the descheduler reads of it.
 
-`python -m bench.loads.fleet --port P --nodes N`. Records, reports and Leases are stored; events are discarded.
+`python -m bench.loads.fleet --port P --nodes N [--records N]`.
+Records, reports and Leases are stored; events are discarded.
 """
 
 import argparse
@@ -17,14 +18,21 @@ import orjson
 from bench import population
 from bench.loads.kube import KubeHandler, Make, StubCluster, page
 from bench.loads.serving import serve
+from bench.loads.traits import old_records, with_traits
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from policies.model.document import parse_yaml_document
-from policies.model.presets import preset_text
+from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL
 
 PODS_PER_NODE: Final = 30
 CORES: Final = 32
 HOT_EVERY: Final = 50
+_GIB: Final = 2**30
+STEADY_VALUES: Final = {  # by query
+    "cpu.history": 0.4,
+    "memory.node": 20 * _GIB,
+    "memory.available": 100 * _GIB,
+    "memory.pod": 20 * _GIB / PODS_PER_NODE,
+}
 _EVENTS_PER_POD: Final = 0.002  # a second; 300 at 150,000 pods
 _SUFFIX: Final = "bcdfghjklmnpqrstvwxz2456789"  # the letters that the API server ends a generated name with
 _STORED: Final = ("/apis/bayplan.dev/", "/apis/coordination.k8s.io/")
@@ -73,11 +81,9 @@ def pod_name(number: int, sizes: ClusterSize) -> str:
     return f"{population.replica_set_name(number % sizes.workloads)}-{suffix}"
 
 
-def policy(prometheus: str) -> Object:
-    """Return `recommended`, which only observes."""
-    content: Object = parse_yaml_document(preset_text("recommended"), file="recommended").data
-    content["signals"]["prometheus"]["url"] = prometheus
-    return content
+def policy(prometheus: str, preset: str = "recommended-v2") -> Object:
+    """Return a preset, which only observes."""
+    return {"preset": preset, "signals": {"prometheus": {"url": prometheus}}}
 
 
 class Fleet(StubCluster):
@@ -88,7 +94,7 @@ class Fleet(StubCluster):
         pod = super().running(number)
         pod["metadata"]["name"] = pod_name(number, self.population)
         pod["spec"]["nodeName"] = population.node_name(node_of(number))
-        return pod
+        return with_traits(pod, number % self.population.workloads)
 
     def pod_event(self, number: int) -> Object:
         """Return a change that decisions can see: a pod's container has restarted."""
@@ -103,6 +109,14 @@ class FleetHandler(KubeHandler):
     _objects: ClassVar[defaultdict[str, dict[str, Object]]] = defaultdict(dict)
     _versions = itertools.count(1)
     _lock = threading.Lock()
+
+    @classmethod
+    def fill_ledger(cls, count: int) -> None:
+        """Store the records of earlier moves."""
+        for one in old_records(count, cls.world.population, now=time.time()):
+            name, at = one["metadata"]["name"], population.stamp(one["status"]["endedAt"])
+            one["metadata"] |= {"uid": name, "resourceVersion": "1", "creationTimestamp": at}
+            cls._objects["evictionrecords"][name] = one
 
     def respond(self) -> None:
         """Serve lists and single objects of workloads, and keep what the descheduler writes."""
@@ -154,8 +168,15 @@ class FleetHandler(KubeHandler):
             name = body["metadata"]["name"]
             body["metadata"] |= {"uid": name, "creationTimestamp": population.stamp(time.time())}
             kept[name] = body
+        elif not name and self.command == "DELETE":  # a benchmark wants the same moves again
+            for observed in [one for one in kept if one.startswith(OBSERVED_PREFIX)]:
+                del kept[observed]
+            self.answer({})
+            return
         elif not name:
-            self.answer({"metadata": {"resourceVersion": "0"}, "items": [*kept.values()]})
+            skipped = {*re.findall(r"\d+", self.query.get("labelSelector", "").partition(" notin ")[2])}
+            items = [one for one in kept.values() if one["metadata"].get("labels", {}).get(PERIOD_LABEL) not in skipped]
+            self.answer({"metadata": {"resourceVersion": "0"}, "items": items})
             return
         elif name not in kept:
             self.answer({"kind": "Status", "reason": "NotFound", "code": 404}, status=HTTPStatus.NOT_FOUND)
@@ -177,7 +198,9 @@ if __name__ == "__main__":
     _parser = argparse.ArgumentParser(description=__doc__)
     _parser.add_argument("--port", type=int, required=True)
     _parser.add_argument("--nodes", type=int, required=True)
+    _parser.add_argument("--records", type=int, default=0)
     _given = _parser.parse_args()
     _sizes = sizes_of(_given.nodes)
     FleetHandler.world = Fleet(_sizes, rate=_sizes.pods * _EVENTS_PER_POD)
+    FleetHandler.fill_ledger(_given.records)
     serve(FleetHandler, _given.port)

@@ -2,7 +2,8 @@
 
 FILE is JSON with each query's result: `{"series": {of: [labels, …]}, "queries": {promql: {"of": of, "values": […]}}}`.
 Values are constant, and samples carry the requested timestamps. `/thinking` reports the time spent preparing
-responses, so that a benchmark can subtract it from the client's time.
+responses, so that a benchmark can subtract it from the client's time. The pods `served` have a latency histogram.
+Any other query, such as a screen for rising load, has no series.
 """
 
 import argparse
@@ -17,13 +18,18 @@ from typing import Any
 from urllib.parse import parse_qsl
 
 import orjson
+from sources.signals.screening_queries import lighter_form
 
 from bench.loads.serving import Handler, serve
+from policies.model.objectives import RANGES
+from sources.signals.latency_queries import RANGE_LABEL, title_of
 from sources.signals.queries import without_any_value
 
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)
 _PLACES = re.compile(r"count by \([^)]*\) \(count_over_time\(")
+_HISTOGRAM = {"opentelemetry bounds": '"10"', "opentelemetry times": '"5"', "opentelemetry p99": '"0.1"'}
+_POD_NAMES = re.compile(r'\bpod=~"([^"]*)"')
 _NAMES = re.compile(r'"[-|a-z0-9]+"')
 _NARROWED = re.compile(r'(?s)\(\n(?P<query>.*?\{(?P<matcher>\w+=~(?P<pattern>"[^"]*"),).*?)\n\)(?: or \(\n|$)')
 
@@ -69,6 +75,9 @@ class Answers:
             for query, given in plan["queries"].items()
         }
         self._queries |= {without_any_value(query, "pod"): found for query, found in self._queries.items()}
+        self._queries |= {lighter_form(query): found for query, found in self._queries.items()}
+        ranged = ({**labels, RANGE_LABEL: f"{RANGES[0]:g}"} for labels in plan["series"].get("served", ()))
+        self._served = [orjson.dumps(labels).decode() for labels in ranged]
         self._placed = [(labels, '"1"') for labels in heads.get("placed", ())]
         self._selected = lru_cache(maxsize=256)(self._select)
 
@@ -86,6 +95,8 @@ class Answers:
 
     def _select(self, query: str) -> tuple[list[tuple[str, str]], bool]:
         """Return the series of a known query, narrowed or not, and whether it turns an age into a timestamp."""
+        if (title := title_of(query)) is not None:
+            return [*self._of_histogram(title, query)], title.endswith(" times")
         narrowed = _NARROWED.match(query)
         if narrowed:
             query = narrowed["query"].replace(narrowed["matcher"], "")
@@ -100,6 +111,11 @@ class Answers:
                 names = set(filter(re.compile(pattern).fullmatch, texts))
             series = [one for one in series if not names.isdisjoint(one[0].split('"'))]
         return series, age is not None
+
+    def _of_histogram(self, title: str, query: str) -> Iterator[tuple[str, str]]:
+        named = _POD_NAMES.search(query)
+        pattern = re.compile(f'"pod":"{named[1] if named else ""}')
+        return ((one, _HISTOGRAM[title]) for one in self._served if title in _HISTOGRAM and pattern.search(one))
 
     def _samples(self, query: str, times: Sequence[float]) -> Iterator[tuple[str, str]]:
         series, age = self._selected(query)

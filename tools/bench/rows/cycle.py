@@ -24,6 +24,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from urllib3.exceptions import InsecureRequestWarning
 
 from bench import peer, policies, population, setup
+from bench.loads import fleet, traits
 from bench.policies import StubSeries
 from bench.population import BulkCreator, ClusterSize
 from bench.results import BenchResult
@@ -35,7 +36,7 @@ from controlplane.objects import NodeShape, Object
 from controlplane.processes import Command
 from controlplane.waiting import wait_until
 from launching import cluster_objects
-from launching.services import DIRECT
+from launching.services import DIRECT, ServiceProcess
 from sources.kube.custom_resources import records_path
 
 SIZES: Final = ClusterSize(nodes=1_000, pods=10_000, workloads=500)
@@ -43,7 +44,8 @@ _HOT: Final = 5
 _PER_NODE: Final = SIZES.pods // SIZES.nodes
 _INTERVAL: Final = 3.0
 _WARM: Final = 2
-_CYCLES: Final = 7
+STEP: Final = 15.0  # the presets'
+_CYCLES: Final = 8  # two calm steps
 _TURNS: Final = 2
 _RUNS: Final = 5
 _SETTLED: Final = 200.0  # seconds after which no pod counts as new under the policy
@@ -52,6 +54,7 @@ _DONE: Final = "bayplan_descheduler_cycles_total"
 _MIB: Final = 2**20
 # One pod in ten has an objective.
 _TEAMS: Final = [*map(str, range(5))]
+_EARLIER: Final = "earlier"
 _APART: Final = {"bench": "apart"}
 # The peer's quickest set-up: with nodeFit for RemoveDuplicates too, its cycle takes many times as long.
 _PEER_POLICY: Final = """\
@@ -76,11 +79,10 @@ profiles:
 class Costs:
     """What one program took: seconds by step and processor seconds of each cycle, MiB, and single runs' seconds.
 
-    `chosen` has each single run's victims by name, and `moving` the result of `moving_cycles`.
+    `chosen` has each single run's victims by name.
     """
 
     steps: list[dict[str, float]] = field(default_factory=list)
-    moving: list[tuple[int, float]] = field(default_factory=list)
     processor: list[float] = field(default_factory=list)
     resident: list[float] = field(default_factory=list)
     peak: list[float] = field(default_factory=list)
@@ -104,6 +106,7 @@ class Contest:
     """A cluster, and what each program is asked to do on it.
 
     `rules` and `eviction` are those sections of Bayplan's policy. It reads signals only if `measured` is set.
+    With `as_installed`, it runs the chart's preset at its own pace, and the cluster has `traits`.
     """
 
     sizes: ClusterSize
@@ -113,11 +116,12 @@ class Contest:
     rules: Mapping[str, object] = field(default_factory=dict)
     eviction: Mapping[str, object] = field(default_factory=dict)
     measured: bool = True
+    as_installed: bool = False
 
 
-def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
+def measure(stage: BenchEnvironment, _wanted: frozenset[str], sizes: ClusterSize = SIZES) -> Iterator[BenchResult]:
     """Yield the lines of the row."""
-    contest = Contest(sizes=SIZES, shape=node_shape, pod=loaded_pod, peer_policy=_PEER_POLICY)
+    contest = Contest(sizes=sizes, shape=node_shape, pod=_pod_with_traits, peer_policy=_PEER_POLICY, as_installed=True)
     ours, theirs = yield from run_contest(stage, contest, row="cycle")
     yield from _results(ours, theirs)
 
@@ -138,7 +142,10 @@ def run_contest(
     options = ControlPlaneOptions(controllers=False)
     with ControlPlane(build.ensure(), options) as plane, population.bulk_creator(plane) as crowd:
         _fill(plane, crowd, contest)
-        time.sleep(_SETTLED)
+        settled = time.monotonic() + _SETTLED
+        if contest.as_installed:
+            _fill_ledger(crowd, contest.sizes)
+        time.sleep(max(0.0, settled - time.monotonic()))
         return _take_turns(stage, plane, contest, binary)
 
 
@@ -150,15 +157,21 @@ def _take_turns(
     once += [f"--policy={stage.run.write('once.yaml', policy)}", f"--kubeconfig={kubeconfig}"]
     command = binary and peer.command(binary, stage.run, policy=contest.peer_policy, kubeconfig=kubeconfig)
     records = records_path(cluster_objects.OWN)
-    with stage.prometheus(policies.stub_answers(policy, _measured(contest.sizes), _draw, seed=stage.seed)):
+    with stage.prometheus(
+        policies.stub_answers(
+            policy, _measured(contest), _draw_in_bytes if contest.as_installed else _draw, seed=stage.seed
+        )
+    ):
         for _ in range(_RUNS):
-            plane.admin.delete(records)  # so that every run chooses victims
+            plane.admin.delete(f"{records}?labelSelector=!{_EARLIER}")  # so that every run chooses victims
             ours.runs.append(processor_seconds(once))
-            ours.chosen.append({one["spec"]["pod"]["name"] for one in plane.admin.items(records)})
+            ours.chosen.append(
+                {one["spec"]["pod"]["name"] for one in plane.admin.items(records, labelSelector=f"!{_EARLIER}")}
+            )
             if command:
                 _peer_run(stage, command, theirs)
-        for _ in range(_TURNS):
-            measure_loop(stage, policy, kubeconfig, ours, interval=_INTERVAL)
+        for _ in range(1 if contest.as_installed else _TURNS):
+            measure_loop(stage, policy, kubeconfig, ours, interval=STEP if contest.as_installed else _INTERVAL)
             if command:
                 _peer_loop(stage, command, theirs)
     return ours, theirs
@@ -174,6 +187,19 @@ def _fill(plane: ControlPlane, crowd: BulkCreator, contest: Contest) -> None:
     crowd.pods(contest.pod(number, sizes, uids[number % sizes.workloads], now) for number in range(sizes.pods))
     population.wait_running(plane.admin, timeout=600)
     plane.programs["kwok"].stop()  # pods stay Running, and this frees CPU for the descheduler
+
+
+def _fill_ledger(crowd: BulkCreator, sizes: ClusterSize) -> None:
+    """A real server dates every record now. These are therefore refused attempts, which use up no limit."""
+    records = [*traits.old_records(traits.FULL_LEDGER, sizes, now=time.time())]
+    for one in records:
+        one["metadata"]["labels"][_EARLIER] = "true"
+        one["status"] = {"state": "Refused"}
+    crowd.each(records, lambda api, one: api.create(records_path(cluster_objects.OWN), one))
+
+
+def _pod_with_traits(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> Object:
+    return traits.with_traits(loaded_pod(number, sizes, owner_uid, now), number % sizes.workloads)
 
 
 def node_shape(number: int) -> NodeShape:
@@ -196,6 +222,8 @@ def loaded_pod(number: int, sizes: ClusterSize, owner_uid: str, now: float) -> O
 
 def _policy(stage: BenchEnvironment, contest: Contest) -> str:
     eviction = {"minPodAge": "0s", **contest.eviction}
+    if contest.as_installed:
+        return yaml.safe_dump(fleet.policy(stage.url("prometheus")) | {"eviction": eviction})
     if not contest.measured:
         return policies.unmeasured_policy(rules=dict(contest.rules), eviction=eviction)
     objective = {
@@ -210,12 +238,16 @@ def _policy(stage: BenchEnvironment, contest: Contest) -> str:
     return policies.policy(stage.url("prometheus"), slos=[objective], eviction=eviction) + rules
 
 
-def _measured(sizes: ClusterSize) -> StubSeries:
+def _measured(contest: Contest) -> StubSeries:
+    sizes = contest.sizes
     made = [population.pending_pod(number, sizes, now=0.0)["metadata"] for number in range(sizes.pods)]
+    served = [one for one in made if one["labels"]["team"] in _TEAMS]
+    if contest.as_installed:
+        served = [one for at, one in enumerate(made) if traits.has_objective(at % sizes.workloads)]
     return replace(
         policies.stub_series(sizes),
         pods=[_labels(one) for one in made],
-        served=[_labels(one) for one in made if one["labels"]["team"] in _TEAMS],
+        served=[*map(_labels, served)],
         placed=[_labels(one) | {"node": population.node_name(at // _PER_NODE)} for at, one in enumerate(made)],
     )
 
@@ -237,18 +269,22 @@ def _draw(name: str, number: int, chance: random.Random) -> float:
     return policies.draw_busy_value(name, number, chance)
 
 
+def _draw_in_bytes(name: str, number: int, chance: random.Random) -> float:
+    return fleet.STEADY_VALUES.get(name) or _draw(name, number, chance)
+
+
 def measure_loop(stage: BenchEnvironment, policy: str, kubeconfig: Path, costs: Costs, *, interval: float) -> None:
-    """Add the costs of Bayplan's loop, without its wait for the stub Prometheus."""
+    """Add the costs of Bayplan's loop."""
     with stage.descheduler(policy, kubeconfig, interval=f"{interval:g}s") as service:
+        _sample(partial(read_cycles, stage, service), service.program.pid, costs, interval=interval)
 
-        def read() -> tuple[float, dict[str, float]]:
-            seen = setup.scrape(service)
-            steps = seen.by("step", _SECONDS)
-            waited = requests.get(f"{stage.url('prometheus')}/thinking", timeout=10).json()["seconds"]
-            return seen.value(_DONE, result="done"), steps | {"signals": steps.get("signals", 0.0) - waited}
 
-        _sample(read, service.program.pid, costs, interval=interval)
-        costs.moving.extend(moving_cycles(service.program.log.read_text()))
+def read_cycles(stage: BenchEnvironment, service: ServiceProcess) -> tuple[float, dict[str, float]]:
+    """Return a loop's count of cycles and its seconds by step so far, without its wait for the stub Prometheus."""
+    seen = setup.scrape(service)
+    steps = seen.by("step", _SECONDS)
+    waited = requests.get(f"{stage.url('prometheus')}/thinking", timeout=10).json()["seconds"]
+    return seen.value(_DONE, result="done"), steps | {"signals": steps.get("signals", 0.0) - waited}
 
 
 def moving_cycles(log: str) -> list[tuple[int, float]]:
@@ -315,10 +351,10 @@ def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
         row="cycle",
         what="descheduler cycle, 1,000 nodes and 10,000 pods, without the wait for Prometheus",
         target="≤ 0.35 s",
-        seen=f"{median(ours.cycles):.2f} s",
-        met=median(ours.cycles) <= 0.35,  # noqa: PLR2004  # the target
-        remarks=f"median of {len(ours.cycles)} cycles; {ours.by_step}",
-        cells=("descheduler cycle", f"{median(ours.cycles):.2f} s"),
+        seen=f"{fmean(ours.cycles):.2f} s",
+        met=fmean(ours.cycles) <= 0.35,  # noqa: PLR2004  # the target
+        remarks=f"mean of {len(ours.cycles)} cycles; {ours.by_step}",
+        cells=("descheduler cycle", f"{fmean(ours.cycles):.2f} s"),
     )
     yield BenchResult(
         row="cycle",
@@ -330,9 +366,10 @@ def _results(ours: Costs, theirs: Costs) -> Iterator[BenchResult]:
         cells=("descheduler memory", f"{median(ours.resident):.0f} MiB"),
     )
     if theirs.runs:
-        cycle = compare("cycle, s", ours.cycles, theirs.cycles, target=0.5)
+        # A median would hide the cycles that read all nodes.
+        cycle = compare("cycle, s", [fmean(ours.cycles)], [fmean(theirs.cycles)], target=0.5)
         used = f"processor time per interval {fmean(ours.processor):.2f} and {fmean(theirs.processor):.2f} s"
-        yield replace(cycle, remarks=f"{cycle.remarks}; {used}")
+        yield replace(cycle, remarks=used)
         yield compare("resident memory, MiB", ours.resident, theirs.resident, target=0.5)
         yield compare("single run, processor time, s", ours.runs, theirs.runs, target=1)
         yield compare_work("pods chosen by a single run", ours, theirs, row="cycle")
