@@ -8,6 +8,7 @@ from bayplan.explain.load import describe_load, describe_user
 from bayplan.explain.printing import columns, service_cells
 from bayplan.holds import HELD_EVICTIONS
 from bayplan.powers import describe_powers
+from policies.eviction.rails.order import RAIL_NAMED
 from policies.values.formatting import format_count, format_duration, format_share, name_some
 from policies.values.messages import naming
 from policies.values.status import STALE, State
@@ -84,6 +85,8 @@ def _head(status: _Json, now: float) -> Iterator[str]:
         counts = (
             f"{run['evictable']} of {run['candidates']} evictable"
             if run.get("candidates")
+            else "no pod may move, see the refusals"
+            if any(one["lastCycle"] and one["rail"] in RAIL_NAMED for one in status["refusals"] or ())
             else "no rule proposed a pod"
         )
         summary = (run["summary"] or "no summary") if run.get("candidates") is None else counts

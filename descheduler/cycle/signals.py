@@ -33,11 +33,11 @@ from policies.eviction.own_limits import pods_to_check_for_pressure
 from policies.eviction.rules.analysis import (
     arithmetic,
     build_candidate,
+    memory_sources,
     past_memory_failure,
     pod_scores,
     pods_to_check_for_throttling,
     pods_to_size,
-    short_of_memory,
     troubled_source_nodes,
     with_memory,
     with_pod_use,
@@ -94,6 +94,7 @@ class CycleSignals:
         self._timed = timed
         self._pause = pause
         self._measured_at: dict[str, float] = {}
+        self._users: dict[tuple[str, str], tuple[float, list[dict[str, Any]]]] = {}  # by node and resource
         self._lock = threading.RLock()
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
         self._indexed: tuple[Mapping[str, Pod], LiveBoundPods, Container[str] | None] | None = None
@@ -108,12 +109,20 @@ class CycleSignals:
         finally:
             self._lock.release()
 
-    def evaluate(
-        self, cluster: Cluster, ledger: Ledger, loaded: LoadedPolicy, *, age: float = 0.0, misses: bool = True
+    def evaluate(  # half are optional
+        self,
+        cluster: Cluster,
+        ledger: Ledger,
+        loaded: LoadedPolicy,
+        *,
+        age: float = 0.0,
+        misses: bool = True,
+        pass_over: Callable[[CycleState], CycleState] | None = None,
     ) -> CycleState:
         """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago.
 
-        Without `misses`, no pod is queried or proposed for a missed objective.
+        Without `misses`, no pod is queried or proposed for a missed objective. `pass_over` marks the overloaded nodes
+        whose pods need no query.
         """
         policy = loaded.policy
         if not policy.needs_steering:
@@ -127,6 +136,9 @@ class CycleSignals:
             state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
         if not misses and state.analysis is not None:
             state = replace(state, analysis=replace(state.analysis, examines_misses=False))
+        if pass_over is not None and self._scoped:
+            with self._timed("decide"):
+                state = pass_over(state)
         state = self._without_gone(state, loaded)
         with self._timed("signals"):
             state, use = self._with_memory(state, self._pod_use(state, loaded), loaded)
@@ -234,7 +246,9 @@ class CycleSignals:
 
         Reading begins as soon as a node is hot, so that a large cluster has its history when the debounce ends.
         """
-        if state.analysis is None or not (state.analysis.contention.hot or state.compared or state.policy.plan.active):
+        if (seen := state.analysis) is None:
+            return state
+        if seen.passed_over.issuperset(seen.contention.hot) and not (state.compared or state.policy.plan.active):
             return state
         names, now = state.policy.signals.with_history, state.cluster.now
         return state.with_use_history(
@@ -284,7 +298,7 @@ class CycleSignals:
         if seen is None or (wanted := pods_to_size(seen)) is None:
             return state, use
         past = None
-        if short := short_of_memory(seen.contention, seen.policy):
+        if short := memory_sources(seen):
             pods = {str(pod) for node in short for pod in seen.bound_pods.on(node)}
             few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
             past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
@@ -325,21 +339,26 @@ class CycleSignals:
         """Yield the top users of the hottest nodes, as far as their usage is known without another query.
 
         The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
+        A node that is passed over keeps its last users until they are stale.
         """
         seen, policy = state.analysis, state.policy
         if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
             return
+        now, asked = state.cluster.now, {*hot}
+        self._users = {key: one for key, one in self._users.items() if 0 <= now - one[0] <= policy.signals.stale_after}
         if policy.signals.source == "kubelet":
             names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
             reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))
             use = {name: reader.pods(name, state.cluster.now) for name in set(hot.values())}
         else:
-            asked = troubled_source_nodes(seen)
-            hot = {node: name for node, name in hot.items() if node in asked and name in use}
+            asked &= troubled_source_nodes(seen)
         for node, name in hot.items():
-            pods = seen.bound_pods.on(node)
-            used = {pod.uid: one for pod in pods if (one := use[name].newest(str(pod))) is not None}
-            yield from ({"node": node} | one for one in top_users(pods, used, name, shares=in_shares(policy, name)))
+            if is_read := node in asked and name in use:
+                pods = seen.bound_pods.on(node)
+                used = {pod.uid: one for pod in pods if (one := use[name].newest(str(pod))) is not None}
+                self._users[node, name] = now, top_users(pods, used, name, shares=in_shares(policy, name))
+            if is_read or node in seen.passed_over:
+                yield from ({"node": node} | one for one in self._users.get((node, name), (now, []))[1])
 
     def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Check whether the signals behind a possible eviction include series of other clusters."""

@@ -18,13 +18,18 @@ from policies.eviction.arrivals import load_to_come
 from policies.eviction.context import EvictionContext, SurgeLookups, live_context
 from policies.eviction.known_load import KnownLoad, Samples
 from policies.eviction.placeholders import idle_workloads
-from policies.eviction.rules import analysis, departures, objectives
+from policies.eviction.rails.limits import check_node_limits
+from policies.eviction.rails.order import first_halt
+from policies.eviction.rails.workload import check_source_node
+from policies.eviction.rules import analysis, buoyancy, departures, objectives
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
+from policies.model.rules.expected_overload import ExpectedOverloadRule
+from policies.model.rules.memory import MemoryRule
 from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate_use_of, full_capacity, recent_bindings
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
@@ -61,7 +66,8 @@ class CycleState:
 
     `analysis` is None if the signal history is empty. `troubles` has a message for each input that could not be read.
     `mixed` is an error message if the signals include series of other clusters, and otherwise None.
-    `top_users` is only reported; no decision depends on it.
+    `top_users` is only reported; no decision depends on it. `passed_over` has the outcomes of the overloaded nodes
+    whose pods are not looked at.
     """
 
     cluster: Cluster
@@ -79,6 +85,7 @@ class CycleState:
     top_users: tuple[Mapping[str, Any], ...] = ()
     samples: Samples = field(default_factory=Samples)
     lookups: SurgeLookups = field(default_factory=_NoLookups)
+    passed_over: tuple[Outcome, ...] = ()
 
     @property
     def observing(self) -> bool:
@@ -157,6 +164,14 @@ class CycleState:
         if self.analysis is not None:
             nodes |= analysis.nodes_of_concern(self.analysis)
         return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
+
+    def passing_over(self, outcomes: Iterable[Outcome]) -> "CycleState":
+        """Return the state in which the rules for nodes skip those of these outcomes."""
+        known = (*self.passed_over, *outcomes)
+        if self.analysis is None or not known:
+            return self
+        nodes = frozenset(one.proposal.node or "" for one in known)
+        return replace(self, passed_over=known, analysis=replace(self.analysis, passed_over=nodes))
 
     def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
         """Return the state reanalysed without the load of pods that have already left on their own."""
@@ -331,6 +346,29 @@ def propose(
         return proposals
     refusal = Refusal(SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
     return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
+
+
+def rules_for_nodes(policy: Policy) -> list[Rule]:
+    """Return the rules that relieve overloaded nodes."""
+    kinds = MemoryRule, ExpectedOverloadRule
+    return [one for one in rules_for(policy) if one.name == buoyancy.NAME or isinstance(one.settings, kinds)]
+
+
+def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
+    """Return the outcomes of the overloaded nodes that may give no pod, whatever their pods use.
+
+    Without the use of pods, the rules still name each node's trouble.
+    """
+    outcomes, others = list[Outcome](), set[str | None]()
+    for proposal in propose(state, rules_for_nodes(state.policy), context=context):
+        pod = Pod(namespace="", name="", uid="")
+        anyone = Candidate(pod=pod, node=proposal.node or "", rule=proposal.rule, reason="", needs_extender=False)
+        if refusal := check_source_node(anyone, context) or check_node_limits(anyone, context):
+            own = proposal.refusal if proposal.refusal and proposal.refusal.rail != buoyancy.NO_CANDIDATE else None
+            outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, context) or refusal)))
+        else:
+            others.add(proposal.node)
+    return [one for one in outcomes if one.proposal.node not in others]
 
 
 def measure_landed(state: CycleState) -> Landed:

@@ -84,7 +84,10 @@ def automatic_stops(context: EvictionContext) -> Iterator[Refusal]:
 
 
 def _cluster_refusals(outcomes: Iterable[Outcome]) -> Iterator[Refusal]:
-    return (refusal for outcome in outcomes for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
+    for outcome in outcomes:
+        yield from (refusal for _, refusal in outcome.refused if refusal.scope is Scope.CLUSTER)
+        if (whole := outcome.proposal.refusal) and whole.rail == LIMITS and whole.scope is Scope.CLUSTER:
+            yield whole
 
 
 def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:

@@ -8,7 +8,7 @@ import math
 import random
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
@@ -29,10 +29,12 @@ from descheduler.cycle.state import (
     collect_measurements,
     measure_landed,
     propose,
+    refuse_whole_nodes,
     stranded_pods,
     without_destination,
 )
 from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycle, status_of
+from descheduler.cycle.stuck_nodes import StuckNodes
 from descheduler.cycle.surges import CycleMoves
 from descheduler.cycle.tolerances import ToleranceKeeper
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
@@ -51,10 +53,11 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.workload import wait_of
 from policies.eviction.reservations import reserve_destination
+from policies.eviction.rules.analysis import overloaded_nodes
 from policies.eviction.rules.registry import rules_for
 from policies.eviction.services.replicas import cpu_use
 from policies.eviction.steering import why_plans_would_miss
-from policies.eviction.swaps import Swap
+from policies.eviction.swaps import Swap, turn_at
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, swapping_rules
@@ -91,6 +94,7 @@ class Recheck:
     again: Callable[[Cluster, Ledger], CycleState]
     at: float
     newest: Callable[[float], NewestSamples | None] | None = None
+    _renewed: list[tuple[float, CycleState]] = field(default_factory=list, init=False)
 
     def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         """Return the victim if it may still be evicted, or else the refusal."""
@@ -116,7 +120,7 @@ class Recheck:
         age = max(context.now - state.cluster.now, deps.clock.monotonic() - self.at)
         now = replace(state, cluster=context.cluster, ledger=ledger)
         if stale := age > state.policy.signals.stale_after:
-            now = replace(self.again(context.cluster, ledger), controls=context.controls)
+            now = replace(self._renew(victim, context.cluster, ledger), controls=context.controls)
             context = now.context(own_namespace=deps.own_namespace)
         rules = [rule for rule in rules_for(now.policy, deps.rules) if rule.name == victim.candidate.rule]
         measured = all(rule.needs_signals for rule in rules)
@@ -129,6 +133,17 @@ class Recheck:
             )
         context = replace(context, victims=done)
         return recheck(victim, context, now.standings, now.troubled) or victim
+
+    def _renew(self, victim: Victim, cluster: Cluster, ledger: Ledger) -> CycleState:
+        """Read the signals again, at most once in a step."""
+        now, uid = self.deps.clock.monotonic(), victim.candidate.pod.uid
+        for at, kept in self._renewed:
+            # The load of a pod that had a record then is taken to be gone, so its retry would not be proposed.
+            if now - at < kept.policy.signals.step and all(one.pod_uid != uid for one in kept.ledger.records):
+                return replace(kept, cluster=cluster, ledger=ledger)
+        state = self.again(cluster, ledger)
+        self._renewed[:] = [(now, state)]
+        return state
 
 
 def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
@@ -163,6 +178,7 @@ class Cycle:
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
         self._misses = OpenMisses()
+        self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceKeeper(deps.reporter)
         self._signals = CycleSignals(
             deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
@@ -188,7 +204,9 @@ class Cycle:
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
-        self._tell_consolidation(state, outcomes)
+        if self._stuck is not None:
+            self._stuck.note(outcomes, state, swapping=(one.leaving.node for one in swaps))
+        self._tell_consolidation(state, outcomes + state.passed_over)
         with self._timed("act"):
             self.moves.end_needless(state.cluster, state.ledger)
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
@@ -199,6 +217,7 @@ class Cycle:
         with self._signals.turn(), self._timed("plans"):
             self._serve_plans(outcomes, swaps, state, loaded, at=began)
         outcomes = self._misses.add_to(outcomes, state, loaded) if loaded.policy.protects_services else outcomes
+        outcomes += state.passed_over
         result = CycleResult(
             at=state.cluster.now,
             mode=loaded.policy.eviction.mode,
@@ -237,8 +256,27 @@ class Cycle:
                 deps.controls.probe_webhook(cluster, loaded.policy)
             controls = deps.controls.read(loaded.policy)
         misses = not loaded.policy.protects_services or self._misses.are_due(loaded, cluster.now)
-        state = self._signals.evaluate(cluster, known, loaded, age=deps.clock.monotonic() - taken, misses=misses)
+        if self._stuck is None or self._stuck.policy_hash != loaded.hash:
+            self._stuck = StuckNodes(loaded.hash) if loaded.policy.signals.calm_step else None
+        state = self._signals.evaluate(
+            cluster,
+            known,
+            loaded,
+            age=deps.clock.monotonic() - taken,
+            misses=misses,
+            pass_over=lambda seen: self._pass_over(replace(seen, controls=controls)),
+        )
         return replace(state, controls=controls, lookups=self.moves.mover)
+
+    def _pass_over(self, state: CycleState) -> CycleState:
+        """Settle the overloaded nodes that can give no pod now. A running plan may have to make way for any of them."""
+        if state.analysis is None or self._deps.gate.plan or not overloaded_nodes(state.analysis):
+            return state
+        context = state.context(own_namespace=self._deps.own_namespace)
+        state = state.passing_over(refuse_whole_nodes(state, context))
+        if self._stuck is None or state.analysis is None:
+            return state
+        return state.passing_over(self._stuck.repeated(state.analysis, context))
 
     def _decide(
         self, state: CycleState, loaded: LoadedPolicy
@@ -293,7 +331,7 @@ class Cycle:
         """Read the ledger, and record any outcomes that are still missing for this process's eviction attempts."""
         keeper = self._deps.keeper
         try:
-            return keeper.settle(keeper.read(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
+            return keeper.settle(keeper.read_again(), runs=partial(evictor.recorded_pod_runs, self._deps.api))
         except LedgerUnreadable as error:
             return error
 
@@ -428,7 +466,7 @@ class Cycle:
             if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
                 stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
         if stuck and plan.relief:
-            rule = [*stuck][int(at // state.policy.signals.step) % len(stuck)]  # they take turns
+            rule = [*stuck][turn_at(at, state.policy) % len(stuck)]  # they take turns
             use = self._signals.additive_use(known, loaded)
             if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
                 measured = collect_measurements(known, pods=use, workloads=workloads)
@@ -457,7 +495,15 @@ class Cycle:
     def _report(self, result: CycleResult, state: CycleState, outcomes: Iterable[Outcome]) -> None:
         deps = self._deps
         self._decision_log.log(result)
-        deps.events.tell([*decisions.notices(result, state.cluster), *decisions.objective_notices(state.analysis)])
+        # Refusals of pods that are only repeated have been told.
+        told = {(each.pod.uid, each.rule) for one in state.passed_over for each, _ in one.refused}
+        new = tuple(one for one in result.decisions if one.pod is None or (one.pod.uid, one.rule) not in told)
+        deps.events.tell(
+            [
+                *decisions.notices(replace(result, decisions=new), state.cluster),
+                *decisions.objective_notices(state.analysis),
+            ]
+        )
         context = state.context(own_namespace=deps.own_namespace)
         record_cycle(deps.metrics, state, result, context=context)
         if deps.leads():

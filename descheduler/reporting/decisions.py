@@ -13,6 +13,7 @@ from descheduler.moves.evicting import EvictionAttempt
 from descheduler.reporting import events
 from descheduler.reporting.events import Notice
 from policies.eviction.benefit import describe_effect
+from policies.eviction.rails.limits import LIMITS
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import Cluster, Workload, WorkloadRef
@@ -25,6 +26,7 @@ from policies.values.evictions import (
     Proposal,
     RecordState,
     Refusal,
+    Scope,
     Verdict,
     Verification,
 )
@@ -86,6 +88,7 @@ class EvictionDecision:
     evidence: Mapping[str, float] = field(default_factory=dict)
     surge: bool = False
     sufferers: tuple[str, ...] = ()  # the UIDs of the pods for whose objective this neighbour would move
+    holds_node: bool = False  # the refusal is by a limit that every pod of the node shares
 
     def texts(self) -> dict[str, str | None]:
         """Return the fields that the report and the JSON output share."""
@@ -192,6 +195,7 @@ def _refused(proposal: Proposal, refusal: Refusal, candidate: Candidate | None =
         message=refusal.message,
         evidence={} if candidate is None else candidate.evidence,
         sufferers=() if candidate is None else tuple(candidate.sufferers),
+        holds_node=refusal.rail == LIMITS and refusal.scope in {Scope.NODE, Scope.CLUSTER},
     )
 
 
@@ -275,6 +279,8 @@ def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:
 def _refusal_events(line: EvictionDecision, policy_hash: str, cluster: Cluster) -> Iterator[Notice]:
     """Yield a refusal's event: on the pod if there is one, else on the workload, else on the node."""
     reason = _EVENT_REASONS[line.kind]
+    if line.holds_node:
+        line = replace(line, pod=None, workload=None, reason="")
     if line.pod is not None:
         message = f"not evicted ({line.rail}): {line.message}. {_why(line, policy_hash)}"
         yield events.about_pod(line.pod, reason=reason, message=message, key=line.rail)

@@ -35,7 +35,7 @@ def pods_to_check_for_pressure(analysis: SignalAnalysis) -> list[Pod]:
     if not _measures_cores(analysis):
         return []
     nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
-    residents = map(analysis.bound_pods.on, nodes)
+    residents = (analysis.bound_pods.on(node) for node in nodes if node not in analysis.passed_over)
     return [pod for pods in residents if any(_why_suspect(analysis, one) for one in pods) for pod in pods]
 
 

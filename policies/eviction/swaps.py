@@ -6,6 +6,7 @@ Both pods must pass the rails of single moves together, and the gain must pay fo
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
+from zlib import crc32
 
 import numpy as np
 
@@ -66,8 +67,14 @@ def stuck_proposals(outcomes: Iterable[Outcome], policy: Policy, *, now: float) 
             lacking = (one for one, refusal in outcome.refused if refusal.rail in {NO_DESTINATION, NO_USEFUL_MOVE})
             if pods := [one for one in lacking if not one.hypothetical]:
                 stuck.append(replace(outcome.proposal, candidates=tuple(pods[:_PODS_PER_NODE])))
-    first = int(now // policy.signals.step) * _HOT_NODES % len(stuck) if len(stuck) > _HOT_NODES else 0
+    first = turn_at(now, policy) * _HOT_NODES % len(stuck) if len(stuck) > _HOT_NODES else 0
     return (stuck[first:] + stuck[:first])[:_HOT_NODES]
+
+
+def turn_at(now: float, policy: Policy) -> int:
+    """Return the number of a cycle's turn. It is drawn if stuck nodes skip cycles, or some would never have theirs."""
+    steps = int(now // policy.signals.step)
+    return crc32(str(steps).encode()) if policy.signals.calm_step else steps
 
 
 def find_swaps(stuck: Sequence[Proposal], forecast: ClusterForecast, measure: Measure) -> tuple[Swap, ...]:

@@ -236,7 +236,17 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half), so that an
     overloaded node can still be relieved. [Urgency](../design/moves.md#urgency) decides who gets the last ones.
     """
-    for one in sorted(allowances(candidate, context), key=lambda one: _WIDTH[one.limit.scope]):
+    return _first_exhausted(allowances(candidate, context), candidate, context)
+
+
+def check_node_limits(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Ask only the limits that are the same for every pod of the candidate's node and rule."""
+    shared = (one for one in allowances(candidate, context) if one.limit.scope in {"cluster", "node"})
+    return _first_exhausted(shared, candidate, context)
+
+
+def _first_exhausted(among: Iterable[Allowance], candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    for one in sorted(among, key=lambda one: _WIDTH[one.limit.scope]):
         begun = candidate.replacement is not None and one.limit.max > 0
         keeps_place = begun and not _is_overtaken(candidate, one.limit, context)
         if not keeps_place and not one.left(candidate, context):

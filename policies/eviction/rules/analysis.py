@@ -81,6 +81,7 @@ class SignalAnalysis:
     pod_pressure: Traces = field(default_factory=Traces)
     tolerances: Tolerances = NO_TOLERANCES
     examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
+    passed_over: frozenset[str] = frozenset()  # overloaded nodes whose refusal is known without a look at their pods
     goals: Goals = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
     memo: dict[Hashable, Any] = field(default_factory=dict, repr=False)  # shared with copies: keys name their inputs
@@ -156,7 +157,7 @@ def nodes_of_concern(analysis: SignalAnalysis) -> frozenset[str]:
     These are the nodes that are or recently were overloaded, and the nodes that run a pod in breach of an SLO.
     """
     breaching = (pod.node or "" for objective in analysis.objectives for pod in objective.breaching())
-    return analysis.contention.troubled.union(analysis.contention.hot, breaching)
+    return (analysis.contention.troubled.union(analysis.contention.hot) - analysis.passed_over).union(breaching)
 
 
 def without_departed_load(
@@ -238,11 +239,18 @@ def lasting_misses(analysis: SignalAnalysis) -> Iterator[Pod]:
 
 def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:
     """Return the nodes that pods may be evicted from because of oversubscription, memory or a lasting SLO breach."""
-    lasting = lasting_misses(analysis)
-    short = short_of_memory(analysis.contention, analysis.policy)
-    return frozenset((*analysis.contention.oversubscribed, *short)) | {
-        pod.node for pod in lasting if pod.node is not None
-    }
+    missing = {pod.node for pod in lasting_misses(analysis) if pod.node is not None}
+    return overloaded_nodes(analysis) | missing
+
+
+def overloaded_nodes(analysis: SignalAnalysis) -> frozenset[str]:
+    """Return the nodes that are oversubscribed or short of memory, except those that are passed over."""
+    return frozenset((*analysis.contention.oversubscribed, *memory_sources(analysis))) - analysis.passed_over
+
+
+def memory_sources(analysis: SignalAnalysis) -> set[str]:
+    """Return the nodes that are short of memory, except those that are passed over."""
+    return short_of_memory(analysis.contention, analysis.policy).keys() - analysis.passed_over
 
 
 def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
@@ -252,7 +260,7 @@ def resources_to_query(analysis: SignalAnalysis) -> frozenset[str]:
     """
     contested = (analysis.contention.contested_on(node) for node in troubled_source_nodes(analysis))
     signals = analysis.policy.signals
-    short = (MEMORY,) if short_of_memory(analysis.contention, analysis.policy) else ()
+    short = (MEMORY,) if memory_sources(analysis) else ()
     lasting = lasting_misses(analysis)
     cures = analysis.policy.protects_services
     limited = (CPU,) if CPU in signals.resources and any(cures or pod.limits[CPU] for pod in lasting) else ()
@@ -282,7 +290,7 @@ def use_without_pressure(analysis: SignalAnalysis, node: str) -> float | None:
 def pods_to_check_for_throttling(analysis: SignalAnalysis) -> list[Pod]:
     """Return the pods whose own CPU limit may explain a node's pressure, or their missed objective."""
     nodes = (node for node in analysis.contention.oversubscribed if use_without_pressure(analysis, node) is not None)
-    pods = [pod for node in nodes for pod in analysis.bound_pods.on(node)]
+    pods = [pod for node in nodes if node not in analysis.passed_over for pod in analysis.bound_pods.on(node)]
     pods.extend(lasting_misses(analysis))
     return [pod for pod in pods if pod.limits[CPU]]
 
@@ -313,7 +321,7 @@ def with_memory(analysis: SignalAnalysis, wanted: PodsToSize, use: Grid, past: T
 
 def past_memory_failure(analysis: SignalAnalysis, past: Traces | None) -> str | None:
     """Return why a leak cannot be told from a large pod on the nodes that are short of memory, or None."""
-    if past is None and short_of_memory(analysis.contention, analysis.policy):
+    if past is None and memory_sources(analysis):
         return "the query for its recent values failed"
     return None
 

@@ -33,6 +33,7 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 
 NAME: Final = "buoyancy"
+NO_CANDIDATE: Final = "no-candidate"
 # Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
 _STEEPEST_PRESSURE: Final = 1.5
 _IDLE_SCORE: Final = 0.005
@@ -63,7 +64,7 @@ def propose_for(
     contention, resources = analysis.contention, analysis.policy.signals.resources
     hot = contention.oversubscribed if contention.remembers else contention.hot
     left_out = MEMORY if memory_rules(analysis.policy) else None  # it has a rule of its own
-    contested = {node: contention.contested_on(node) or "" for node in hot}
+    contested = {node: contention.contested_on(node) or "" for node in hot if node not in analysis.passed_over}
     nodes = sorted(node for node, name in contested.items() if name != left_out and wanted(resources[name]))
     if not contention.remembers:
         return tuple(_refused(analysis, node, _no_history(analysis)) for node in nodes)
@@ -292,7 +293,7 @@ def _no_candidate(node: str, resource: str, measured: Sequence[Pod]) -> Refusal 
     if measured:
         return None
     message = f"no pod on {node} has a fresh, verified measurement of {resource}"
-    return Refusal("no-candidate", message, Scope.NODE)
+    return Refusal(NO_CANDIDATE, message, Scope.NODE)
 
 
 def _no_history(analysis: SignalAnalysis) -> Refusal:

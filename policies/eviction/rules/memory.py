@@ -34,7 +34,7 @@ def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
     analysis = given.signals
     nodes = short_of_memory(analysis.contention, analysis.policy, after=settings.after)
     # The fullest node is closest to the kubelet's eviction, and gets the limits first.
-    for node in sorted(nodes, key=lambda node: (-nodes[node], node)):
+    for node in sorted(nodes.keys() - analysis.passed_over, key=lambda node: (-nodes[node], node)):
         yield from _of_node(analysis, node, expected=nodes[node], after=settings.after)
 
 

@@ -1,0 +1,101 @@
+"""Paces the look at overloaded nodes of which no pod can move. That may last for days, and each look queries pods."""
+
+from collections.abc import Hashable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Final
+
+from descheduler.cycle.state import CycleState, rules_for_nodes
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import RAIL_NAMED
+from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes, short_of_memory
+from policies.values.evictions import Outcome
+from policies.values.resources import MEMORY
+
+# In calm steps: from when on a node waits for one, and from when on for several.
+_STUCK_AFTER: Final = 3
+_LONG_STUCK_AFTER: Final = 60
+_LONGEST_WAIT: Final = 5
+_NOTABLE_RISE: Final = 0.1  # of a score
+_NOTABLE_RISE_OF_MEMORY: Final = 0.005
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class _Look:
+    """What a look at a node found, and under which circumstances."""
+
+    at: float
+    outcomes: tuple[Outcome, ...]
+    circumstances: Hashable
+    scores: Mapping[str, float]
+
+
+class StuckNodes:
+    """Under `signals.calmStep`, repeats a stuck node's refusals until its turn comes, or something about it changes."""
+
+    def __init__(self, policy_hash: str) -> None:
+        self.policy_hash = policy_hash
+        self._since: dict[str, float] = {}
+        self._looks: dict[str, _Look] = {}
+
+    def repeated(self, seen: SignalAnalysis, context: EvictionContext) -> Iterator[Outcome]:
+        """Yield the outcomes of the nodes that need no new look."""
+        contexts = {False: context, True: replace(context, hypothetical=True)}
+        short = short_of_memory(seen.contention, seen.policy)
+        for node in sorted(overloaded_nodes(seen) & self._looks.keys()):
+            if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen, is_short=node in short)):
+                outcomes = [_still_refused(one, contexts) for one in self._looks[node].outcomes]
+                yield from filter(None, outcomes) if all(outcomes) else ()
+
+    def note(self, outcomes: Iterable[Outcome], state: CycleState, *, swapping: Iterable[str]) -> None:
+        """Take the outcomes of the nodes that a cycle has looked at."""
+        seen, now = state.analysis, state.cluster.now
+        if seen is None or state.troubles or state.mixed is not None:  # these must show in every cycle
+            self._looks = {}
+            return
+        rules, by_node = {rule.name for rule in rules_for_nodes(state.policy)}, dict[str, list[Outcome]]()
+        giving = set[str]() if state.observing else {*swapping}
+        for one in outcomes:
+            if one.victim is not None:
+                giving.add(one.victim.candidate.node)
+            if one.proposal.rule in rules and one.proposal.node is not None:
+                by_node.setdefault(one.proposal.node, []).append(one)
+        stuck = seen.passed_over.union(by_node).difference(() if state.observing else giving)
+        self._since = {node: self._since.get(node, now) for node in stuck}
+        self._looks = {node: self._looks[node] for node in self._looks.keys() & seen.passed_over & stuck}
+        short = short_of_memory(seen.contention, seen.policy) if by_node else {}
+        for node in by_node.keys() - giving:
+            scores, circumstances = seen.contention.scores_on(node), _circumstances(node, seen, is_short=node in short)
+            self._looks[node] = _Look(at=now, outcomes=(*by_node[node],), circumstances=circumstances, scores=scores)
+
+    def _is_due(self, node: str, seen: SignalAnalysis) -> bool:
+        """All nodes have their turn at the same moments, and so share the queries."""
+        now, step = seen.cluster.now, seen.policy.signals.calm_step
+        steps = (now - self._since[node]) / step
+        wait = step * (_LONGEST_WAIT if steps >= _LONG_STUCK_AFTER else 1)
+        return steps < _STUCK_AFTER or now // wait != self._looks[node].at // wait
+
+
+def _circumstances(node: str, seen: SignalAnalysis, *, is_short: bool) -> Hashable:
+    pods = frozenset((pod.uid, pod.ready, pod.terminating) for pod in seen.bound_pods.on(node))
+    return pods, seen.contention.contested_on(node), is_short
+
+
+def _has_changed(node: str, look: _Look, seen: SignalAnalysis, *, is_short: bool) -> bool:
+    notable = {MEMORY: _NOTABLE_RISE_OF_MEMORY} if is_short else {}
+    return look.circumstances != _circumstances(node, seen, is_short=is_short) or any(
+        score - look.scores.get(name, 0.0) > notable.get(name, _NOTABLE_RISE)
+        for name, score in seen.contention.scores_on(node).items()
+    )
+
+
+def _still_refused(outcome: Outcome, contexts: Mapping[bool, EvictionContext]) -> Outcome | None:
+    """Ask again the rails that refused, which needs no query. Return None if one of them has let go."""
+    refused = []
+    for candidate, before in outcome.refused:
+        context, rail = contexts[candidate.hypothetical], RAIL_NAMED.get(before.rail)
+        pod = context.cluster.pods[candidate.pod.uid]
+        present = candidate if pod is candidate.pod else replace(candidate, pod=pod)
+        if (refusal := before if rail is None else rail.check(present, context)) is None:
+            return None
+        refused.append((present, before if before.no_surge else refusal))  # the rail alone does not say why no surge
+    return replace(outcome, refused=tuple(refused))
