@@ -80,9 +80,10 @@ def _veto(ours: ScenarioRun) -> ScenarioAssertion:
 def _budget(ours: ScenarioRun) -> ScenarioAssertion:
     """Check that a pod was held back by the eviction limits and evicted later."""
     waited = {
-        pod: ours.evicted[pod] - one.at
-        for (pod, rail), one in ours.refused.items()
-        if rail == "limits" and ours.evicted.get(pod, 0.0) > one.at
+        move.pod: ours.evicted[move.pod] - one.at
+        for (subject, rail), one in reversed(ours.refused.items())
+        for move in ours.moves
+        if rail == "limits" and subject in {move.pod, move.source} and ours.evicted.get(move.pod, 0.0) > one.at
     }
     longest = max(waited, key=lambda pod: waited[pod], default="no pod")
     lasted = waited.get(longest, 0.0) / 60

@@ -184,12 +184,13 @@ class ScenarioRun:
         """Record the evictions that rails have newly refused, and yield one line of output per rail and node."""
         new: dict[tuple[str, str], list[ReportedDecision]] = {}
         for one in found:
-            if one.kind == "refused" and one.rail not in _EXPECTED and (one.pod, one.rail) not in self.refused:
-                self.refused[one.pod, one.rail] = Refused(at, one)
+            key = one.pod or one.node, one.rail
+            if one.kind == "refused" and one.rail not in _EXPECTED and key not in self.refused:
+                self.refused[key] = Refused(at, one)
                 new.setdefault((one.rail, one.node), []).append(one)
         for (rail, where), (first, *more) in new.items():
             others = f" and {len(more)} more" if more else ""
-            yield f"  refused by {rail}: {first.pod}{others} on {where}: {first.why}"
+            yield f"  refused by {rail}: {first.pod or 'every pod'}{others} on {where}: {first.why}"
 
     def _plan(self, raw: Raw) -> Iterator[str]:
         name, entries = raw["metadata"]["name"], raw["spec"].get("entries", ())
