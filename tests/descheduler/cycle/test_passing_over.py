@@ -1,0 +1,106 @@
+"""A node that can give no pod costs no query for its pods, and few Events."""
+
+import pytest
+
+from tests.descheduler.cycles import hot, refusals
+from tests.descheduler.site import Site
+
+NODE_LIMIT = [{"scope": "node", "max": 1, "window": "3m"}]
+VETO = {"metadata": {"annotations": {"karpenter.sh/do-not-disrupt": "true"}}}
+
+
+def steady(*, calm_step: float = 0.0, **eviction: object) -> Site:
+    site = hot(**eviction)
+    signals = site.policy.signals.model_copy(update={"calm_step": calm_step})
+    site.policy = site.policy.model_copy(update={"signals": signals})
+    site.measured()
+    site.demands = {}
+    return site
+
+
+def looks(process, cycles: int) -> int:
+    process.site.signals.asked.clear()
+    for _ in range(cycles):
+        process.run(after=15)
+    return process.site.signals.asked.count("pods cpu")
+
+
+def stuck(*, calm_step: float = 60.0):
+    """Return a process that has just looked at a node whose pods have been protected for some minutes."""
+    site = steady(calm_step=calm_step)
+    for pod in ("web-0", "api-0"):
+        site.edit("pods", pod, VETO)
+    process = site.process()
+    process.run()
+    process.run(after=300 - site.clock.now() % 60)
+    return process
+
+
+@pytest.mark.parametrize("scope", ["node", "cluster"])
+def test_a_used_limit_refuses_the_node_once_and_no_pod_is_queried(scope):
+    site = steady(mode="observe", limits=[{"scope": scope, "max": 1, "window": "3m"}])
+    process = site.process()
+    first = process.run()
+    site.signals.asked.clear()
+
+    result = process.run(after=15)
+
+    assert [(one.node, one.pod, one.rail) for one in result.decisions] == [("n1", None, "limits")]
+    assert f"{scope} limit of 1 per 3 min" in result.summary()
+    assert site.signals.asked == ["history"]
+    assert [where for where, _ in site.events("EvictionRefused")] == ["Node/n1"]
+    assert result.top_users == first.top_users != ()
+
+
+def test_a_single_run_asks_the_limits_first_too_and_its_state_names_them():
+    site = steady(limits=[{"scope": "cluster", "max": 0, "window": "3m"}])
+
+    result = site.process().run()
+
+    assert site.signals.asked == ["history"]
+    assert "cluster limit of 0" in result.status.cause
+
+
+def test_the_pods_are_looked_at_as_soon_as_the_limit_is_free():
+    process = steady(mode="observe", limits=NODE_LIMIT).process()
+    process.run()
+
+    assert process.run(after=165).top_users == ()
+    assert process.run(after=16).evictable == 1
+
+
+def test_a_node_that_is_drained_is_refused_once():
+    site = steady(maxUnusableNodes="50%")
+    site.edit("nodes", "n1", {"spec": {"unschedulable": True}})
+
+    assert site.process().run().refusals() == {"source-node": 1}
+    assert site.signals.asked == ["history"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("calm_step", "after", "expected"), [(0, 0, 20), (60, 0, 5), (60, 3600, 1)])
+def test_a_stuck_node_is_looked_at_less_often_and_its_refusals_stay_reported(calm_step, after, expected):
+    process = stuck(calm_step=calm_step)
+    process.run(after=after)
+
+    assert looks(process, 20) == expected
+    assert refusals(process, after=15) == {"web-0": "veto", "api-0": "veto"}
+
+
+CHANGES = {
+    "nothing": lambda _: None,
+    "veto": lambda site: site.edit("pods", "web-0", {"metadata": {"annotations": None}}),
+    "pod": lambda site: site.add("new", "n1"),
+    "load": lambda site: site.signals.nodes.update(n1=1.4),
+    "policy": lambda site: setattr(site, "policy_hash", "other"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_change_ends_the_wait_of_a_stuck_node(change):
+    process = stuck()
+
+    CHANGES[change](process.site)
+
+    assert looks(process, 1) == (change != "nothing")
