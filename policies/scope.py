@@ -17,6 +17,7 @@ from policies.model.scope import Scope
 from policies.values.cluster import Cluster, Node, WorkloadRef
 from policies.values.enrolment import ENROLL, ENROLLED, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
 from policies.values.evictions import Action, EvictionRecord, RecordState
+from policies.values.indexer import derive, select
 from policies.values.pods import DEFAULT_SCHEDULER, Owner, Pod
 from policies.values.resources import LabelSelector
 from policies.values.signals import Freshness, SignalHistory
@@ -241,8 +242,14 @@ def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
     """Return whether the policy asks for enrolment, or a namespace or a waiting pod shows that it has been in use."""
     if policy.steers_by_webhook:  # the label is then for the webhook
         return any(map(was_enrolled, cluster.pods.values()))
-    waiting = (pod for pod in cluster.pods.values() if pod.node is None)
-    return bool(policy.scope.enrolment or labelled_namespaces(cluster)) or any(map(is_stranded, waiting))
+    return bool(policy.scope.enrolment or labelled_namespaces(cluster)) or any(
+        map(is_stranded, select(cluster.pods, is_unbound))
+    )
+
+
+def is_unbound(pod: Pod) -> bool:
+    """Return whether a pod has no node."""
+    return pod.node is None
 
 
 def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
@@ -339,11 +346,15 @@ def left_out_nodes(nodes: Mapping[str, Node], policy: Policy, *, measured: Conta
         return excluded
     unmeasured = {
         name: f"{kind} node without series"
-        for name, node in nodes.items()
-        if (kind := unmeasurable_kind(node)) and name not in measured
+        for name, kind in derive(nodes, _unmeasurable).items()
+        if name not in measured
     }
     left_out = unmeasured | excluded
     return left_out if any(node.ready and name not in left_out for name, node in nodes.items()) else excluded
+
+
+def _unmeasurable(nodes: Mapping[str, Node]) -> dict[str, str]:
+    return {name: kind for name, node in nodes.items() if (kind := unmeasurable_kind(node))}
 
 
 def nodes_with_series(history: SignalHistory) -> frozenset[str]:

@@ -30,6 +30,7 @@ from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
+from policies.scope import is_unbound
 from policies.scoring.assumed_load import LoadEstimator, PodTransition, estimate_use_of, full_capacity, recent_bindings
 from policies.scoring.expected_use import ExpectedUse
 from policies.scoring.node_scores import score_nodes
@@ -37,6 +38,7 @@ from policies.scoring.resource_scores import Anchors, coverage
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
+from policies.values.indexer import select
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
@@ -317,8 +319,10 @@ def _troubles(cluster: Cluster, history: SignalHistory) -> Mapping[str, str]:
 def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> Inventory:
     """Return the objects whose series are read: the cluster's nodes and live pods."""
     bound = (bound_pods or LiveBoundPods.of(cluster)).by_name
-    waiting = live_pods([pod for pod in cluster.pods.values() if pod.node is None])
-    return Inventory(nodes=cluster.nodes, pods={*bound, *map(str, waiting)})
+    waiting = live_pods(select(cluster.pods, is_unbound))
+    return Inventory(
+        nodes=cluster.nodes, pods=({**bound, **{str(pod): pod for pod in waiting}} if waiting else bound).keys()
+    )
 
 
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:

@@ -67,6 +67,7 @@ from policies.scope import uses_enrolment
 from policies.scoring.resource_scores import Measured
 from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
+from policies.values.indexer import select
 from policies.values.pods import Pod
 from policies.values.signals import Grid
 from policies.values.status import CauseKind, State, Status
@@ -151,6 +152,10 @@ def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
     chosen = victim.candidate
     offered = (candidate for proposal in proposals if proposal.refusal is None for candidate in proposal.candidates)
     return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)
+
+
+def _is_gated(pod: Pod) -> bool:
+    return pod.gated
 
 
 def _has_waits(policy: Policy) -> bool:
@@ -247,7 +252,7 @@ class Cycle:
             cluster, known = on_one_clock(deps.clusters.snapshot(), ledger)
             taken = deps.clock.monotonic()
             self.moves.sweep(cluster)
-            if loaded.policy.steering.gates or any(pod.gated for pod in cluster.pods.values()):
+            if loaded.policy.steering.gates or select(cluster.pods, _is_gated):
                 lift_forgotten_gates(deps.api, cluster, loaded.policy)
             if uses_enrolment(cluster, loaded.policy):
                 cluster = self.enrolment.add_to(cluster, loaded.policy)

@@ -19,12 +19,18 @@ from policies.eviction.rules.registry import rules_for
 from policies.eviction.surge_steps import surge_of
 from policies.values.cluster import PODS, Cluster
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Victim
+from policies.values.indexer import select
+from policies.values.pods import Pod
 from policies.values.surges import Cause
 from sources.kube.api import ApiError
 
 _LOG: Final = logging.getLogger("descheduler.cycle_moves")
 POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
 _LOOK_EVERY: Final = 20.0  # seconds between the snapshots of a `--once` run that waits; each lists the whole cluster
+
+
+def _is_detached(pod: Pod) -> bool:
+    return pod.detached is not None
 
 
 class CycleMoves:
@@ -131,7 +137,7 @@ class CycleMoves:
             return
         try:
             known = cluster is not None and PODS not in cluster.unreadable
-            pods = cluster.pods.values() if cluster and known else detaching.list_detached(self._deps.api)
+            pods = select(cluster.pods, _is_detached) if cluster and known else detaching.list_detached(self._deps.api)
         except ApiError as error:
             _LOG.debug("failed to list the detached pods: %s", error)
             return

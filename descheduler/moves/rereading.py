@@ -3,8 +3,9 @@
 That is the cluster, from a watch or from lists, and the controls: state outside the policy that can halt evictions.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import filterfalse
 from typing import Any, Final, Protocol
 
 from descheduler.ledger.keeper import Ledger, on_one_clock
@@ -19,6 +20,7 @@ from policies.values.cluster import PODS, Cluster
 from policies.values.controls import Controls
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Candidate, EvictionRecord, Refusal, Scope, Victim
+from policies.values.indexer import changed_keys
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
@@ -26,14 +28,15 @@ from sources.kube.catching_up import catch_up
 from sources.kube.enrolment import PROBED_NAMESPACES, EnrolmentReader, admission_enrols, scheduler_is_live
 from sources.kube.informers import ClusterWatch
 from sources.kube.leases import heartbeat_prefix, read_controls, replicas_without_reservation
-from sources.kube.refreshing import RefreshTarget
+from sources.kube.refreshing import RefreshTarget, refresh, with_changes
 from sources.kube.steering import why_unreached
-from sources.kube.workloads import ScaleReader, controller_refs
+from sources.kube.workloads import ScaleReader, Stores, WorkloadResolver, assemble_cluster, controller_refs
 from sources.runtime import COLLECTOR, Clock
 
 _LASTING: Final = 60.0  # seconds; longer than a restart of the extender or the API server
 # Listing ten thousand pods takes seconds, so victims evicted in quick succession share one list.
 _FRESH_FOR: Final = 5.0
+_LONGEST_REUSE: Final = 15.0  # seconds; far less than a watch may lag
 _LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a second or two for a watch bookmark
 
 
@@ -165,9 +168,11 @@ class WatchedClusters:
         Raises:
             ApiError: one of the objects could not be read.
         """
-        candidate = victim.candidate
-        focus = RefreshTarget(pod=candidate.pod, workload=candidate.workload, destination=victim.destination)
-        return self.watch.refreshed(focus)
+        return self.watch.refreshed(_target(victim))
+
+
+def _target(victim: Victim) -> RefreshTarget:
+    return RefreshTarget(pod=victim.candidate.pod, workload=victim.candidate.workload, destination=victim.destination)
 
 
 @dataclass(slots=True)
@@ -180,6 +185,9 @@ class ListedClusters:
     api: KubeApi
     clock: Clock
     _last: tuple[float, Cluster] | None = field(default=None, init=False)
+    _listed_at: float = field(default=0.0, init=False)  # when `_last` was complete
+    _stores: Stores = field(default_factory=dict, init=False)
+    _resolver: WorkloadResolver = field(default_factory=WorkloadResolver, init=False)
     _pods: listing.DecodedList[Pod] | None = field(default=None, init=False)
     _kinds: tuple[listing.WatchedKind[Any], ...] = field(
         default_factory=lambda: tuple(map(listing.remembering, listing.DESCHEDULER_KINDS)), init=False
@@ -193,20 +201,48 @@ class ListedClusters:
         """
         lists = listing.list_kinds(self.api, self._kinds)
         self._pods = lists.listed.get(PODS)
-        return lists.cluster()
+        return self._assemble(lists)
+
+    def _assemble(self, lists: listing.ClusterLists) -> Cluster:
+        """In a large cluster, take over the indexes of the last lists."""
+        if not self._is_large():
+            return lists.cluster()
+        stores: dict[str, Mapping[str, Any]] = {}
+        for kind, one in lists.listed.items():
+            known = self._stores.get(kind, {})
+            read = {key: one.values[key] for key in changed_keys(one.values, known)} if known else {}
+            gone = dict.fromkeys(filterfalse(one.values.__contains__, known))
+            stores[kind] = with_changes(known or one.values, {**gone, **read})
+        self._stores, skipped = stores, {kind: one.skipped for kind, one in lists.listed.items()}
+        return assemble_cluster(
+            stores, now=lists.now, unreadable=lists.unreadable, skipped=skipped, resolver=self._resolver
+        )
+
+    def _is_large(self) -> bool:
+        return self._pods is not None and len(self._pods.values) >= _LONG_LIST
 
     def fresh(self, _victim: Victim) -> Cluster:
         """Read the cluster again before an eviction.
 
-        A result of this method is reused for a few seconds. Results of `snapshot` are never reused.
+        A result of this method is reused for a few seconds. Results of `snapshot` are never reused. Where
+        listing takes those seconds itself, it serves for as long again, with the objects of each eviction read anew.
 
         Raises:
             ApiError: the cluster cannot be read at all.
         """
         began = self.clock.monotonic()
-        if self._last is None or began - self._last[0] >= _FRESH_FOR:
-            with COLLECTOR.paused():
-                self._last = began, self._caught_up() or self.snapshot()
+        if self._last is not None:
+            at, last = self._last
+            if began - at < _FRESH_FOR:
+                return last
+            if self._is_large() and began - self._listed_at < min(self._listed_at - at, _LONGEST_REUSE):
+                read, now = refresh(self.api, self._stores, _target(_victim)), last.now + began - self._listed_at
+                return assemble_cluster(
+                    read.stores, now=now, unreadable=last.unreadable, skipped=read.skipped, resolver=self._resolver
+                )
+        with COLLECTOR.paused():
+            self._last = began, self._caught_up() or self.snapshot()
+        self._listed_at = self.clock.monotonic()
         return self._last[1]
 
     def _caught_up(self) -> Cluster | None:
@@ -215,13 +251,13 @@ class ListedClusters:
         The other objects are listed last so that they are as fresh as possible. In a small cluster this also returns
         None, and the caller lists everything.
         """
-        if self._pods is None or len(self._pods.values) < _LONG_LIST:
+        if self._pods is None or not self._is_large():
             return None
         self._pods = catch_up(self.api, listing.PODS, self._pods)
         if self._pods is None:
             return None
         others = listing.list_kinds(self.api, (kind for kind in self._kinds if kind.name != PODS))
-        return replace(others, listed={**others.listed, PODS: self._pods}).cluster()
+        return self._assemble(replace(others, listed={**others.listed, PODS: self._pods}))
 
 
 @dataclass(frozen=True, slots=True)

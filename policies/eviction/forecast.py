@@ -3,7 +3,6 @@
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from itertools import compress
 from typing import Any, TypeVar, cast
 
 import numpy as np
@@ -12,7 +11,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.placeholders import find_placeholders, is_among
 from policies.eviction.rails.history import is_in_flight
 from policies.eviction.verdict.headroom import BatchMoveScores, headroom_with
-from policies.feasibility.occupancy import Mask, Occupancy
+from policies.feasibility.occupancy import Codes, Mask, Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.scope import workload_of
 from policies.scoring.assumed_load import with_load
@@ -76,8 +75,12 @@ class ClusterForecast:
         """A boolean mask that selects the fully measured nodes."""
         if isinstance(table := self.standings, Standings):  # its arrays save building an object for each node
             measured = table.full & ~np.isnan(table.filter_buoyancy)
-            return self.occupancy.rows.named(compress(table.nodes, measured.tolist()))
+            return np.append(measured, [False])[self._places(table)]
         return self.occupancy.rows.named(self.measured)
+
+    def _places(self, table: Standings) -> Codes:
+        rows = self.occupancy.rows
+        return rows.last(Standings, (table.row,), lambda: rows.places_in(table.row))
 
     @cached_property
     def congested(self) -> Mask:
@@ -125,11 +128,10 @@ class ClusterForecast:
         A node that lacks one resource keeps the others: a move that may go there must still fit by what is known.
         """
         if isinstance(table := self.standings, Standings):
-            known = self.occupancy.rows.named(compress(table.nodes, (~np.isnan(table.filter_buoyancy)).tolist()))
+            known = ~np.isnan(np.append(table.filter_buoyancy, np.nan))[self._places(table)]
             if not known.any():
                 return {}
-            rows = [table.row.get(name, 0) for name in self.occupancy.rows.row]
-            scores = np.where(known, with_load(table.newest.scores, table.loads)[:, rows], np.nan)
+            scores = np.where(known, with_load(table.newest.scores, table.loads)[:, self._places(table)], np.nan)
             return dict(zip(table.resources, scores, strict=True))
         found = [one.scores if one and one.refusable else {} for one in map(table.get, self.occupancy.rows.row)]
         names = sorted({name for one in found for name in one})
@@ -205,8 +207,11 @@ class ClusterForecast:
 
     @cached_property
     def _capacities(self) -> Mapping[str, Floats]:
-        nodes = self.occupancy.rows.nodes
-        return {name: np.array([capacity(node.allocatable, name) for node in nodes]) for name in self.additive}
+        rows, names = self.occupancy.rows, self.additive
+        return rows.memo(
+            (capacity, names),
+            lambda: {name: np.array([capacity(node.allocatable, name) for node in rows.nodes]) for name in names},
+        )
 
     def _ratios(self, source: str, resource: str) -> Floats:
         """Return the source node's capacity divided by each node's capacity, or 1 where either is unknown."""

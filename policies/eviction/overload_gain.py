@@ -1,8 +1,8 @@
 """Weighs the move of a pod by the expected overload that it removes from both nodes, against the price of a move."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, ClassVar, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
@@ -10,6 +10,7 @@ from numpy.typing import NDArray
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules.departures import split_by_grace
 from policies.eviction.services.residents import MissCosts
+from policies.feasibility.occupancy import Mask
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
 from policies.scope import workload_of
@@ -87,7 +88,7 @@ class OverloadGain:
         return np.array([known[key] for key in keys])
 
     def _relief(self, candidates: Sequence[Candidate], uses: Floats, forecast: "ClusterForecast") -> Floats:
-        relief = overload.relief(self.nodes(forecast), forecast.occupancy.rows.row[candidates[0].node], uses)
+        relief = overload.relief(self.nodes(forecast).only(forecast.occupancy.rows.row[candidates[0].node]), 0, uses)
         costs = self._miss_costs(forecast)
         return relief if costs is None else relief + costs.relief(candidates, uses)
 
@@ -98,14 +99,17 @@ class OverloadGain:
         counts = forecast.context.policy.protects_services
         return forecast.memo((self, MissCosts), lambda: MissCosts(forecast, self.nodes(forecast))) if counts else None
 
-    def by_node(self, candidate: Candidate, forecast: "ClusterForecast") -> Floats:
-        """Return the gain less the price for each destination.
+    def by_node(self, candidate: Candidate, forecast: "ClusterForecast", among: Mask | None = None) -> Floats:
+        """Return the gain less the price for each destination, or at least for those `among` some.
 
         A node that has as many of the workload's pods as the source costs one more move's price, because the
         reservation of a destination overrides kube-scheduler's spreading.
         """
         crowded = forecast.occupancy.rows.named(forecast.context.crowded_nodes(candidate))
-        gains = self._gains(candidate, forecast)
+        if among is not None and np.count_nonzero(among) == 1:  # as in a move's last check
+            gains = np.where(among, self._gain_on(int(among.argmax()), candidate, forecast), -np.inf)
+        else:
+            gains = self._gains(candidate, forecast)
         return np.asarray(gains - self.price(candidate, forecast) - crowded * self._unit_price(candidate, forecast))
 
     def check_worth(self, candidate: Candidate, forecast: "ClusterForecast") -> Refusal | None:
@@ -181,10 +185,20 @@ class OverloadGain:
             gains = overload.move_gains(nodes, source, use[None]).ravel()
             if costs is None:
                 return gains
-            added = overload.added_overload(nodes, use) + costs.added(candidate, use)
-            return np.where(np.isfinite(gains), self._known_relief([candidate], forecast) - added, -np.inf)
+            cured = self._known_relief([candidate], forecast) - overload.relief(nodes, source, use)
+            return np.where(np.isfinite(gains), gains + cured - costs.added(candidate, use), -np.inf)
 
         return forecast.memo((self, candidate.pod.uid), compute)
+
+    def _gain_on(self, row: int, candidate: Candidate, forecast: "ClusterForecast") -> float:
+        """Return one of the `_gains`."""
+        source, use = forecast.occupancy.rows.row[candidate.node], self.use(candidate, forecast)
+        both, costs = self.nodes(forecast).only(source, row), self._miss_costs(forecast)
+        gain = overload.move_gains(both, 0, use[None]).item(1) if row != source else -np.inf
+        if costs is None or not np.isfinite(gain):
+            return gain
+        cured = self._known_relief([candidate], forecast) - overload.relief(both, 0, use)
+        return float(gain + cured.item() - costs.added_on(row, candidate, use))
 
     def _nodes(self, forecast: "ClusterForecast") -> NodeLoads:
         context, rows = forecast.context, forecast.occupancy.rows
@@ -199,8 +213,13 @@ class OverloadGain:
         return NodeLoads(use=expected_use(present, deviation), capacity=measured.capacity, pods=pods, model=self.model)
 
     def _measure(self, forecast: "ClusterForecast") -> _MeasuredNodes:
-        context, nodes = forecast.context, forecast.occupancy.rows.nodes
+        context, rows = forecast.context, forecast.occupancy.rows
         residents = context.expected.residents or context.view.pods_on
+        inputs = self, context.expected, residents, context.policy.signals
+        return rows.last((type(self), self.resource), inputs, lambda: self._measure_anew(forecast, residents))
+
+    def _measure_anew(self, forecast: "ClusterForecast", residents: Mapping[Any, Sized]) -> _MeasuredNodes:
+        context, nodes = forecast.context, forecast.occupancy.rows.nodes
         return _MeasuredNodes(
             capacity=capacities(nodes, self.resource, context.policy.signals),
             pressure=np.array([self.pressure.get(node.name, 0.0) for node in nodes]),

@@ -16,6 +16,7 @@ from policies.scope import PodScope, workload_of
 from policies.scoring.resource_scores import fresh_values
 from policies.values.cluster import PDBS
 from policies.values.evictions import Candidate
+from policies.values.indexer import select
 from policies.values.pods import Pod
 from policies.values.signals import Grid
 from policies.values.workload_kinds import traits_of
@@ -59,7 +60,7 @@ def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool
         return ()
     if context.policy.steers_by_webhook:  # only the extender can make a pod preempt while another node has room
         return ()
-    negative = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority < 0)
+    negative = _on_nodes(select(context.cluster.pods, _has_negative_priority))
     scope = PodScope.of(context.policy.scope, context.own_namespace)
     others = (
         pod
@@ -78,6 +79,10 @@ def only_placeholders_up_to(priority: int, context: EvictionContext) -> bool:
     found = {pod.uid for pod in find_placeholders(context, is_idle=lambda _pod: True)}
     lowest = _on_nodes(pod for pod in context.cluster.pods.values() if pod.priority <= priority)
     return all(pod.uid in found for pod in lowest)
+
+
+def _has_negative_priority(pod: Pod) -> bool:
+    return pod.priority < 0
 
 
 def _on_nodes(pods: Iterable[Pod]) -> list[Pod]:

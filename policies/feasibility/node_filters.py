@@ -82,7 +82,7 @@ def filter_node_affinity(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNod
 def node_affinity_mask(constraints: Constraints, occupancy: Occupancy) -> Mask:
     """Return the mask of the nodes that meet the selector and at least one of the terms."""
     key = ("wanted", constraints.node_selector, constraints.node_terms)
-    return occupancy.mask(key, lambda: occupancy.rows.where(lambda node: matches_node_affinity(constraints, node)))
+    return occupancy.rows.memo(key, lambda: occupancy.rows.where(lambda node: matches_node_affinity(constraints, node)))
 
 
 def matches_node_affinity(constraints: Constraints, node: Node) -> bool:

@@ -5,14 +5,16 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, 
 from copy import copy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
-from itertools import chain
-from typing import Any, Final, NamedTuple, TypeAlias
+from itertools import chain, filterfalse, repeat, starmap
+from operator import attrgetter, is_
+from typing import Any, Final, NamedTuple, TypeAlias, TypeVar, cast
 
 import numpy as np
 from numpy.typing import NDArray
 
 from policies.values.cluster import CSI_DRIVERS, CSI_NODES, NAMESPACES, VOLUME_ATTACHMENTS, Cluster, Node, Taint
-from policies.values.index import ClusterIndex
+from policies.values.index import ClusterIndex, PodGroup, labels_key
+from policies.values.indexer import changed_keys, derive
 from policies.values.pods import Pod, PodTerm
 from policies.values.resources import Label, LabelSelector, Operator
 from policies.values.volumes import ATTACHMENTS, Attachment, Volume, VolumeAttachment
@@ -22,17 +24,63 @@ Codes: TypeAlias = NDArray[np.intp]
 Counts = NDArray[np.int64]
 Amounts = NDArray[np.int64]
 
+_Item = TypeVar("_Item")
+
+_LARGEST_AMOUNT: Final = 2**62
+_MOST_MEMOS: Final = 512
 UNLIMITED: Final = 2**31  # arbitrary: more volumes than all pods of a cluster have
 _NO_ATTACHMENTS: Final = frozenset[Attachment]()
 
 
 class NodeRows:
-    """The nodes sorted by name, as rows of arrays, so that filters can work on boolean masks instead of looping."""
+    """The nodes sorted by name, as rows of arrays, so that filters can work on boolean masks instead of looping.
+
+    Snapshots and threads share an instance until a node changes.
+    """
 
     def __init__(self, nodes: Mapping[str, Node]) -> None:
         self.nodes = tuple(nodes[name] for name in sorted(nodes))
         self.row = {node.name: row for row, node in enumerate(self.nodes)}
         self._codes: dict[str, Codes] = {}
+        self._memos: dict[Hashable, Any] = {}
+        self._totals: tuple[Mapping[str, Mapping[str, int]], Mapping[str, Amounts]] = {}, {}
+
+    def memo(self, key: Hashable, compute: Callable[[], _Item]) -> _Item:
+        """Return a value that depends only on the nodes and on `key`. It must not be changed."""
+        if (found := self._memos.get(key)) is None:
+            if len(self._memos) >= _MOST_MEMOS:
+                self._memos = {}
+            found = self._memos[key] = compute()
+        return cast("_Item", found)
+
+    def last(self, key: Hashable, inputs: tuple[object, ...], compute: Callable[[], _Item]) -> _Item:
+        """Like `memo`, for a value that also depends on `inputs`. It is kept only while they are the same objects."""
+        known = self._memos.get(key)
+        if known is None or not all(map(is_, known[0], inputs)):
+            known = self._memos[key] = inputs, compute()
+        return cast("_Item", known[1])
+
+    def places_in(self, table: Mapping[str, int]) -> Codes:
+        """Return each node's row in another table, or -1."""
+        return np.fromiter(map(table.get, self.row, repeat(-1)), np.intp, len(self.row))
+
+    def totals(self, by_node: Mapping[str, Mapping[str, int]]) -> Mapping[str, Amounts]:
+        """Return amounts by node as an array for each resource. Only rows that differ from the last call are filled."""
+        before, known = self._totals
+        totals = defaultdict[str, Amounts](lambda: np.zeros(len(self.nodes), np.int64))
+        totals.update({resource: amounts.copy() for resource, amounts in known.items()})
+        for node in chain(changed_keys(by_node, before), filterfalse(by_node.__contains__, before)):
+            if (row := self.row.get(node)) is not None:
+                for resource, amount in {**dict.fromkeys(before.get(node, ()), 0), **by_node.get(node, {})}.items():
+                    totals[resource][row] = min(amount, _LARGEST_AMOUNT)
+        self._totals = by_node, dict(totals)
+        return dict(totals)
+
+    def in_order(self, groups: Iterable[PodGroup]) -> list[list[Pod]]:
+        """Return each group's pods on these nodes, by node. The groups are in the order of their first pods."""
+        by_node = attrgetter("node")
+        known = (sorted([pod for pod in group.pods.values() if pod.node in self.row], key=by_node) for group in groups)
+        return sorted(filter(None, known), key=lambda pods: by_node(pods[0]))
 
     @cached_property
     def tainted(self) -> Mapping[Taint, Mask]:
@@ -136,7 +184,7 @@ class PodIndex:
     def remove(self, pod: Pod) -> None:
         """Remove a pod that is in the index."""
         self._index_pods()
-        _drop(pod, self._groups[_group_key(pod)].pods)
+        _drop(pod, self._groups[labels_key(pod)].pods)
         self._matches.clear()
         for term in pod.constraints.anti_affinity:
             for label in _needed_labels(term.selector) or (None,):
@@ -165,9 +213,12 @@ class PodIndex:
     def opposing(self, pod: Pod) -> Iterator[AntiAffinityGroup]:
         """Yield the indexed anti-affinity terms that match this pod, or may match it."""
         for label in (None, *pod.labels.items()):
-            for opposition in self._anti_affinity.get(label, _NO_TERMS).values():
+            for opposition in self._oppositions(label):
                 if opposition.pods and term_matches_pod(opposition.term, pod, self._cluster, unknown=True):
                     yield opposition
+
+    def _oppositions(self, label: Label | None) -> Iterable[AntiAffinityGroup]:
+        return self._anti_affinity.get(label, _NO_TERMS).values()
 
     def _index_pods(self) -> None:
         for pod in self._unindexed:
@@ -175,7 +226,7 @@ class PodIndex:
         self._unindexed.clear()
 
     def _index_pod(self, pod: Pod) -> None:
-        key = _group_key(pod)
+        key = labels_key(pod)
         group = self._groups.get(key)
         if group is None:
             group = self._groups[key] = LabelGroup()
@@ -208,9 +259,46 @@ class PodIndex:
         yield [self._groups.values()]
 
 
-def _group_key(pod: Pod) -> object:
-    # The same labels in another order form a second group, which costs one more test but is still correct.
-    return (pod.namespace, *pod.labels.items())
+class _SnapshotIndex(PodIndex):
+    """Looks up a snapshot's pods in the groups that it has taken over, and indexes only the planned ones itself."""
+
+    def __init__(self, view: ClusterIndex, rows: NodeRows, planned: Iterable[Pod]) -> None:
+        super().__init__(view.cluster, planned)
+        self._view, self._rows = view, rows
+        self._opposed: dict[Label | None, dict[PodTerm, list[Pod]]] = {}
+        self._found: dict[tuple[PodTerm, bool], tuple[Pod, ...]] = {}
+
+    def _oppositions(self, label: Label | None) -> Iterable[AntiAffinityGroup]:
+        if label not in self._opposed:
+            self._opposed[label] = {}
+            for pods in self._rows.in_order(self._view.may_oppose(label)):
+                for term in pods[0].constraints.anti_affinity:
+                    if label in (_needed_labels(term.selector) or (None,)):
+                        self._opposed[label].setdefault(term, []).extend(pods)
+        found = dict(self._opposed[label])
+        for planned in super()._oppositions(label):
+            found[planned.term] = [*found.get(planned.term, ()), *planned.pods]
+        return starmap(AntiAffinityGroup, found.items())
+
+    def _search(self, term: PodTerm, *, unknown: bool) -> tuple[Pod, ...]:
+        if (found := self._found.get((term, unknown))) is None:
+            groups = shortlist(term, self._view)
+            matched = (one for one in groups if term_matches_pod(term, one.example, self._cluster, unknown=unknown))
+            found = self._found[term, unknown] = tuple(chain.from_iterable(self._rows.in_order(matched)))
+        return found + super()._search(term, unknown=unknown) if self._groups or self._unindexed else found
+
+
+def shortlist(term: PodTerm, view: ClusterIndex) -> Iterable[PodGroup]:
+    """Return few groups of pods with equal labels, among which are all that a term matches."""
+    index, required = view.by_labels, term.selector.requirements if term.selector else ()
+    ways: list[Collection[Hashable]] = [
+        [(one.key, value) for value in one.values] for one in required if one.operator is Operator.IN
+    ]
+    if term.namespace_selector is None:
+        ways.append(sorted(term.namespaces))
+    if not ways:
+        return index.groups.values()
+    return index.tagged(min(ways, key=lambda tags: sum([len(index.keys_by_tag.get(tag, ())) for tag in tags])))
 
 
 def _drop(pod: Pod, pods: list[Pod]) -> None:
@@ -384,7 +472,7 @@ class Occupancy:
     def __init__(self, view: ClusterIndex, *, ignored: frozenset[str] = frozenset()) -> None:
         self.view = view
         self.ignored = ignored  # resources that the fit check leaves out
-        self.rows = NodeRows(view.cluster.nodes)
+        self.rows = derive(view.cluster.nodes, NodeRows)
         self._planned: dict[str, list[Pod]] = {}
         self._leaving: set[str] = set()
         self._free: dict[str, Amounts] = {}
@@ -415,7 +503,7 @@ class Occupancy:
 
         The pods still count for everything else, such as affinity and host ports.
         """
-        used = {resource: [*amounts] for resource, amounts in self._used.items()}
+        used = {resource: amounts.copy() for resource, amounts in self._used.items()}
         for pod in pods:
             for resource, amount in pod.requests.amounts.items() if pod.node in self.rows.row else ():
                 used[resource][self.row_of(pod)] -= amount
@@ -439,6 +527,11 @@ class Occupancy:
     def leave(self, pod: Pod) -> None:
         """Mark a pod as leaving. It keeps its resources, but no longer counts for pod affinity or spread."""
         self._leaving.add(pod.uid)
+
+    @property
+    def leaving(self) -> frozenset[str]:
+        """The UIDs of the pods that are marked as leaving."""
+        return frozenset(self._leaving)
 
     def stays(self, pod: Pod) -> bool:
         """Return whether a pod is neither terminating nor marked as leaving."""
@@ -469,12 +562,13 @@ class Occupancy:
     @cached_property
     def crowd(self) -> PodIndex:
         """The index of all pods on known nodes."""
+        planned = (pod for pod in self.planned_pods() if pod.node in self.rows.row)
+        return _SnapshotIndex(self.view, self.rows, planned)
 
-        def with_planned(pods_on: Mapping[Any, Iterable[Pod]]) -> Iterator[Pod]:
-            return chain.from_iterable(one.get(node, ()) for node in self.rows.row for one in (pods_on, self._planned))
-
-        view = self.view
-        return PodIndex(self.cluster, with_planned(view.pods_on), constrained=with_planned(view.constrained_on))
+    @property
+    def is_untouched(self) -> bool:
+        """Whether no pod is planned or leaving."""
+        return not (self._planned or self._leaving)
 
     @cached_property
     def attached(self) -> AttachedVolumes:
@@ -493,12 +587,12 @@ class Occupancy:
     def allocatable(self, resource: str) -> Amounts:
         """Return each node's allocatable amount of a resource. The result must not be changed."""
         amounts = (node.allocatable[resource] for node in self.rows.nodes)
-        return self.view.memo(("allocatable", resource), lambda: np.fromiter(amounts, np.int64))
+        return self.rows.memo(("allocatable", resource), lambda: np.fromiter(amounts, np.int64))
 
     def free(self, resource: str) -> Amounts:
         """Return each node's unrequested amount of a resource, which is negative if the node is overcommitted."""
         if resource not in self._free:
-            room = np.array([node.allocatable[resource] for node in self.rows.nodes], np.int64)
+            room = self.allocatable(resource)
             self._free[resource] = room - np.array(self._used.get(resource, 0), np.int64) - self.planned(resource)
         return self._free[resource]
 
@@ -516,13 +610,9 @@ class Occupancy:
         return self._sums[key][1].copy()
 
     @cached_property
-    def _used(self) -> Mapping[str, list[int]]:
-        """The total requests on each node, for all resources, computed in one pass."""
-        used: dict[str, list[int]] = defaultdict(lambda: [0] * len(self.rows.nodes))
-        for row, node in enumerate(self.rows.nodes):
-            for resource, amount in self.view.requested_on.get(node.name, {}).items():
-                used[resource][row] = amount
-        return dict(used)
+    def _used(self) -> Mapping[str, Amounts]:
+        """The total requests on each node, by resource."""
+        return self.rows.totals(self.view.requested_on)
 
     def mask(self, key: Hashable, make: Callable[[], Mask]) -> Mask:
         """Return a node mask, cached under `key`. The mask must not depend on pods."""

@@ -43,7 +43,7 @@ def filter_volumes(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
 
 def _of_claim(pod: Pod, name: str, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     claim = occupancy.cluster.claims.get(f"{pod.namespace}/{name}")
-    everywhere = occupancy.rows.where(lambda _node: True)
+    everywhere = ~occupancy.rows.named(())
     if claim is None:
         yield RejectedNodes("claim not found", everywhere, FilterCause.NO_CLAIM)
     elif claim.terminating:
@@ -245,7 +245,7 @@ def filter_spread(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
             f"no label {constraint.topology_key} for topology spread", codes < 0, FilterCause.NO_TOPOLOGY_LABEL
         )
         eligible = eligible_nodes(pod, constraint, occupancy)
-        domains = np.unique(codes[eligible])
+        domains = np.flatnonzero(np.bincount(codes[eligible]))
         if not domains.size:
             continue
         counts = _spread_counts(pod, constraint, occupancy, eligible=eligible)
@@ -276,7 +276,7 @@ def eligible_nodes(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy)
         mask &= node_affinity_mask(pod.constraints, occupancy)
     if constraint.honour_taints:
         tolerations = pod.constraints.tolerations
-        mask &= occupancy.mask(
+        mask &= occupancy.rows.memo(
             ("tolerated", tolerations), lambda: occupancy.rows.where(lambda node: tolerated(node.taints, tolerations))
         )
     return mask

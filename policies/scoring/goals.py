@@ -49,7 +49,7 @@ def find_goals(cluster: Cluster, policy: Policy) -> dict[str, WorkloadGoal]:
 
 def replicas_by_workload(cluster: Cluster) -> Mapping[str, tuple[Mapping[str, Pod], Pod]]:
     """Return each workload's bound pods by name, and one that stands for them."""
-    return summarise(cluster.pods, _live_workload, _replicas)
+    return summarise(cluster.pods, live_workload, _replicas)
 
 
 def _parsed(workload: str, line: str, pods: Mapping[str, Pod], policy: Policy, *, granted: bool) -> WorkloadGoal:
@@ -64,7 +64,8 @@ def _parsed(workload: str, line: str, pods: Mapping[str, Pod], policy: Policy, *
     return WorkloadGoal(pods, goal)
 
 
-def _live_workload(pod: Pod) -> str | None:
+def live_workload(pod: Pod) -> str | None:
+    """Return the name of a pod's workload, or None if the pod has ended."""
     return None if pod.ended else workload_of(pod)
 
 

@@ -123,6 +123,12 @@ class NodeLoads:
         """The expected overload of each node."""
         return expected_overload(self.load, self.model, crowding=self.crowding)
 
+    def only(self, *rows: int) -> "NodeLoads":
+        """Return some of the nodes, which stay as crowded as they are among all."""
+        some = NodeLoads(use=self.use[[*rows]], capacity=self.capacity[[*rows]], model=self.model)
+        some.__dict__["crowding"] = self.crowding[[*rows]]
+        return some
+
 
 def move_price(model: RiskModel, *, recent_moves: float, pods: int) -> float:
     """Return the expected overload that moving a pod of cost 1 must remove, given the moves within `PRICE_WINDOW`."""

@@ -2,9 +2,10 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from itertools import takewhile
 from typing import Final
 
-from policies.values.indexer import select
+from policies.values.indexer import derive, select
 from policies.values.pods import LATENCY, Group, Pod
 from policies.values.resources import NOTHING, LabelSelector, Resources
 from policies.values.surges import Strategy
@@ -254,8 +255,13 @@ def newly_ready(cluster: Cluster, min_age: float) -> frozenset[str]:
 
     Such a node looks idle while its pods start, and may be flapping.
     """
-    nodes = cluster.nodes.values()
-    return frozenset(node.name for node in nodes if node.ready and ready_for(node, cluster.now) < min_age)
+    young = takewhile(lambda node: ready_for(node, cluster.now) < min_age, derive(cluster.nodes, _last_ready_first))
+    return frozenset(node.name for node in young)
+
+
+def _last_ready_first(nodes: Mapping[str, Node]) -> list[Node]:
+    ready = (node for node in nodes.values() if node.ready)
+    return sorted(ready, key=lambda node: -max(node.created_at, node.ready_since or node.created_at))
 
 
 def list_of(workload: str, controller: str | None) -> str | None:

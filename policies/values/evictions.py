@@ -374,6 +374,9 @@ class Verification:
     left_at: float | None = None
 
 
+_WITHOUT_EVICTION: Final = (RecordState.REFUSED, RecordState.OBSERVED)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class EvictionRecord(_Facts):
     """The ledger's record of one attempted eviction.
@@ -452,7 +455,7 @@ class EvictionRecord(_Facts):
     @property
     def happened(self) -> bool:
         """Whether the pod was, or may have been, evicted."""
-        return self.state not in {RecordState.REFUSED, RecordState.OBSERVED}
+        return self.state not in _WITHOUT_EVICTION
 
     @property
     def counts(self) -> bool:

@@ -1,22 +1,139 @@
 """Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from operator import attrgetter
 from typing import Any, Final, TypeVar, cast
 
-from policies.values.cluster import PLATFORM_LABELS, Cluster, Pdb, WorkloadRef, is_closed, why_unusable
+from policies.values.cluster import PLATFORM_LABELS, Cluster, Node, Pdb, WorkloadRef, is_closed, why_unusable
 from policies.values.evictions import EvictionRecord
-from policies.values.indexer import index_by, select, summarise
+from policies.values.indexer import Changes, Indexer, as_indexer, derive, index_by, select, summarise
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import Label
 from policies.values.volumes import Claim
 
 Key = TypeVar("Key", bound=Hashable)
 Item = TypeVar("Item")
+WITH_AFFINITY: Final = "affinity"
+_SPREADING: Final = "spread"
 _SCANS: Final = 12  # lookups that scan the ledger before it is indexed: enough to revalidate one victim
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class PodGroup:
+    """Pods by UID, as if nominated ones were bound.
+
+    Later versions of a group share its `epoch` and `notes` until one of its pods comes, goes or begins to leave.
+    """
+
+    pods: dict[str, Pod] = field(default_factory=dict)
+    epoch: object = field(default_factory=object)
+    notes: dict[Hashable, object] = field(default_factory=dict)
+
+    @property
+    def example(self) -> Pod:
+        """Any of the pods."""
+        return next(iter(self.pods.values()))
+
+
+@dataclass(frozen=True, slots=True)
+class _PodGroups:
+    """The pods that occupy a node in groups, which are found by tags."""
+
+    groups: Mapping[Hashable, PodGroup] = field(default_factory=dict)
+    keys_by_tag: Mapping[Hashable, Mapping[Hashable, None]] = field(default_factory=dict)
+
+    def tagged(self, tags: Iterable[Hashable]) -> list[PodGroup]:
+        """Return the groups that have any of these tags."""
+        return [*{self.groups[key]: None for tag in tags for key in self.keys_by_tag.get(tag, ())}]
+
+    def after(
+        self, changes: Changes[Pod], key_of: Callable[[Pod], Hashable], tags_of: Callable[[Pod], Iterable[Hashable]]
+    ) -> "_PodGroups":
+        """Return the next version. Pods with equal keys have equal tags, and those with the key None are left out."""
+        copies, moved = self._changed_groups(changes, key_of)
+        if not copies:
+            return self
+        groups, tagged = dict(self.groups), dict[Hashable, dict[Hashable, None]]()
+        for key, copy in copies.items():
+            for tag in {*tags_of(groups.get(key, copy).example)} if key not in groups or not copy.pods else ():
+                if tag not in tagged:
+                    tagged[tag] = dict(self.keys_by_tag.get(tag, {}))
+                if copy.pods:
+                    tagged[tag][key] = None
+                else:
+                    del tagged[tag][key]
+            if copy.pods:
+                groups[key] = PodGroup(copy.pods) if copy in moved else copy
+            else:
+                del groups[key]
+        if not tagged:
+            return _PodGroups(groups, self.keys_by_tag)
+        return _PodGroups(groups, {tag: keys for tag, keys in {**self.keys_by_tag, **tagged}.items() if keys})
+
+    def _changed_groups(
+        self, changes: Changes[Pod], key_of: Callable[[Pod], Hashable]
+    ) -> tuple[dict[Hashable, PodGroup], set[PodGroup]]:
+        """Return changed copies of groups, and those among them that begin a new epoch."""
+        copies, moved = dict[Hashable, PodGroup](), set[PodGroup]()
+        by_identity: dict[tuple[str, int, int], PodGroup | None] = {}  # siblings share parts that hash slowly
+
+        def copy_for(pod: Pod) -> PodGroup | None:
+            if not occupied_node(pod):
+                return None
+            identity = pod.namespace, id(pod.labels), id(pod.constraints)
+            if identity not in by_identity:
+                if (key := key_of(pod)) is not None and key not in copies:
+                    known = self.groups.get(key) or PodGroup()
+                    copies[key] = PodGroup(dict(known.pods), known.epoch, known.notes)
+                by_identity[identity] = copies.get(key)
+            return by_identity[identity]
+
+        for old, new in changes:
+            left, joined = copy_for(old) if old else None, copy_for(new) if new else None
+            if old and left and not (new and left is joined and _placement(old) == _placement(new)):
+                moved.add(left)
+                del left.pods[old.uid]
+            if new and joined:
+                if new.uid not in joined.pods:
+                    moved.add(joined)
+                joined.pods[new.uid] = new if new.node else _as_if_bound(new)
+        return copies, moved
+
+
+def _placement(pod: Pod) -> Hashable:
+    return pod.node, pod.nominated_node, pod.terminating, pod.detached is None
+
+
+def _by_labels(known: _PodGroups | None, changes: Changes[Pod]) -> _PodGroups:
+    return (known or _PodGroups()).after(changes, labels_key, labels_key)
+
+
+def labels_key(pod: Pod) -> tuple[str | Label, ...]:
+    """Return a pod's namespace and labels. In another order they form a second group, which is still correct."""
+    return (pod.namespace, *pod.labels.items())
+
+
+def _by_constraints(known: _PodGroups | None, changes: Changes[Pod]) -> _PodGroups:
+    return (known or _PodGroups()).after(changes, _constraints_key, _constraint_tags)
+
+
+def _constraints_key(pod: Pod) -> Hashable:
+    own = pod.constraints
+    return (pod.namespace, own) if own.spread or own.anti_affinity or own.affinity else None
+
+
+def _constraint_tags(pod: Pod) -> Iterator[Hashable]:
+    own = pod.constraints
+    if own.affinity:
+        yield WITH_AFFINITY
+    for term in own.anti_affinity:
+        yield from (term.selector.needed() if term.selector else ()) or (None,)
+    for constraint in own.spread:
+        if constraint.counting is not None:
+            yield from ((_SPREADING, pod.namespace, label) for label in constraint.counting.needed() or (None,))
 
 
 class ClusterIndex:
@@ -105,6 +222,28 @@ class ClusterIndex:
         return summarise(self.cluster.pods, occupied_node, _constrained)
 
     @cached_property
+    def by_labels(self) -> _PodGroups:
+        """The pods on nodes by namespace and labels, each of which is a tag."""
+        return self._pods.follow(_by_labels)
+
+    @cached_property
+    def by_constraints(self) -> _PodGroups:
+        """The pods on nodes that have required affinity, anti-affinity or spread, by namespace and constraints."""
+        return self._pods.follow(_by_constraints)
+
+    def may_oppose(self, label: Label | None) -> list[PodGroup]:
+        """Return the pods with an anti-affinity term that needs this label or, for None, no label."""
+        return self.by_constraints.tagged([label])
+
+    def may_count(self, namespace: str, label: Label | None) -> list[PodGroup]:
+        """Return a namespace's pods with a spread constraint that needs this label or, for None, no label."""
+        return self.by_constraints.tagged([(_SPREADING, namespace, label)])
+
+    @cached_property
+    def _pods(self) -> Indexer[Pod]:
+        return as_indexer(self.cluster.pods)
+
+    @cached_property
     def users_of(self) -> Mapping[str, tuple[Pod, ...]]:
         """The live pods that use each PVC, by the PVC's `namespace/name`."""
         used = (
@@ -121,20 +260,18 @@ class ClusterIndex:
     @cached_property
     def unusable(self) -> Mapping[str, str]:
         """The nodes that can be neither source nor destination of a move, each with the reason."""
-        reasons = ((node.name, why_unusable(node)) for node in self.cluster.nodes.values())
         left_out = {name: f"left out ({why})" for name, why in self.left_out.items()}
-        return {name: why for name, why in reasons if why is not None} | left_out
+        return derive(self.cluster.nodes, _unusable) | left_out
 
     @cached_property
     def closed(self) -> frozenset[str]:
         """The nodes that consolidation has closed."""
-        return frozenset(node.name for node in self.cluster.nodes.values() if node.taints and is_closed(node))
+        return derive(self.cluster.nodes, _closed)
 
     @cached_property
     def has_mixed_platforms(self) -> bool:
         """Whether the nodes differ in architecture or operating system."""
-        nodes = self.cluster.nodes.values()
-        return any(len({node.labels.get(key) for node in nodes} - {None}) > 1 for key in PLATFORM_LABELS)
+        return derive(self.cluster.nodes, _has_mixed_platforms)
 
     def pdbs_of(self, pod: Pod) -> list[Pdb]:
         """Return every PDB that selects a pod."""
@@ -218,6 +355,18 @@ class ClusterIndex:
         return self._lookups > _SCANS
 
 
+def _unusable(nodes: Mapping[str, Node]) -> dict[str, str]:
+    return {node.name: why for node in nodes.values() if (why := why_unusable(node)) is not None}
+
+
+def _closed(nodes: Mapping[str, Node]) -> frozenset[str]:
+    return frozenset(node.name for node in nodes.values() if node.taints and is_closed(node))
+
+
+def _has_mixed_platforms(nodes: Mapping[str, Node]) -> bool:
+    return any(len({node.labels.get(key) for node in nodes.values()} - {None}) > 1 for key in PLATFORM_LABELS)
+
+
 def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
     return tuple(sorted(records, key=attrgetter("at", "name")))
 
@@ -246,7 +395,10 @@ def _has_claims(pod: Pod) -> bool:
 
 
 def _or_none(by_node: Mapping[str, Item]) -> Mapping[str | None, Item]:
-    return {node or None: item for node, item in by_node.items()}
+    found = dict(cast("Mapping[str | None, Item]", by_node))
+    if "" in found:
+        found[None] = found.pop("")
+    return found
 
 
 def _total_requests(pods: Collection[Pod]) -> Mapping[str, int]:

@@ -5,15 +5,19 @@ accept any mapping, and scan it unless it is an `Indexer`.
 """
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Mapping
+from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cache, wraps
-from typing import Any, Generic, TypeAlias, TypeVar
+from itertools import compress
+from operator import is_not
+from typing import Any, Generic, TypeAlias, TypeVar, cast
 
 Key = TypeVar("Key", bound=Hashable)
 Value = TypeVar("Value")
 Summary = TypeVar("Summary")
 _Groups: TypeAlias = Mapping[Any, Mapping[str, Value]]
+Changes: TypeAlias = Iterable[tuple[Value | None, Value | None]]
+"""Objects before and after. None stands for one that is new, or gone."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,11 +37,14 @@ class Indexer(dict[str, Value]):
     Threads may share one: at worst an index is built twice.
     """
 
-    __slots__ = ("_indexes",)
+    __slots__ = ("_derived", "_followed", "_indexes")
 
     def __init__(self, objects: Mapping[str, Value]) -> None:
         super().__init__(objects)
         self._indexes: dict[Callable[[Value], Any], _Index[Value]] = {}
+        self._derived: dict[Hashable, Any] = {}
+        # By function: its last result, and the objects that have changed since, as they were then.
+        self._followed: dict[Callable[..., Any], tuple[Any, Mapping[str, Value | None]]] = {}
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Indexer, (dict(self),)
@@ -51,7 +58,29 @@ class Indexer(dict[str, Value]):
             _store(updated, name, value)
         for key, index in [*self._indexes.items()]:
             updated._indexes[key] = _Index(_regroup(index.groups, key, self, changes), index.summaries)
+        before = {name: self.get(name) for name in changes} if self._followed else {}
+        for advance, (result, earlier) in [*self._followed.items()]:
+            if len(earlier) <= len(self) // 2:  # or starting afresh is as quick, and old objects are let go
+                updated._followed[advance] = result, {**before, **earlier}
         return updated
+
+    def derive(self, compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
+        """Return `compute(self, *arguments)`, which is computed once for this version."""
+        key = _lasting(compute), arguments
+        if key not in self._derived:
+            self._derived[key] = compute(self, *arguments)
+        return cast("Summary", self._derived[key])
+
+    def follow(self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
+        """Return a result that `advance` makes from an earlier one, which it must not change, or at first from None."""
+        if (known := self._followed.get(advance)) is None:
+            result = _lasting(advance)(None, ((None, value) for value in self.values()))
+        else:
+            result, before = known
+            if before:
+                result = advance(result, [(old, self.get(name)) for name, old in before.items()])
+        self._followed[advance] = result, {}
+        return result
 
     def index(self, key: Callable[[Value], Any]) -> _Index[Value]:
         """Return the index under a key, building it if there is none yet."""
@@ -63,6 +92,16 @@ class Indexer(dict[str, Value]):
 def as_indexer(objects: Mapping[str, Value]) -> Indexer[Value]:
     """Return the objects as an `Indexer`, which they may already be."""
     return objects if isinstance(objects, Indexer) else Indexer(objects)
+
+
+def derive(objects: Mapping[str, Value], compute: Callable[..., Summary], *arguments: Hashable) -> Summary:
+    """Return `compute(objects, *arguments)`, which is kept until an object changes, and must not be changed."""
+    return objects.derive(compute, *arguments) if isinstance(objects, Indexer) else compute(objects, *arguments)
+
+
+def changed_keys(now: Mapping[Key, object], before: Mapping[Key, object]) -> Iterator[Key]:
+    """Return the keys of `now` whose value is another object than `before`."""
+    return compress(now, map(is_not, now.values(), map(before.get, now)))
 
 
 def index_by(objects: Mapping[str, Value], key: Callable[[Value], Key | None]) -> Mapping[Key, Mapping[str, Value]]:
@@ -77,10 +116,10 @@ def summarise(
     index = as_indexer(objects).index(key)
     groups, known = index.summaries.get(summary) or ({}, {})
     if groups is not index.groups:
-        known = {
-            name: known[name] if groups.get(name) is group else summary(group.values())
-            for name, group in index.groups.items()
-        }
+        new = {name: summary(index.groups[name].values()) for name in changed_keys(index.groups, groups)}
+        known = {**known, **new}
+        if [*known] != [*index.groups]:
+            known = {name: known[name] for name in index.groups}
         index.summaries[_lasting(summary)] = index.groups, known
     return known
 

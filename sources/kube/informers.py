@@ -31,7 +31,7 @@ from sources.kube.api import (
 )
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
 from sources.kube.listing import DESCHEDULER_KINDS, WatchedKind, path_of, raw_pages
-from sources.kube.refreshing import RefreshTarget, refresh
+from sources.kube.refreshing import RefreshTarget, is_same, refresh
 from sources.kube.workloads import WorkloadResolver, assemble_cluster, workload_of
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 
@@ -298,6 +298,8 @@ class Reflector(Generic[T]):
     def _put(self, key: str, value: T) -> None:
         with self._lock:
             before = self._values.get(key)
+            if self._snapshot is not None and is_same(before, value):
+                return  # such as a node's heartbeat, which would outdate all that is derived from the nodes
             self._values[key] = value
             self._note(key, value)
         if before is None or before != value:

@@ -7,12 +7,14 @@ VolumeAttachments.
 """
 
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
+from functools import partial
 from itertools import chain
 from typing import Any, Final
 
 from policies.values import cluster
 from policies.values.cluster import Node, Pdb, WorkloadRef
+from policies.values.index import ClusterIndex, occupied_node
 from policies.values.indexer import as_indexer, index_by
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
@@ -36,6 +38,9 @@ from sources.kube.listing import (
 )
 from sources.kube.workloads import Stores
 
+_UNCOMPARED: Final[Mapping[type, list[str]]] = {
+    kind: [one.name for one in fields(kind) if not one.compare] for kind in (Pod, cluster.Workload)
+}
 _BY_KIND: Final = {kind: CONTROLLERS[kind] for kind in cluster.LISTS_OF}
 
 
@@ -91,10 +96,24 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
         kind, listed = part.kind.name, list_kind(api, part.kind, path=part.path, select=part.select)
         known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
         outdated = dict.fromkeys(key for key, one in known if part.covers(one))
-        fresh[kind] = as_indexer(fresh.get(kind, {})).updated({**outdated, **listed.values})
+        fresh[kind] = with_changes(fresh.get(kind, {}), {**outdated, **listed.values})
         read[kind] |= listed.values
         skipped.setdefault(kind, {}).update(listed.skipped)
     return Refreshed(stores=fresh, skipped=skipped)
+
+
+def with_changes(objects: Mapping[str, Any], read: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Apply what was read again, in which None is an object that is gone. If nothing differs, all indexes stay."""
+    return as_indexer(objects).updated({key: one for key, one in read.items() if not is_same(objects.get(key), one)})
+
+
+def is_same(before: object, after: object) -> bool:
+    """Return whether two decoded objects are equal, even in the fields that `==` leaves out."""
+    if before is after or before != after:
+        return before is after
+    if isinstance(before, PodController) and isinstance(after, PodController):
+        before, after = before.workload, after.workload
+    return all(getattr(before, name) == getattr(after, name) for name in _UNCOMPARED.get(type(before), ()))
 
 
 def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
@@ -104,7 +123,9 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
     """
     pod = focus.pod
     for name in dict.fromkeys(filter(None, (pod.node, focus.destination))):
-        yield _PartialList(kind=NODES, select={"fieldSelector": f"metadata.name={name}"}, covers=_named(name))
+        yield _PartialList(
+            kind=NODES, select={"fieldSelector": f"metadata.name={name}"}, covers=_named(name), among=_only(name)
+        )
     yield from _controllers(focus)
     yield _PartialList(kind=PDBS, select={}, covers=_in_namespace(pod.namespace), namespace=pod.namespace)
     yield _siblings(stores, pod)
@@ -143,7 +164,13 @@ def _controllers(focus: RefreshTarget) -> Iterator[_PartialList]:
     for ref in known:
         if ref.kind in _BY_KIND:
             select = {"fieldSelector": f"metadata.name={ref.name}"}
-            yield _PartialList(kind=_BY_KIND[ref.kind], select=select, covers=_is(ref), namespace=namespace)
+            yield _PartialList(
+                kind=_BY_KIND[ref.kind],
+                select=select,
+                covers=_is(ref),
+                namespace=namespace,
+                among=_only(f"{namespace}/{ref.name}"),
+            )
         elif traits_of(owner) is REPLICA_SET:
             yield _PartialList(kind=REPLICA_SETS, select={}, covers=_made_in(namespace), namespace=namespace)
 
@@ -156,7 +183,7 @@ def _siblings(stores: Stores, pod: Pod) -> _PartialList:
     """
     selector = sibling_selector(stores, pod)
     select = {"labelSelector": selector_query(selector)} if selector.requirements else {}
-    covers, among = _selected(pod.namespace, selector), _group(_namespace, pod.namespace)
+    covers, among = _selected(pod.namespace, selector), partial(_labelled, pod.namespace, selector)
     return _PartialList(kind=PODS, select=select, covers=covers, namespace=pod.namespace, among=among)
 
 
@@ -198,8 +225,19 @@ def _node(pod: Pod) -> str | None:
     return pod.node
 
 
-def _namespace(pod: Pod) -> str:
-    return pod.namespace
+def _labelled(namespace: str, selector: LabelSelector, pods: Mapping[str, Pod]) -> Mapping[str, Pod]:
+    """Return at least the pods that a selector matches."""
+    groups = ClusterIndex(cluster.Cluster(now=0.0, pods=pods), ()).by_labels.tagged(selector.needed() or [namespace])
+    others = index_by(pods, _namespace_if_on_no_node).get(namespace, {})
+    return {**others, **{uid: pods[uid] for one in groups if one.example.namespace == namespace for uid in one.pods}}
+
+
+def _namespace_if_on_no_node(pod: Pod) -> str | None:
+    return None if occupied_node(pod) else pod.namespace
+
+
+def _only(key: str) -> Callable[[Mapping[str, Any]], Mapping[str, Any]]:
+    return lambda objects: {key: objects[key]} if key in objects else {}
 
 
 def _named(name: str) -> Callable[[Node | CsiNode], bool]:

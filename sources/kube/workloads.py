@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import filterfalse
 from operator import is_
 from typing import Any, Final
 from urllib.parse import quote
@@ -16,8 +17,9 @@ from policies.model.eviction import ScalableOwner
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
-from policies.values.indexer import Indexer, as_indexer, index_by
+from policies.values.indexer import Indexer, as_indexer, changed_keys, derive, index_by
 from policies.values.pods import LATENCY, Owner, Pod
+from policies.values.templates import PodTemplate
 from policies.values.workload_kinds import DEPLOYMENT, ROLLOUT, WATCHED, namesake_of, traits_of
 from sources.kube import api
 from sources.kube.api import KubeApi
@@ -85,12 +87,15 @@ def assemble_cluster(
         groups={str(group): group for kind in _GROUPS for group in stores.get(kind, {}).values()},
         unreadable=dict(unreadable),
         templates={
-            controller.workload.uid: controller.template
-            for kind in (cluster.REPLICA_SETS, cluster.STATEFUL_SETS, cluster.JOBS)
-            for controller in stores.get(kind, {}).values()
-            if controller.template is not None
+            **derive(stores.get(cluster.REPLICA_SETS, {}), _templates),
+            **derive(stores.get(cluster.STATEFUL_SETS, {}), _templates),
+            **derive(stores.get(cluster.JOBS, {}), _templates),
         },
     )
+
+
+def _templates(controllers: Mapping[str, PodController]) -> dict[str, PodTemplate]:
+    return {one.workload.uid: one.template for one in controllers.values() if one.template is not None}
 
 
 def workload_of(pod: Pod, find: Find) -> WorkloadRef | None:
@@ -132,12 +137,12 @@ class _Namespace:
 
 
 @dataclass(frozen=True, slots=True)
-class _Owned:
-    """The pods of one owner, their namespace, and the workloads that follow from both."""
+class _Resolved:
+    """The namespaces and each owner's pods in one snapshot, and the workloads of the pods."""
 
-    pods: Mapping[str, Pod]
-    namespace: _Namespace | None
-    refs: Mapping[str, WorkloadRef]
+    namespaces: Mapping[str, _Namespace]
+    owned: Mapping[_OwnerKey, Mapping[str, Pod]]
+    refs: Indexer[WorkloadRef]
 
 
 class WorkloadResolver:
@@ -147,35 +152,30 @@ class WorkloadResolver:
     """
 
     def __init__(self) -> None:
-        self._namespaces: Mapping[str, _Namespace] = {}
-        self._last: tuple[Mapping[_OwnerKey, _Owned], Indexer[WorkloadRef]] = {}, Indexer({})
+        self._last = _Resolved({}, {}, Indexer({}))
 
     def resolve(self, stores: Stores) -> tuple[dict[WorkloadRef, Workload], Indexer[WorkloadRef]]:
         """Return all workloads, and the workload of each pod that its controller would recreate."""
-        namespaces = self._namespaces = self._by_namespace(stores)
+        last, namespaces = self._last, self._by_namespace(stores)
         workloads: dict[WorkloadRef, Workload] = {}
         for one in namespaces.values():
             workloads |= one.workloads
-        (earlier, refs), owners = self._last, dict[_OwnerKey, _Owned]()
-        changes: dict[str, WorkloadRef | None] = {}
-        for owner, pods in index_by(stores.get(cluster.PODS, {}), _owner_key).items():
-            known, namespace = earlier.get(owner), namespaces.get(owner[0])
-            if known is None or known.pods is not pods or known.namespace is not namespace:
-                known = _Owned(pods, namespace, _replicas(pods.values(), partial(_find, stores), workloads))
-                changes |= known.refs
-            owners[owner] = known
-        for owner, known in earlier.items():
-            if owners.get(owner) is not known:
-                changes |= {uid: None for uid in known.refs if uid not in changes}
-        refs = refs.updated({uid: ref for uid, ref in changes.items() if ref != refs.get(uid)})
-        self._last = owners, refs
+        owned = index_by(stores.get(cluster.PODS, {}), _owner_key)
+        due = [*changed_keys(owned, last.owned), *filterfalse(owned.__contains__, last.owned)]
+        if changed := {*changed_keys(namespaces, last.namespaces), *(last.namespaces.keys() - namespaces.keys())}:
+            due += [owner for owner in owned if owner[0] in changed]
+        changes: dict[str, WorkloadRef | None] = {uid: None for owner in due for uid in last.owned.get(owner, ())}
+        for owner in dict.fromkeys(due):
+            changes |= _replicas(owned.get(owner, {}).values(), partial(_find, stores), workloads)
+        refs = last.refs.updated({uid: ref for uid, ref in changes.items() if ref != last.refs.get(uid)})
+        self._last = _Resolved(namespaces, owned, refs)
         return workloads, refs
 
     def _by_namespace(self, stores: Stores) -> Mapping[str, _Namespace]:
         kinds = [index_by(stores.get(kind, {}), _namespace_of) for kind in _CONTROLLERS]
         found: dict[str, _Namespace] = {}
         for name in dict.fromkeys(name for kind in kinds for name in kind):
-            known, controllers = self._namespaces.get(name), [kind.get(name) for kind in kinds]
+            known, controllers = self._last.namespaces.get(name), [kind.get(name) for kind in kinds]
             if known is None or not all(map(is_, controllers, known.controllers)):
                 own = {kind: some for kind, some in zip(_CONTROLLERS, controllers, strict=True) if some}
                 known = _Namespace(controllers, workloads_of(own))

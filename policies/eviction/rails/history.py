@@ -97,7 +97,7 @@ def is_in_flight(record: EvictionRecord, context: EvictionContext) -> bool:
     eviction = context.policy.eviction
     if record.surging:
         return True
-    if not record.counts or context.now - record.at >= eviction.landing_timeout:
+    if context.now - record.at >= eviction.landing_timeout or not record.counts:
         return False
     if record.verification.landing in {Landing.SCALED_DOWN, Landing.TIMED_OUT}:
         return False

@@ -17,6 +17,7 @@ from policies.scoring.contention import DepartedLoad, Departure
 from policies.scoring.resource_scores import Anchors, capacity, fresh_values, normalise, shares_of
 from policies.values.cluster import Cluster, Node, WorkloadRef
 from policies.values.evictions import Candidate, EvictionRecord
+from policies.values.indexer import select
 from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -179,7 +180,11 @@ class DepartedSince:
 
 def leaving_pods(cluster: Cluster, nodes: Container[str]) -> frozenset[str]:
     """Return the names of the terminating or finished pods on the given nodes."""
-    return frozenset(str(pod) for pod in cluster.pods.values() if pod.node in nodes and not _stays(pod))
+    return frozenset(str(pod) for pod in select(cluster.pods, _is_leaving) if pod.node in nodes)
+
+
+def _is_leaving(pod: Pod) -> bool:
+    return not _stays(pod)
 
 
 def departed_loads(

@@ -3,7 +3,7 @@
 Each makes one proposal per workload. A pod that has ended is cleaned up, and any other pod is restarted.
 """
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
@@ -14,6 +14,7 @@ from policies.model.rules.stuck import FailedPods, PodConditionMatch, PodLifetim
 from policies.values.evictions import Action, Candidate, Proposal
 from policies.values.formatting import format_count, format_duration
 from policies.values.health import HEALTHY, PodCondition, Role
+from policies.values.indexer import select
 from policies.values.pods import Phase, Pod
 
 
@@ -30,20 +31,32 @@ class _Finding(NamedTuple):
 
 
 _Test = Callable[[Pod, float], _Finding | None]
+_Among = Callable[[Mapping[str, Pod]], Iterable[Pod]]
+_MANY_RESTARTS = 5  # few pods have more, so these are indexed
 
 
 def build_too_many_restarts(settings: TooManyRestarts) -> Rule:
     """Return the rule `tooManyRestarts`."""
     state = f", or is not in the state {' or '.join(settings.states)}" if settings.states else ""
     otherwise = f"the pod has fewer than {format_count(settings.threshold, 'restart')}{state}"
-    return _rule(partial(_match_restarts, settings), trouble="too many restarts", otherwise=otherwise)
+    return _rule(
+        partial(_match_restarts, settings),
+        trouble="too many restarts",
+        otherwise=otherwise,
+        among=partial(_often_restarted, settings.threshold),
+    )
 
 
 def build_failed_pods(settings: FailedPods) -> Rule:
     """Return the rule `failedPods`."""
     how = " in one of the listed ways" if settings.reasons or settings.exit_codes else ""
     otherwise = f"the pod has not failed{how}, or is younger than {format_duration(settings.older_than)}"
-    return _rule(partial(_match_failed, settings), trouble="failed pods", otherwise=otherwise)
+    return _rule(
+        partial(_match_failed, settings),
+        trouble="failed pods",
+        otherwise=otherwise,
+        among=lambda pods: select(pods, _has_failed),
+    )
 
 
 def build_pod_lifetime(settings: PodLifetime) -> Rule:
@@ -69,8 +82,20 @@ def why_stuck(settings: object, pod: Pod, now: float) -> str:
     return "" if finding is None else finding.reason
 
 
-def _rule(test: _Test, *, trouble: str, otherwise: str) -> Rule:
-    propose = partial(_propose, test=test, trouble=trouble)
+def _often_restarted(least: int, pods: Mapping[str, Pod]) -> Iterable[Pod]:
+    return select(pods, _has_many_restarts) if least >= _MANY_RESTARTS else pods.values()
+
+
+def _has_many_restarts(pod: Pod) -> bool:
+    return pod.health is not None and sum(one.restarts for one in pod.health.of(_roles(init=True))) >= _MANY_RESTARTS
+
+
+def _has_failed(pod: Pod) -> bool:
+    return pod.phase is Phase.FAILED
+
+
+def _rule(test: _Test, *, trouble: str, otherwise: str, among: _Among = lambda pods: pods.values()) -> Rule:
+    propose = partial(_propose, test=test, trouble=trouble, among=among)
     return Rule(
         propose=propose,
         needs_signals=False,
@@ -81,9 +106,9 @@ def _rule(test: _Test, *, trouble: str, otherwise: str) -> Rule:
     )
 
 
-def _propose(given: RuleInput, *, test: _Test, trouble: str) -> Iterator[Proposal]:
+def _propose(given: RuleInput, *, test: _Test, trouble: str, among: _Among) -> Iterator[Proposal]:
     now, found = given.cluster.now, list[tuple[Pod, _Finding]]()
-    for pod in given.cluster.pods.values():
+    for pod in among(given.cluster.pods):
         if (finding := test(pod, now)) and pod.node is not None and not pod.terminating and given.covers(pod):
             found.append((pod, finding))
     groups: dict[object, list[Candidate]] = {}

@@ -10,7 +10,6 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.services.declared import DeclaredObjective, declared_objectives
 from policies.eviction.services.replicas import (
     Replica,
-    cpu_use,
     lacks_another_resource,
     odd_node,
     replicas_by_service,
@@ -35,7 +34,7 @@ def learn(known: Tolerances, seen: SignalAnalysis, *, earlier_use: Sequence[Mapp
     now, replicas = seen.cluster.now, replicas_by_service(seen)
     usable = {
         node
-        for node, use in cpu_use(seen.saturation).items()
+        for node, use in {one.node: one.use for own in replicas.values() for one in own}.items()
         if all(abs(use - then.get(node, use)) <= _STEADY for then in earlier_use)
         if not lacks_another_resource(seen, node)
     }

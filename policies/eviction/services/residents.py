@@ -1,17 +1,21 @@
 """The pods with a limit on each node of a forecast, and what a move is expected to do to their objectives."""
 
 import math
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import chain, repeat
 from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 from numpy.typing import NDArray
 
 from policies.scope import workload_of
+from policies.scoring.goals import live_workload
 from policies.scoring.overload import NodeLoads, expected_misses
 from policies.values.evictions import Candidate
+from policies.values.index import occupied_node
+from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Floats
@@ -38,33 +42,53 @@ def residents_of(forecast: "ClusterForecast") -> _Residents:
 def _find_residents(forecast: "ClusterForecast") -> _Residents:
     context, rows, known = forecast.context, forecast.occupancy.rows.row, forecast.context.tolerances
 
-    def bound() -> list[tuple[Pod, str, str]]:
-        named = ((pod, workload_of(pod), node) for node, pods in context.view.pods_on.items() if node for pod in pods)
-        return [one for one in named if one[1] in known.services and not one[0].terminating]
-
     # The memo keeps the tolerances, so that no others can get their id.
-    _, present = context.view.memo((_Residents, id(known)), lambda: (known, bound()))
-    places = [one for one in present if forecast.stays(one[0])]
-    places += [(pod, workload_of(pod), node) for pod, node, sign in forecast.shifted if sign > 0]
-    places = [one for one in places if one[2] in rows and known.own_limit(one[1]) < math.inf]
+    _, present = context.view.memo((_Residents, id(known)), lambda: (known, _present_residents(forecast)))
+    leaving = forecast.departing | forecast.occupancy.leaving
+    stays = ~np.fromiter(map(leaving.__contains__, present.uids.tolist()), np.bool_)
+    coming = [
+        (pod.uid, workload_of(pod), rows[node]) for pod, node, sign in forecast.shifted if sign > 0 and node in rows
+    ]
+    coming = [one for one in coming if known.own_limit(one[1]) < math.inf]
     return _Residents(
-        uids=np.array([pod.uid for pod, _, _ in places], object),
-        workloads=np.array([workload for _, workload, _ in places], object),
-        rows=np.array([rows[node] for _, _, node in places], np.intp),
-        limits=np.maximum(SHARED_UP_TO, [known.own_limit(workload) for _, workload, _ in places]),
+        uids=np.append(present.uids[stays], np.array([uid for uid, _, _ in coming], object)),
+        workloads=np.append(present.workloads[stays], np.array([name for _, name, _ in coming], object)),
+        rows=np.append(present.rows[stays], np.array([row for _, _, row in coming], np.intp)),
+        limits=np.maximum(SHARED_UP_TO, np.append(present.limits[stays], [known.own_limit(one[1]) for one in coming])),
     )
+
+
+def _present_residents(forecast: "ClusterForecast") -> _Residents:
+    known, rows = forecast.context.tolerances, forecast.occupancy.rows.row
+    places = summarise(forecast.context.cluster.pods, live_workload, _nodes_by_uid)
+    names = [name for name in known.services if name in places and known.own_limit(name) < math.inf]
+    counts, nodes = [len(places[name]) for name in names], chain.from_iterable(places[name].values() for name in names)
+    at = np.fromiter(map(rows.get, nodes, repeat(-1)), np.intp)
+    return _Residents(
+        uids=np.array([*chain.from_iterable(places[name] for name in names)], object)[at >= 0],
+        workloads=np.repeat(np.array(names, object), counts)[at >= 0],
+        rows=at[at >= 0],
+        limits=np.repeat([known.own_limit(name) for name in names], counts)[at >= 0],
+    )
+
+
+def _nodes_by_uid(pods: Collection[Pod]) -> dict[str, str]:
+    return {
+        pod.uid: node for pod in pods if not pod.terminating and pod.detached is None and (node := occupied_node(pod))
+    }
 
 
 def expected_cpu_use(forecast: "ClusterForecast") -> Floats:
     """Return each node's CPU use without pressure, after the moves that are chosen or in flight; NaN if unknown."""
 
     def compute() -> Floats:
-        rows, table = forecast.occupancy.rows.row, forecast.context.samples.saturation
-        scores = forecast.scores.get(CPU, np.full(len(rows), np.nan))
+        rows, table = forecast.occupancy.rows, forecast.context.samples.saturation
+        scores = forecast.scores.get(CPU, np.full(len(rows.row), np.nan))
         if table is None:
             return scores
         pressure = np.append(np.nan_to_num(table.pressure[table.resources.index(CPU), :, -1]), 0.0)
-        return np.asarray(np.maximum(0.0, scores - pressure[[table.row.get(name, -1) for name in rows]]))
+        places = rows.last(expected_cpu_use, (table,), lambda: rows.places_in(table.row))
+        return np.asarray(np.maximum(0.0, scores - pressure[places]))
 
     return forecast.memo(expected_cpu_use, compute)
 
@@ -83,7 +107,7 @@ class MissCosts:
         stays = residents.uids[here] != np.array([one.pod.uid for one in candidates], object)[:, None]
         after = self._cost((self._load[row] - uses / self.nodes.capacity[row])[:, None, :], residents.limits[here])
         own = self._cost(self._load[row], np.array([*map(self._limit_at_source, candidates)]))
-        return np.asarray(own + ((self._present[here] - after) * stays).sum(axis=1))
+        return np.asarray(own + ((self._cost(self._load[row], residents.limits[here]) - after) * stays).sum(axis=1))
 
     def _limit_at_source(self, candidate: Candidate) -> float:
         """Return a pod's limit where it runs. One that misses there for another reason than load is over any."""
@@ -95,8 +119,18 @@ class MissCosts:
         """Return how far the cost on each node rises with a pod, its own included."""
         residents, after = residents_of(self.forecast), self._load + use / self.nodes.capacity[:, None]
         rise = self._cost(after[residents.rows], residents.limits) - self._present
-        own = self._cost(after, self.forecast.context.tolerances.own_limit(workload_of(candidate.pod)))
-        return np.asarray(own + np.bincount(residents.rows, rise, len(after)))
+        return np.asarray(self._own_cost(candidate, after) + np.bincount(residents.rows, rise, len(after)))
+
+    def added_on(self, row: int, candidate: Candidate, use: Floats) -> float:
+        """Return one element of `added`."""
+        residents, after = residents_of(self.forecast), self._load[row] + use / self.nodes.capacity[row]
+        limits = residents.limits[residents.rows == row]
+        rise = self._cost(after, limits) - self._cost(self._load[row], limits)
+        return float(self._own_cost(candidate, after) + rise.sum())
+
+    def _own_cost(self, candidate: Candidate, load: Floats) -> Floats | float:
+        limit = self.forecast.context.tolerances.own_limit(workload_of(candidate.pod))
+        return self._cost(load, limit) if limit < math.inf else 0.0
 
     @cached_property
     def _load(self) -> Floats:

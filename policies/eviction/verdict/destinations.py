@@ -7,9 +7,10 @@ Capacity that this cycle's victims would free is not counted.
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Final
+from typing import Final, overload
 
 import numpy as np
+from numpy.typing import NDArray
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
@@ -35,6 +36,7 @@ from policies.feasibility.replacement import beside_original
 from policies.scope import sick_nodes
 from policies.scoring.moves import UNCOUNTABLE_MARGIN
 from policies.scoring.resource_scores import below
+from policies.values.cluster import Node
 from policies.values.evictions import Candidate, EvictionRecord, Landing, Refusal
 from policies.values.formatting import format_duration, format_headroom, format_share
 from policies.values.signals import Floats, NodeStanding
@@ -44,6 +46,7 @@ MAX_ALTERNATIVES: Final = 20  # destinations kept in a record; if it is full, on
 MIN_HEADROOM_GAIN: Final = 0.1  # arbitrary: several times the noise in a quiet node's headroom
 
 
+_MANY: Final = 100
 _NAMED: Final = 3  # nodes that a refusal lists by name; the rest are counted
 
 
@@ -59,6 +62,31 @@ class Destination:
     headroom: float
 
 
+class _ManyDestinations(Sequence[Destination]):
+    """Makes each destination when it is asked for: of thousands, mostly the first few are."""
+
+    def __init__(self, nodes: Sequence[Node], headroom: Floats, order: NDArray[np.intp]) -> None:
+        self._nodes, self._headroom, self._order = nodes, headroom, order
+
+    def __len__(self) -> int:
+        return len(self._order)
+
+    def __iter__(self) -> Iterator[Destination]:
+        return map(self._at, self._order.tolist())
+
+    @overload
+    def __getitem__(self, at: int) -> Destination: ...
+    @overload
+    def __getitem__(self, at: slice) -> tuple[Destination, ...]: ...
+    def __getitem__(self, at: int | slice) -> Destination | tuple[Destination, ...]:
+        return (
+            tuple(map(self._at, self._order[at].tolist())) if isinstance(at, slice) else self._at(self._order.item(at))
+        )
+
+    def _at(self, row: int) -> Destination:
+        return Destination(self._nodes[row].name, self._headroom.item(row))
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DestinationSearch:
     """The result of searching for a destination among all nodes except the source.
@@ -69,7 +97,7 @@ class DestinationSearch:
     priority, and is set only if the pod would have to preempt a placeholder.
     """
 
-    ranked: tuple[Destination, ...] = ()
+    ranked: Sequence[Destination] = ()
     closed: Counter[str]
     useless: Counter[str]
     afterwards: tuple[Destination, ...] = ()
@@ -155,7 +183,7 @@ def _search(
         ranked=_ranked(useful.open, headroom, forecast, costs=costs),
         closed=can_take.reasons,
         useless=useful.reasons,
-        afterwards=_ranked(measured & ~useful.open, headroom, forecast, most=_NAMED),
+        afterwards=_ranked(measured & ~useful.open, headroom, forecast)[:_NAMED],
     )
 
 
@@ -262,7 +290,7 @@ def _unseen(moves: BatchMoveScores, candidate: Candidate, forecast: ClusterForec
     """
     rows = forecast.occupancy.rows
     if candidate.node in forecast.giving and moves.contested not in moves.pod:
-        return rows.where(lambda _node: True)
+        return ~rows.named(())
     uncountable = [np.isfinite(scores) for name, scores in moves.destinations.items() if name not in moves.pod]
     return rows.named(forecast.expecting) & np.logical_or.reduce(uncountable) if uncountable else rows.named(())
 
@@ -272,14 +300,13 @@ def _ranked(
     headroom: Floats,
     forecast: ClusterForecast,
     *,
-    most: int | None = None,
     costs: Iterable[Floats | Counts | Mask] = (),
-) -> tuple[Destination, ...]:
+) -> _ManyDestinations | tuple[Destination, ...]:
     """Return the destinations by their costs, then most headroom first. Ties are broken by node name."""
     rows = np.flatnonzero(mask)
     order = rows[np.lexsort([cost[rows] for cost in reversed([*costs, -headroom])])]
-    nodes = forecast.occupancy.rows.nodes
-    return tuple(Destination(nodes[row].name, float(headroom[row])) for row in order[:most].tolist())
+    found = _ManyDestinations(forecast.occupancy.rows.nodes, headroom, order)
+    return found if len(found) > _MANY else found[:]
 
 
 def _counted(reasons: Counter[str]) -> str:
@@ -289,7 +316,7 @@ def _counted(reasons: Counter[str]) -> str:
 
 def promising_destinations(
     candidate: Candidate, context: EvictionContext, ranked: Sequence[Destination]
-) -> tuple[Destination, ...] | Refusal:
+) -> Sequence[Destination] | Refusal:
     """Return the destinations that are still worth trying, given earlier moves that did not help.
 
     A move did not help if the replacement returned to the same node or performed no better. A retry then needs a new
@@ -302,7 +329,7 @@ def promising_destinations(
     now, longest = context.now, context.policy.eviction.cool_down.max
     vain = [record for record in _unhelpful_moves(candidate, context) if record.at + longest > now]
     if not vain or context.policy.eviction.destination == "off" or _reshaped(candidate, vain[0]):
-        return tuple(ranked)
+        return ranked if isinstance(ranked, _ManyDestinations) else tuple(ranked)
     found = tuple(each for each in ranked if _is_new(each, vain, context))
     return found or _in_vain_refusal(vain, left=vain[0].at + longest - now)
 

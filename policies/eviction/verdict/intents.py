@@ -183,7 +183,7 @@ def gain_of(candidate: Candidate) -> ForecastGain:
         case OverloadGain() as gain:
             return ForecastGain(
                 otherwise=gain.otherwise,
-                by_node=lambda one, forecast, _: gain.by_node(one, forecast),
+                by_node=gain.by_node,
                 check_timing=gain.check_worth,
                 order=best_first,
                 explain=gain.explain,

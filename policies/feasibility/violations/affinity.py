@@ -11,11 +11,11 @@ from policies.feasibility.occupancy import Occupancy, PodIndex, term_matches_pod
 from policies.feasibility.violations.base import (
     EnforcedByScheduler,
     Violation,
-    constrained_pods,
     domain_of,
     is_movable,
     remains,
 )
+from policies.values.index import WITH_AFFINITY
 from policies.values.pods import Pod, PodTerm
 
 
@@ -27,14 +27,17 @@ class AffinityCheck(EnforcedByScheduler):
 
     def find(self, occupancy: Occupancy) -> Iterator[Violation]:
         """Yield a violation for each such pod."""
-        for pods in constrained_pods(occupancy):
-            if pods[0].constraints.affinity:
-                for pod, reason in _alone(pods, occupancy):
-                    yield Violation(constraint="affinity", pods=(pod,), reasons={pod.uid: reason})
+        for pods in _with_affinity(occupancy):
+            for pod, reason in _alone(pods, occupancy):
+                yield Violation(constraint="affinity", pods=(pod,), reasons={pod.uid: reason})
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod has no partner in its domain, and none is expected there."""
         return bool(pod.constraints.affinity) and any(_alone([pod], occupancy))
+
+
+def _with_affinity(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
+    return occupancy.rows.in_order(occupancy.view.by_constraints.tagged([WITH_AFFINITY]))
 
 
 def _alone(pods: Sequence[Pod], occupancy: Occupancy) -> Iterator[tuple[Pod, str]]:
@@ -101,8 +104,8 @@ def nodes_that_break_affinity(pod: Pod, replacement: Pod, occupancy: Occupancy) 
 
 def _affinities(occupancy: Occupancy) -> Sequence[tuple[PodTerm, ...]]:
     def collect() -> list[tuple[PodTerm, ...]]:
-        every = (pods[0].constraints.affinity for pods in constrained_pods(occupancy))
-        return list(dict.fromkeys(filter(None, every)))
+        every = (pods[0].constraints.affinity for pods in _with_affinity(occupancy))
+        return list(dict.fromkeys(every))
 
     return occupancy.view.memo(_affinities, collect)
 

@@ -8,8 +8,8 @@ from policies.feasibility.occupancy import Occupancy, term_matches_pod
 from policies.feasibility.violations.base import (
     EnforcedByScheduler,
     Violation,
+    broken_groups,
     by_disruption,
-    constrained_pods,
     domain_of,
     is_movable,
     remains,
@@ -81,12 +81,22 @@ def _is_beside(pod: Pod, others: Iterable[Pod], key: str, occupancy: Occupancy) 
 
 
 def _terms(occupancy: Occupancy) -> Mapping[PodTerm, Sequence[Pod]]:
-    """Return each anti-affinity term with the pods that have it."""
+    """Return each anti-affinity term that may be broken, with all pods that have it."""
+    broken = {term for one in broken_groups(occupancy, _terms_of, _has_conflict) for term in _terms_of(one.example)}
+    groups = occupancy.view.by_constraints.groups.values() if broken else ()
     terms: dict[PodTerm, list[Pod]] = {}
-    for pods in constrained_pods(occupancy):
-        for term in pods[0].constraints.anti_affinity:
+    for pods in occupancy.rows.in_order(one for one in groups if not broken.isdisjoint(_terms_of(one.example))):
+        for term in filter(broken.__contains__, _terms_of(pods[0])):
             terms.setdefault(term, []).extend(pods)
     return terms
+
+
+def _terms_of(pod: Pod) -> Sequence[PodTerm]:
+    return pod.constraints.anti_affinity
+
+
+def _has_conflict(pods: Sequence[Pod], occupancy: Occupancy) -> bool:
+    return any(any(_conflicts(term, pods, occupancy)) for term in _terms_of(pods[0]))
 
 
 def _conflicts(term: PodTerm, pods: Sequence[Pod], occupancy: Occupancy) -> Iterator[_Conflict]:
@@ -113,7 +123,7 @@ def _nodes_by_domain(key: str, occupancy: Occupancy) -> Mapping[str | None, Sequ
             found.setdefault(node.labels.get(key), []).append(node.name)
         return found
 
-    return occupancy.view.memo((_nodes_by_domain, key), group)
+    return occupancy.rows.memo((_nodes_by_domain, key), group)
 
 
 def _by_domain(pods: Iterable[Pod], key: str, occupancy: Occupancy) -> dict[str, dict[str, Pod]]:

@@ -1,12 +1,14 @@
 """The types that all checks for violations share, and the pods that they look at."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
 from policies.feasibility.node_filters import RejectedNodes
-from policies.feasibility.occupancy import Occupancy
-from policies.values.pods import Pod
+from policies.feasibility.occupancy import Occupancy, shortlist
+from policies.values.cluster import NAMESPACES
+from policies.values.index import PodGroup
+from policies.values.pods import Pod, PodTerm
 from policies.values.workload_kinds import traits_of
 
 
@@ -64,19 +66,35 @@ def is_movable(pod: Pod, occupancy: Occupancy) -> bool:
 
 def constrained_pods(occupancy: Occupancy) -> Sequence[Sequence[Pod]]:
     """Return the snapshot's bound pods that have affinity, anti-affinity or spread, by namespace and constraints."""
+    return occupancy.rows.in_order(occupancy.view.by_constraints.groups.values())
 
-    def group() -> list[list[Pod]]:
-        by_identity: dict[tuple[str, int], list[Pod]] = {}  # siblings share their constraints, which hash slowly
-        by_value: dict[object, list[Pod]] = {}
-        for node in occupancy.rows.row:
-            for pod in occupancy.view.constrained_on.get(node, ()):
-                key = pod.namespace, id(pod.constraints)
-                if key not in by_identity:
-                    by_identity[key] = by_value.setdefault((pod.namespace, pod.constraints), [])
-                by_identity[key].append(pod)
-        return list(by_value.values())
 
-    return occupancy.view.memo(constrained_pods, group)
+def broken_groups(
+    occupancy: Occupancy,
+    terms_of: Callable[[Pod], Sequence[PodTerm]],
+    is_broken: Callable[[Sequence[Pod], Occupancy], object],
+) -> Iterator[PodGroup]:
+    """Yield the groups of pods with equal constraints that have terms and fail a test.
+
+    One that has passed is not tested again until a node changes, or the placement of its pods or of those that its
+    terms may match. `is_broken` must depend on nothing else.
+    """
+    view, cluster = occupancy.view, occupancy.cluster
+    shared = occupancy.rows.memo((broken_groups, frozenset(view.left_out)), object)
+    for group in view.by_constraints.groups.values():
+        if not (terms := terms_of(group.example)):
+            continue
+        seen: list[object] | None = None
+        if occupancy.is_untouched and all(term.selector and term.selector.needed() for term in terms):
+            seen = [shared, *[one.epoch for term in terms for one in shortlist(term, view)]]
+            if any(term.namespace_selector for term in terms):
+                seen += [cluster.namespace_labels, NAMESPACES in cluster.unreadable]
+            if group.notes.get(is_broken) == seen:
+                continue
+        if any(is_broken(pods, occupancy) for pods in occupancy.rows.in_order([group])):
+            yield group
+        elif seen is not None:
+            group.notes[is_broken] = seen
 
 
 def domain_of(pod: Pod, key: str, occupancy: Occupancy) -> str | None:

@@ -1,7 +1,7 @@
 """Violations that depend on a pod's node alone: taints, node affinity and node conditions."""
 
 from abc import ABC, abstractmethod
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, Final
 
@@ -11,6 +11,8 @@ from policies.feasibility.violations.base import EnforcedByScheduler, Violation,
 from policies.model.rules.violations import NamedCondition
 from policies.values.cluster import Node, NodeCondition, Taint
 from policies.values.formatting import format_duration
+from policies.values.index import occupied_node
+from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.taints import is_selected, is_temporary
 
@@ -30,13 +32,16 @@ class _NodeCheck(EnforcedByScheduler, ABC):
         view, now = occupancy.view, occupancy.cluster.now
         found = [
             (pod, reason)
-            for node in occupancy.rows.nodes
-            if node.name not in view.unusable and self.concerns(node)
+            for node in self._suspects(occupancy)
+            if node.name not in view.unusable
             for pod in view.pods_on.get(node.name, ())
             if (reason := self.why(pod, node, now)) is not None and not pod.static and remains(pod, occupancy)
         ]
         for pod, reason in sorted(found, key=lambda one: (one[0].priority, one[0].namespace, one[0].name)):
             yield Violation(constraint=self.constraint, pods=(pod,), reasons={pod.uid: reason})
+
+    def _suspects(self, occupancy: Occupancy) -> Iterable[Node]:
+        return filter(self.concerns, occupancy.rows.nodes)
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod's node does not suit it. Other moves make no difference."""
@@ -85,10 +90,21 @@ def _written(taint: Taint) -> str:
     return f"{taint.key}={taint.value}" if taint.value else taint.key
 
 
+def _one_of_each_affinity(pods: Collection[Pod]) -> tuple[Pod, ...]:
+    choosy = [pod for pod in pods if pod.constraints.node_selector or pod.constraints.node_terms is not None]
+    return tuple({(pod.constraints.node_selector, id(pod.constraints.node_terms)): pod for pod in choosy}.values())
+
+
 class NodeAffinityCheck(_NodeCheck):
     """Finds pods whose node does not match their `nodeSelector` or required node affinity."""
 
     constraint: ClassVar[str] = "node affinity"
+
+    def _suspects(self, occupancy: Occupancy) -> Iterator[Node]:
+        nodes = occupancy.cluster.nodes
+        for name, pods in summarise(occupancy.cluster.pods, occupied_node, _one_of_each_affinity).items():
+            if pods and name in nodes and any(self.why(pod, nodes[name], 0.0) for pod in pods):
+                yield nodes[name]
 
     def why(self, pod: Pod, node: Node, now: float) -> str | None:  # noqa: ARG002  # the base class's signature
         """Name the label of the `nodeSelector` that the node lacks, or else the node affinity."""

@@ -7,7 +7,6 @@ mends spread lowers one excess and raises none, so such moves come to an end.
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import numpy as np
 
@@ -17,8 +16,8 @@ from policies.feasibility.pod_filters import eligible_nodes
 from policies.feasibility.violations.base import (
     EnforcedByScheduler,
     Violation,
+    broken_groups,
     by_disruption,
-    constrained_pods,
     domain_of,
     is_movable,
     remains,
@@ -26,8 +25,6 @@ from policies.feasibility.violations.base import (
 from policies.values.formatting import format_count
 from policies.values.pods import Pod, PodTerm, SpreadConstraint
 from policies.values.resources import Label, LabelSelector
-
-_ConstraintIndex: TypeAlias = dict[tuple[str, Label | None], list[tuple[Pod, SpreadConstraint, LabelSelector]]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +49,7 @@ def _domains(pod: Pod, constraint: SpreadConstraint, occupancy: Occupancy) -> _D
     own = pod.constraints
     keys = constraint.topology_key, *(one.topology_key for one in own.spread)
     affinity = (own.node_selector, own.node_terms) if constraint.honour_affinity else None
-    return occupancy.view.memo(
+    return occupancy.rows.memo(
         (_Domains, keys, affinity, own.tolerations if constraint.honour_taints else None), number
     )
 
@@ -144,8 +141,8 @@ class SpreadCheck(EnforcedByScheduler):
 
     def find(self, occupancy: Occupancy) -> Iterator[Violation]:
         """Yield a violation for each set of pods with the same constraints that is not spread as they require."""
-        for group in constrained_pods(occupancy):
-            if group[0].constraints.spread and (violation := _violation(group, occupancy)) is not None:
+        for group in occupancy.rows.in_order(broken_groups(occupancy, _terms_of, _violation)):
+            if (violation := _violation(group, occupancy)) is not None:
                 yield violation
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
@@ -153,6 +150,10 @@ class SpreadCheck(EnforcedByScheduler):
         skews = (_Skew(pod, one, occupancy) for one in pod.constraints.spread)
         exceeds = any(skew.above_least(pod) > skew.constraint.max_skew for skew in skews)
         return exceeds or _missing_key(pod, occupancy) is not None
+
+
+def _terms_of(pod: Pod) -> list[PodTerm]:
+    return [PodTerm(one.topology_key, one.counting, frozenset({pod.namespace})) for one in pod.constraints.spread]
 
 
 def _violation(group: Sequence[Pod], occupancy: Occupancy) -> Violation | None:
@@ -199,9 +200,8 @@ def nodes_that_break_spread(pod: Pod, replacement: Pod, occupancy: Occupancy) ->
 
     kube-scheduler's filter does not prevent this: it ignores other pods' constraints and the domain that the pod left.
     """
-    index = occupancy.view.memo(_index_constraints, lambda: _index_constraints(occupancy))
     labels = dict.fromkeys((None, *pod.labels.items(), *replacement.labels.items()))
-    for owner, constraint, selector in (one for label in labels for one in index.get((pod.namespace, label), ())):
+    for owner, constraint, selector in (one for label in labels for one in _needing(label, pod.namespace, occupancy)):
         counts_replacement = selector.matches(replacement.labels)
         if counts_replacement or selector.matches(pod.labels):
             rows = _Skew(owner, constraint, occupancy).raising_nodes(pod, counts_replacement=counts_replacement)
@@ -218,12 +218,16 @@ def spread_counts(pod: Pod, occupancy: Occupancy) -> Counts:
     return total
 
 
-def _index_constraints(occupancy: Occupancy) -> _ConstraintIndex:
-    """Return each distinct constraint with a pod that has it, by namespace and a label that its selector needs."""
-    index: _ConstraintIndex = {}
-    for owner, *_ in constrained_pods(occupancy):
-        for constraint in owner.constraints.spread:
-            if (selector := constraint.counting) is not None:
-                for label in selector.needed() or (None,):
-                    index.setdefault((owner.namespace, label), []).append((owner, constraint, selector))
-    return index
+def _needing(
+    label: Label | None, namespace: str, occupancy: Occupancy
+) -> list[tuple[Pod, SpreadConstraint, LabelSelector]]:
+    """Return each distinct constraint whose selector needs a label, or none, with a pod that has it."""
+    return occupancy.view.memo(
+        (_needing, label, namespace),
+        lambda: [
+            (owner, constraint, selector)
+            for owner, *_ in occupancy.rows.in_order(occupancy.view.may_count(namespace, label))
+            for constraint in owner.constraints.spread
+            if (selector := constraint.counting) is not None and label in (selector.needed() or (None,))
+        ],
+    )
