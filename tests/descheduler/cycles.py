@@ -17,9 +17,10 @@ def hot(**eviction: object) -> Site:
 
 
 def refusals(process: Process, *, after: float = 0.0) -> dict[str, str]:
-    """Run a cycle and return the rail that refused each candidate."""
+    """Run a cycle and return the rail that refused each candidate, or each node that a limit holds."""
     lines = process.run(after=after).decisions
-    return {line.pod.name: line.rail for line in lines if line.pod is not None and line.kind is DecisionKind.REFUSED}
+    refused = (line for line in lines if line.kind is DecisionKind.REFUSED and (line.pod or line.holds_node))
+    return {line.pod.name if line.pod else str(line.node): line.rail for line in refused}
 
 
 def most_within(times: Iterable[float], window: float) -> int:

@@ -92,7 +92,7 @@ def test_fc_084_an_evacuation_in_the_background_fills_the_nodes_budget() -> None
     rails = refusals(process, after=280)
 
     assert site.evictions() == ["web-0"]
-    assert rails == {"web-0": "recorded", "api-0": "limits"}
+    assert rails == {"n1": "limits"}
 
 
 @pytest.mark.slow
