@@ -16,6 +16,7 @@ from typing import Any, Final, cast
 import click
 
 from bayplan.interrupts import INTERRUPTED, interruptible
+from bayplan.lazy_methods import lazy_dataclass_methods
 from bayplan.terminal import writing
 from policies.values.formatting import printable
 from sources.runtime import COLLECTOR
@@ -164,8 +165,9 @@ def run() -> None:
     """Run `main` as a standalone process. This is the entry point of the installed command."""
     # OpenBLAS starts a spinning thread for each core of the node, whatever the pod's limit; our arrays are small.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
+    os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "1")  # looking for them reads every installed package's metadata
     atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
-    with interruptible():  # a service installs handlers of its own
+    with lazy_dataclass_methods(), interruptible():  # a service installs handlers of its own
         main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
 
 
