@@ -26,7 +26,7 @@ from sources.kube.api import ApiError
 
 _LOG: Final = logging.getLogger("descheduler.cycle_moves")
 POLL_SECONDS: Final = 5.0  # between steps while a move is open: a bad replacement should go before it is Ready
-_LOOK_EVERY: Final = 20.0  # seconds between the snapshots of a `--once` run that waits; each lists the whole cluster
+_LOOK_EVERY: Final = 20.0  # seconds between the snapshots of a `--once` run that waits
 
 
 def _is_detached(pod: Pod) -> bool:

@@ -194,11 +194,14 @@ class ListedClusters:
     )
 
     def snapshot(self) -> Cluster:
-        """List the cluster.
+        """List the cluster. A later call is in no hurry, so it lists the pods again only if they fit on one page.
 
         Raises:
             ApiError: the cluster cannot be read at all.
         """
+        return self._caught_up(listing.PODS.page) or self._list()
+
+    def _list(self) -> Cluster:
         lists = listing.list_kinds(self.api, self._kinds)
         self._pods = lists.listed.get(PODS)
         return self._assemble(lists)
@@ -241,17 +244,17 @@ class ListedClusters:
                     read.stores, now=now, unreadable=last.unreadable, skipped=read.skipped, resolver=self._resolver
                 )
         with COLLECTOR.paused():
-            self._last = began, self._caught_up() or self.snapshot()
+            self._last = began, self._caught_up(_LONG_LIST) or self._list()
         self._listed_at = self.clock.monotonic()
         return self._last[1]
 
-    def _caught_up(self) -> Cluster | None:
+    def _caught_up(self, least: int) -> Cluster | None:
         """Apply the pod changes since the last list, then list all other objects. Return None if that fails.
 
-        The other objects are listed last so that they are as fresh as possible. In a small cluster this also returns
+        The other objects are listed last so that they are as fresh as possible. Below `least` pods this also returns
         None, and the caller lists everything.
         """
-        if self._pods is None or not self._is_large():
+        if self._pods is None or len(self._pods.values) < least:
             return None
         self._pods = catch_up(self.api, listing.PODS, self._pods)
         if self._pods is None:

@@ -85,3 +85,16 @@ def test_a_single_run_sees_the_same_with_a_watch_as_with_a_second_list(server, m
     assert len(server.calls.of("list", "pods")) == 1 + relisted  # the first only asks for the version
     assert replace(fresh, now=0) == replace(clusters.snapshot(), now=0)
     assert fresh.nodes.keys() == {"n1", "n2"}
+
+
+def test_a_single_run_that_waits_reads_only_the_changes_of_pods(server, monkeypatch):
+    monkeypatch.setattr(rereading.listing, "PODS", replace(PODS, page=3))
+    clusters, other = (rereading.ListedClusters(NonBlockingApi(server, "test"), server.clock) for _ in range(2))
+    clusters.snapshot()
+    change(server)
+    server.calls.clear()
+
+    later = clusters.snapshot()
+
+    assert [call.query["limit"] for call in server.calls.of("list", "pods")] == ["1"]
+    assert replace(later, now=0) == replace(other.snapshot(), now=0)
