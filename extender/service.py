@@ -8,6 +8,7 @@ import sys
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
+from functools import partial
 from itertools import starmap
 from typing import Any, Final
 
@@ -18,6 +19,7 @@ from extender.app import create_app
 from extender.budget import is_kept_in_vain
 from extender.decisions import ExtenderHandler, HandlerState, explain
 from extender.gauges import Gauges
+from extender.idling import Idler
 from extender.lease import PlanAcknowledgement
 from extender.memory import ReplicaState, WatchDispatcher, watched_kinds
 from extender.page.drains import HoldWatch
@@ -30,12 +32,13 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.placement.verdicts import describe_nodes
 from policies.scope import owners
+from policies.values.cluster import NODES, PLANS, PODS, RECORDS, SLOTS
 from policies.values.messages import RemarkCause, cause_of, prefixed, with_cause
 from policies.values.pods import Pod
 from sources.kube.api import ApiError, KubeApi, ServerTime, TimedApi
 from sources.kube.decode_fields import MalformedObject, decode_checked
 from sources.kube.heartbeats import Replica, ReplicaLease
-from sources.kube.informers import ClusterWatch, WatchSettings
+from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.listing import LEAN_PODS, WatchedKind
 from sources.policy_file import PolicyFile
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
@@ -60,6 +63,8 @@ _KNOWS_WITHIN: Final = 1.0
 _LOOKS_EVERY: Final = 0.02
 # Two and a half bookmark intervals: a watch silent for longer may be out of date.
 _SILENT_FOR: Final = 150.0
+_ACKNOWLEDGED: Final = frozenset({RECORDS, PLANS, SLOTS})
+_PLACING: Final = _ACKNOWLEDGED | {NODES, PODS}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -108,6 +113,8 @@ class ExtenderService:
         sources = self._open(around.policy_file.current)
         self._poller = Poller(self.memory, sources, clock=self._clock, asks_at=self._clock.latest)
         self._ager = SignalExpirer(self.memory, clock=self._clock)
+        self._idler = Idler(around.clock, busy=self._is_busy)
+        self._lease_idler = Idler(around.clock, busy=self._acknowledges)
         self._watch = self._follow()
         self._holds = HoldWatch(self._api, self.memory, namespace=around.namespace, clock=around.clock)
         self._prober = Prober(
@@ -167,6 +174,7 @@ class ExtenderService:
         """End all tasks."""
         self._draining.set()
         self._stopping.set()
+        self._stir()
         for thread in self._threads:
             thread.join(within)
         self._poller.sources.close()
@@ -205,8 +213,21 @@ class ExtenderService:
         self._poller.hurry()
         self.memory.board.follow(before.signals, now=self._clock.now())
         self.memory.nudged.set()
+        self._stir()
         if old is not self._poller.sources:
             old.close()
+
+    def _stir(self) -> None:
+        self._idler.stir()
+        self._lease_idler.stir()
+
+    def _is_busy(self) -> bool:
+        plans = self.memory.plans
+        return bool(plans.active_plan.obeyed or plans.waiting or plans.preempting or self.memory.holding.sleepers())
+
+    def _acknowledges(self) -> bool:
+        """Return whether the Lease's annotations may change without a watch event."""
+        return not (self._lease.idle or self._only_shows())
 
     def _tasks(self) -> dict[str, Task]:
         serving: dict[str, Task] = {} if self.admin is None else {"admin": self.admin.run}
@@ -221,7 +242,7 @@ class ExtenderService:
             "policy": self._around.policy_file.run,
             "queries": self._prober.run,
             "settle": self._freeze_heap,
-            "wake": self._waker.run,
+            "wake": partial(self._waker.run, idler=self._idler),
         }
 
     def _supervise(self, name: str, task: Task) -> None:
@@ -248,9 +269,11 @@ class ExtenderService:
         while not self._watch.synced and self._around.clock.monotonic() < ends and not stop.wait(_LOOKS_EVERY):
             pass
         while not stop.is_set():
-            if not self._only_shows():
+            if self._only_shows():
+                self._lease_idler.wait(stop, _LOOKS_EVERY)
+            else:
                 self._lease.step()
-            stop.wait(_LOOKS_EVERY)
+                self._lease_idler.wait(stop, _LOOKS_EVERY, at_most=self._lease.due_in)
         if not self._only_shows():
             self._lease.give_up()
 
@@ -259,13 +282,13 @@ class ExtenderService:
         return self.memory.compiled_policies.current.policy.steers_by_webhook
 
     def _step_plans(self, stop: threading.Event) -> None:
-        while not stop.wait(_PLANS_EVERY):
+        while not self._idler.wait(stop, _PLANS_EVERY):
             self.memory.plans.step(self._clock.monotonic())
             self.memory.room.step(synced=self._knows_cluster())
 
     def _step_pins(self, stop: threading.Event) -> None:
         """Track the pinned nodes. Indexing all pods takes seconds, for which an active plan must not wait."""
-        while not stop.wait(_PINS_EVERY):
+        while not self._idler.wait(stop, _PINS_EVERY):
             if not self._only_shows():
                 self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
 
@@ -320,9 +343,16 @@ class ExtenderService:
             health=self.health,
             clock=self._around.clock,
         )
-        return ClusterWatch(
-            self._api, settings=settings, on_change=WatchDispatcher(memory=self.memory, clock=self._clock)
-        )
+        dispatch = WatchDispatcher(memory=self.memory, clock=self._clock)
+
+        def on_change(change: ObjectChange) -> None:
+            dispatch(change)
+            if change.kind in _PLACING:
+                self._idler.stir()
+            if change.kind in _ACKNOWLEDGED:
+                self._lease_idler.stir()
+
+        return ClusterWatch(self._api, settings=settings, on_change=on_change)
 
     def _listen(self, host: str, port: int) -> AdminServer:
         app = create_admin_app(

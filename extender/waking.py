@@ -9,6 +9,7 @@ import threading
 from dataclasses import dataclass
 from typing import Final
 
+from extender.idling import Idler
 from extender.memory import ReplicaState
 from sources.kube.api import ApiError, KubeApi
 from sources.runtime import Clock
@@ -49,9 +50,9 @@ class Waker:
         self._strangers = False
         self.trouble = ""
 
-    def run(self, stop: threading.Event) -> None:
+    def run(self, stop: threading.Event, *, idler: Idler | None = None) -> None:
         """Wake pods as needed until `stop` is set."""
-        while not stop.wait(_LOOK_EVERY):
+        while not (idler.wait(stop, _LOOK_EVERY) if idler else stop.wait(_LOOK_EVERY)):
             self.step()
 
     def wake_untracked_pods(self) -> None:

@@ -172,7 +172,8 @@ class SimulatedDescheduler:
             self._parts.watch.step(self._turns.stop)
             if holds and (holds.reflector.synced or self.process.setting.policy.current.policy.drains.enabled):
                 holds.reflector.step(self._turns.stop)
-        self._every(_RENEW_INTERVAL, "lease", self.process.elector.step)
+        if not self.process.elector.rests_for:
+            self._every(_RENEW_INTERVAL, "lease", self.process.elector.step)
         self._every(_RENEW_INTERVAL, "slot", plans.slot.renew)
         self._every(_PREPARE_INTERVAL, "plans", plans.prepare)
         self._every(_TRIGGER_INTERVAL, "triggers", plans.triggers.look)

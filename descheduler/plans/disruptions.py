@@ -31,7 +31,7 @@ _STEP_POLL: Final = 0.25
 _MEASURED_WITHIN: Final = 120.0  # seconds; several cycles, and two new measurements of a single run
 _SEEN_WITHIN: Final = 2.0
 _CONTROLS_EVERY: Final = 2.0
-_NEWCOMERS: Final = 3.0  # a replica renews its Lease every 2 s
+_NEWCOMERS: Final = 5.0  # a replica renews its Lease every 2 s, or every 4 s if it acknowledges nothing
 
 
 @dataclass(slots=True)

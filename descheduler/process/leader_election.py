@@ -26,7 +26,8 @@ class LeaseSettings:
     """The Lease's name and times in seconds.
 
     `duration` is how long other processes wait before taking over an unchanged Lease. `deadline` is how long one
-    renewal lets this process lead. `retry` is the interval between attempts to acquire or renew.
+    renewal lets this process lead. `retry` is the interval between attempts to acquire or renew; an idle leader
+    renews after half of `deadline`.
     """
 
     namespace: str
@@ -70,6 +71,7 @@ class Elector:
         self.trouble: ApiError | None = None  # why the last attempt failed
         self._writing = threading.Lock()
         self._closed = False
+        self.busy: Callable[[], bool] = lambda: False  # whether a short loss of the lead would abort some work
 
     def leads(self) -> bool:
         """Return whether this process is the leader, i.e. its last renewal began less than `deadline` ago."""
@@ -80,6 +82,14 @@ class Elector:
     def other(self) -> str | None:
         """The other process that was last seen holding the Lease, or None if it was free or ours."""
         return None if self._seen is None else self._seen.holder
+
+    @property
+    def rests_for(self) -> float:
+        """The seconds for which an idle leader need not renew the Lease; 0 for any other process."""
+        renewed = self._renewed
+        if renewed is None or self.trouble is not None or self.busy():
+            return 0.0
+        return max(0.0, renewed + self.terms.deadline / 2 - self._clock.monotonic())
 
     def step(self) -> bool:
         """Try once to acquire or renew the Lease, and return whether this process is the leader.
@@ -108,7 +118,7 @@ class Elector:
         """Keep acquiring and renewing the Lease until `stop` is set. Run this under `supervise()`."""
         while not stop.is_set():
             self.step()
-            stop.wait(self._pace())
+            stop.wait(self.rests_for or self._pace())
 
     def take(self, pause: Callable[[float], bool]) -> bool:
         """Try to acquire the Lease for a `--once` run, and return whether that succeeded.

@@ -1,6 +1,8 @@
-"""A replica's own Lease: a heartbeat renewed every 2 s, not a leader election.
+"""A replica's own Lease: a heartbeat, not a leader election.
 
-Its annotations tell the descheduler what the replica knows. They are written as soon as they change.
+Its annotations tell the descheduler what the replica knows. They are written as soon as they change. The Lease is
+renewed every 2 s while it acknowledges a plan or a reservation, and otherwise every 4 s. It lasts 6 s at either pace,
+which is what deschedulers of every release assume.
 """
 
 import logging
@@ -12,10 +14,13 @@ from typing import Any, Final, Literal, Protocol
 
 from sources.kube.api import ApiError, ApiResponse, KubeApi, NotFound, ServerError, Unanswered
 from sources.kube.decode_fields import rfc3339
-from sources.kube.leases import REPLICA_PREFIX, STEERING_PREFIX, leases_path
+from sources.kube.leases import REPLICA_PREFIX, RESERVATIONS, SCHEDULERS, STEERING_PREFIX, leases_path
 from sources.runtime import Clock
 
 RENEW_EVERY: Final = 2.0
+_IDLE_EVERY: Final = 4.0
+_RETRY_AFTER: Final = 0.5  # while a retry can still keep the Lease alive
+_PLAN: Final = "bayplan.dev/plan"
 # A replica whose Lease has not changed for this long counts as dead.
 LIVES_FOR: Final = 6.0
 _MERGE: Final = "application/merge-patch+json"
@@ -52,7 +57,7 @@ class LeaseAnnotations(Protocol):
 
 
 class ReplicaLease:
-    """Renews one Lease. A failure is kept in `trouble` and retried at the normal interval."""
+    """Renews one Lease. A failure is kept in `trouble` and retried."""
 
     def __init__(self, api: KubeApi, replica: Replica, *, clock: Clock, word: LeaseAnnotations) -> None:
         self._api = api
@@ -68,6 +73,21 @@ class ReplicaLease:
     def fresh(self) -> bool:
         """Whether the Lease was renewed recently enough for this replica to count as alive."""
         return self._renewed is not None and self._clock.monotonic() - self._renewed < LIVES_FOR
+
+    @property
+    def idle(self) -> bool:
+        """Whether the Lease says that this replica serves, and that no move or plan depends on it."""
+        said = self._written
+        return bool(said.get(SCHEDULERS)) and not (self.trouble or said.get(_PLAN) or said.get(RESERVATIONS))
+
+    @property
+    def due_in(self) -> float:
+        """The seconds until the next renewal, unless the annotations change."""
+        if self.idle and self._renewed is not None:
+            due = self._renewed + _IDLE_EVERY  # from the start of the write, so that a slow one uses up no margin
+        else:
+            due = self._tried + (_RETRY_AFTER if self.trouble and self.fresh else RENEW_EVERY)
+        return due - self._clock.monotonic()
 
     def run(self, stop: threading.Event) -> None:
         """Renew the Lease until `stop` is set, then delete it."""
@@ -85,10 +105,10 @@ class ReplicaLease:
     def _due(self) -> bool:
         """Return whether the Lease should be renewed now.
 
-        It is renewed at a fixed interval. It is also renewed as soon as its annotations change, provided that the last
+        It is renewed at intervals. It is also renewed as soon as its annotations change, provided that the last
         write succeeded.
         """
-        if self._clock.monotonic() - self._tried >= RENEW_EVERY:
+        if self.due_in <= 0:
             return True
         return not self.trouble and self._word.words() != self._written
 

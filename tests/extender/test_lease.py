@@ -5,12 +5,14 @@ from dataclasses import dataclass, field
 
 import pytest
 
+from descheduler.plans.replicas import Replicas
 from simulator.clock import ManualClock, SteppingEvent
 from simulator.kube import faults
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from sources.kube.api import TimedOut, Unreachable
 from sources.kube.heartbeats import Replica, ReplicaLease
+from sources.kube.leases import RESERVATIONS, SCHEDULERS, is_live
 from tests.raw import raw_object, raw_pod
 
 REPLICA = Replica("bayplan-system", "extender-0")
@@ -194,3 +196,29 @@ def test_what_was_not_sent_was_told_to_nobody(api: ApiServer, clock: ManualClock
         make_lease(api, clock, word).renew()
 
     assert word.heard == []
+
+
+@pytest.mark.parametrize(("more", "every"), [({RESERVATIONS: ""}, 4), ({RESERVATIONS: "r"}, 2), ({OBEYS: "u/1"}, 2)])
+def test_it_is_renewed_less_often_while_nothing_depends_on_it(api, clock, more, every) -> None:
+    make_lease(api, clock, FakeWord({SCHEDULERS: "s", **more})).run(SteppingEvent(clock, stop_at=9.0))
+
+    assert renewals(api, clock) == pytest.approx([*range(0, 9, every)], abs=0.1)
+
+
+@pytest.mark.parametrize("failures", [0, 1, 3])
+def test_an_idle_replica_outlives_failed_writes_and_is_dead_six_seconds_after_its_last(api, clock, failures) -> None:
+    lease = make_lease(api, clock, FakeWord({SCHEDULERS: "s"}))
+    replicas = Replicas(api, namespace=REPLICA.namespace, clock=clock)
+    lease.step()
+    for _ in range(failures):
+        api.faults.add(faults.Unconnected(), method="PATCH", times=1)
+
+    def alive_after(seconds):
+        replicas.look()
+        clock.advance(seconds)
+        return {lease.fresh, is_live(find_lease(api), clock.now()), bool(replicas.live())}
+
+    for _ in range(48):
+        assert alive_after(0.25) == {True}
+        lease.step()
+    assert alive_after(6.01) == {False}

@@ -13,7 +13,7 @@ from bench import commits, publishing, results, setup
 from bench.publishing import BenchRun
 from bench.repair import report as repair
 from bench.results import BenchResult, machine_facts
-from bench.rows import assess, bind, cycle, drains, explain, extender, page, queries, rules, scale, steering
+from bench.rows import assess, bind, cycle, drains, explain, extender, idle, page, queries, rules, scale, steering
 from bench.setup import BenchEnvironment
 from controlplane.processes import RunSandbox
 
@@ -31,6 +31,7 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("growth",), rules.measure_growth),
     (("scale",), scale.measure),
     (("queries",), queries.measure),
+    (("idle",), idle.measure),
     (("explain",), explain.measure),
     (("page",), page.measure),
     (("assess",), assess.measure),

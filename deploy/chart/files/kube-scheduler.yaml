@@ -6,6 +6,7 @@ clientConnection:
   burst: 1000  # twice qps, as by default
 leaderElection:
   leaderElect: true
+  retryPeriod: 3s  # a third fewer writes than the default; a leader that cannot renew still ends before its Lease does
   resourceName: bayplan-scheduler  # not the stock scheduler's Lease
   resourceNamespace: bayplan-system
 percentageOfNodesToScore: 100  # the extender sees every node that fits; a sample binds faster but may omit the best one

@@ -235,7 +235,7 @@ def test_the_loop_keeps_the_lease_until_it_is_stopped(server: ApiServer, clock: 
     mine.run(SteppingEvent(clock, stop_at=60))
 
     assert mine.leads()
-    assert 25 <= len(server.calls.of("update", "leases")) <= 30
+    assert len(server.calls.of("update", "leases")) == 11
 
 
 def test_a_stopped_loop_asks_nothing(server: ApiServer) -> None:
@@ -273,3 +273,24 @@ def test_times_that_could_overlap_are_refused() -> None:
         ValueError, match=r"lease times 2\.0 s, 20.0 s, 15.0 s: expected 0 < retry < deadline < duration"
     ):
         LeaseSettings(namespace="x", holder="a", deadline=20.0)
+
+
+@pytest.mark.parametrize(("busy", "least", "most"), [(False, 12, 12), (True, 25, 30)])
+def test_an_idle_leader_renews_less_often(server, clock, busy, least, most) -> None:
+    leader = elector(server)
+    leader.busy = lambda: busy
+
+    leader.run(SteppingEvent(clock, stop_at=clock.monotonic() + 61))
+
+    assert least <= len(server.calls.of("update", "leases")) <= most
+
+
+def test_an_idle_leader_keeps_the_lead_through_two_failed_renewals(server, clock) -> None:
+    leader, seen = elector(server), set()
+    server.faults.add(Unconnected(), method="PUT", path=LEASES, times=2)
+    for tenth in range(1, 200):
+        clock.call_after(tenth / 10, lambda: seen.add(leader.leads()))
+
+    leader.run(SteppingEvent(clock, stop_at=clock.monotonic() + 20))
+
+    assert seen == {True}
