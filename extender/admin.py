@@ -19,6 +19,7 @@ from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 from extender.state import CompiledPolicyCache
 from policies.values.messages import RemarkCause, cause_of
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
+from sources.prometheus.usage import METER
 from sources.runtime import Health
 
 _LOG = logging.getLogger(__name__)
@@ -64,6 +65,7 @@ class Readiness:
             "policyHash": self.compiled_policies.current.digest,
             "plan": self.plan(),
             "resources": self.resources(),
+            "prometheus": METER.recent(),
             "awaitsSignals": self.awaits_signals(),
             "remarks": remarks,
             "remarkCauses": [cause_of(text) or RemarkCause.OTHER for text in remarks],

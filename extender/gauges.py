@@ -13,6 +13,7 @@ from extender.memory import ReplicaState
 from policies.values.signals import Freshness
 from policies.values.status import STALE, State
 from sources.policy_file import PolicyFile
+from sources.prometheus.usage_metric import UsageCollector
 from sources.runtime import Clock
 
 MOST_NODES: Final = 100  # arbitrary: every node of most clusters, and the least buoyant of larger ones
@@ -29,6 +30,7 @@ class Gauges(Collector):
     def collect(self) -> Iterator[Metric]:
         """Yield the current metrics."""
         yield from self._signals()
+        yield from UsageCollector("extender").collect()
         yield from self._nodes()
         yield from self._standings()
         yield from self._objectives()

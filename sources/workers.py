@@ -3,6 +3,7 @@
 Workers run tasks that would hold this process's GIL for too long. They keep no essential state and are safe to kill.
 """
 
+import io
 import os
 import pickle
 import signal
@@ -15,6 +16,8 @@ from contextlib import contextmanager, suppress
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
 from typing import Any, Final, Protocol, TypeAlias
+
+from sources.prometheus.usage import METER
 
 WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
 
@@ -103,7 +106,7 @@ class Worker:
         while True:
             remaining = max(0.0, deadline - time.monotonic())
             if self._connection.poll(remaining if stop is None else min(remaining, self._stop_interval)):
-                return self._connection.recv()
+                return _read_reply(self._connection.recv_bytes())
             if stop is not None and stop.is_set():
                 return None
             if time.monotonic() >= deadline:
@@ -128,11 +131,36 @@ def _serialize(message: object) -> bytes:
     return b"".join(frames)
 
 
+class _ParentConnection(Connection):
+    """Appends to each reply what the worker has asked of Prometheus since the last one. A plain `recv` ignores that."""
+
+    def __init__(self, handle: int) -> None:
+        super().__init__(handle)
+        self._reported = METER.total
+
+    def send(self, obj: object) -> None:
+        """Send a reply."""
+        total, message = METER.total, io.BytesIO()
+        pickle.dump(obj, message)
+        if total != self._reported:
+            pickle.dump(total.since(self._reported), message)
+        self._reported = total
+        self.send_bytes(message.getbuffer())
+
+
+def _read_reply(message: bytes) -> object:
+    stream = io.BytesIO(message)
+    reply = pickle.load(stream)  # noqa: S301  # from our own child
+    if stream.tell() < len(message):
+        METER.add(pickle.load(stream))  # noqa: S301
+    return reply
+
+
 @contextmanager
 def parent_connection() -> Iterator[Connection]:
     """In a worker process, open the connection to the parent. The `with` block ends quietly if the parent exits."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C reaches the whole process group; the parent handles it
-    with suppress(EOFError, ConnectionError), Connection(int(sys.argv[1])) as connection:
+    with suppress(EOFError, ConnectionError), _ParentConnection(int(sys.argv[1])) as connection:
         yield connection
 
 

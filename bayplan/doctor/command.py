@@ -28,6 +28,7 @@ from bayplan.doctor import (
     scheduler_rules,
     services,
     signals,
+    sizes,
     state,
     steered_pods,
     steering,
@@ -37,6 +38,7 @@ from bayplan.doctor import (
 from bayplan.doctor.autoscalers import cluster_autoscaler, node_pools
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
+from bayplan.doctor.query_load import QueryLoad
 from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option, output_option
 from bayplan.policy import checked_prometheus_url
@@ -71,6 +73,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         partial(rights.check_rights, service=name)
         for name in (SCHEDULER, EXTENDER, DESCHEDULER, WEBHOOK, STEERING, PAGE)
     ),
+    "size": (sizes.check_sizes,),
     "steering": (steering.check_policy, *_OF_THE_WEBHOOK, steered_pods.check_gates),
     "extender": (services.check_extender, services.check_extender_policy),
     "scheduler": (
@@ -186,7 +189,8 @@ def doctor(
 ) -> None:
     """Diagnose an installation and suggest fixes.
 
-    Prints each finding with its fix, root causes first. Nothing in the cluster is changed.
+    Prints each finding with its fix, root causes first, and what the services ask of Prometheus. Nothing in the
+    cluster is changed.
 
     Exits with status 0 if there are no errors (warnings are allowed), 5 if the cluster is unreachable, 9 if there are
     errors, and 10 if no errors were found but some checks could not run.
@@ -199,8 +203,10 @@ def doctor(
         # Asked first, so that an unreachable cluster is one error, not one for each check.
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = replace(diagnose(installation, skip=skip), schedulers=_schedulers(installation))
+        load = QueryLoad.of(installation)
     if output == "json":
-        echo_document(json.dumps(diagnosis.as_json(), indent=2))
+        echo_document(json.dumps(diagnosis.as_json() | {"prometheus": load.as_json() if load else None}, indent=2))
     else:
-        echo(*"\n".join(diagnosis.lines()).split("\n"))  # a finding's further lines are indented
+        lines = diagnosis.lines(load.lines() if load else ())
+        echo(*"\n".join(lines).split("\n"))  # a finding's further lines are indented
     raise click.exceptions.Exit(diagnosis.exit_code)

@@ -1,6 +1,6 @@
 """Findings, and how they are reported as text, JSON and an exit code."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
@@ -89,7 +89,7 @@ class DoctorResult:
         schedulers = None if self.schedulers is None else [one.as_json() for one in self.schedulers]
         return {"ok": self.exit_code is Exit.OK, "checks": self.states, "findings": findings, "schedulers": schedulers}
 
-    def lines(self) -> Iterator[str]:
+    def lines(self, information: Iterable[str] = ()) -> Iterator[str]:
         """Yield the numbered findings and a summary. Lines are not wrapped, so that commands can be copied."""
         checks: dict[Finding, list[str]] = {}
         for name, one in self.findings:
@@ -102,6 +102,7 @@ class DoctorResult:
             yield "No problems found."
         if self.schedulers:
             yield f"schedulers: {', '.join(map(str, self.schedulers))}"
+        yield from information
         for state in (*Severity, "skipped", "ok"):
             if names := [name for name, its in self.states.items() if its == state]:
                 yield f"{state}: {', '.join(names)}"

@@ -11,7 +11,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any, Final, TypeAlias
 
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
-from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_replicas
+from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
 from bayplan.options import DEFAULT_POLICY
 from policies.model.document import PolicyErrors
 from policies.model.loading import LoadedPolicy, load
@@ -217,6 +217,13 @@ class InstallationReader:
             return self.replicas
         pods = [one for one in find_replicas(self.api, self.namespace, service=DESCHEDULER) if one.ready]
         return read_deschedulers(self._get_page, pods)
+
+    def readiness_of(self, service: str) -> dict[str, Mapping[str, Any]]:
+        """Return the `/readyz` of a service's running pods by name. It is empty for a pod that does not answer."""
+        if service == EXTENDER:
+            return {one.name: one.readyz for one in self.replicas}
+        pods = find_replicas(self.api, self.namespace, service=service)
+        return read_readiness(self._get_page, [one for one in pods if one.phase == "Running"])
 
     def mounted(self, container: InstalledContainer, path: str) -> MountedFile | None:
         """Return a container's file, or None if it does not come from a ConfigMap."""

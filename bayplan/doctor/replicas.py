@@ -89,6 +89,19 @@ def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     return ReplicaStatus(name=pod.name, readyz=readyz, samples=samples)
 
 
+def read_readiness(get_page: GetPage, pods: Sequence[ExtenderPod]) -> dict[str, Mapping[str, Any]]:
+    """Return the body of each pod's `/readyz` by its name, or an empty one if it does not answer."""
+
+    def read(pod: ExtenderPod) -> tuple[str, Mapping[str, Any]]:
+        try:
+            return pod.name, get_page(pod, "/readyz").json()
+        except ApiError:
+            return pod.name, {}
+
+    with ThreadPoolExecutor() as pool:
+        return dict(pool.map(read, pods))
+
+
 def read_deschedulers(get_page: GetPage, pods: Sequence[ExtenderPod]) -> list[ReplicaStatus]:
     """Return what the leader says about its signals, in the extender's terms. Without one, all count as starting."""
     with ThreadPoolExecutor() as pool:

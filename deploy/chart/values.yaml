@@ -25,7 +25,7 @@ policy: {}
 #  eviction: {mode: enforce}
 #  scope: {namespaces: {include: [shop]}}  # the descheduler may then evict only there
 
-# Each `resources` is merged over the shipped requests and limits.
+# Each `resources` is merged over the shipped requests and limits, which suit up to 500 nodes (docs/large-clusters.md).
 scheduler:  # layout base
   repository: registry.k8s.io/kube-scheduler
   tag: ""  # default: the cluster's version, which `helm template` needs as --kube-version
@@ -43,6 +43,7 @@ extender:  # in layout base these also apply to the scheduler's pod; in webhook,
 descheduler:
   kind: CronJob  # or Deployment, which runs continuously and is always used to read the kubelets and in the layout webhook
   schedule: "*/2 * * * *"  # CronJob
+  activeDeadlineSeconds: 300  # CronJob
   replicas: 2  # Deployment
   resources: {}
   nodeSelector: {}

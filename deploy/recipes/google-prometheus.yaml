@@ -1,5 +1,7 @@
 # Chart values for Google Cloud Managed Service for Prometheus. The Google account needs roles/monitoring.viewer, and
 # Bayplan's ServiceAccounts need roles/iam.workloadIdentityUser on it.
+# Queries are billed by the series that they return, which recording rules do not reduce.
+# `bayplan doctor` shows what Bayplan asks for; see "Managed Prometheus" in docs/reference/deployment.md.
 serviceAccount:
   annotations:
     iam.gke.io/gcp-service-account: ACCOUNT@PROJECT.iam.gserviceaccount.com

@@ -13,9 +13,9 @@ from prometheus_client import CONTENT_TYPE_LATEST
 
 from sources.loopback import is_loopback_request
 
-_POLL_SECONDS: Final = 0.2
+_POLL_SECONDS: Final = 0.5
 # The others are free text, which may name pods.
-_PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode", "resources"})
+_PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode", "resources", "prometheus"})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -47,6 +47,7 @@ from sources.kube.api import KubeApi
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import NOT_LISTED, ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.workloads import ScaleReader
+from sources.prometheus.usage import METER
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.opening import keeps_reader
 from sources.signals.prober import Prober, RunProbes
@@ -273,6 +274,7 @@ class Process:
         self.installed = True  # whether the cluster has Bayplan's CRDs; only a single run checks
         self._watch: ClusterWatch | None = None
         self._gate = EvictionGate()
+        self.elector.busy = lambda: bool(self._gate.plan)
         self._stops = StopTracker()
         self._cycle: Cycle | None = None
         self._plans: PlanService | None = None
@@ -426,6 +428,7 @@ class Process:
             "remarks": remarks,
             "remarkCauses": [cause_of(text) or RemarkCause.SIGNALS for text in remarks],
             "plans": {} if self._plans is None else self._plans.details(),
+            "prometheus": METER.recent(),
             "tasks": self.health.troubles(),
         }
 
@@ -454,7 +457,7 @@ class Process:
             clusters=clusters,
             signals=self._signals,
             keeper=self._keeper,
-            reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock),
+            reporter=Reporter(setting.api, namespace=setting.namespace, clock=setting.clock, once=self._watch is None),
             events=(EventWriter if self.installed else MutedEventWriter)(
                 setting.api, instance=setting.holder, clock=setting.clock, on_failure=self.metrics.events_failed.inc
             ),

@@ -17,6 +17,7 @@ from policies.values.service_states import ServiceState, state_of
 from policies.values.signals import Freshness
 from policies.values.status import State
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
+from sources.prometheus.usage_metric import UsageCollector
 
 _MOST_WORKLOADS: Final = 1000
 OTHER: Final = "other"
@@ -28,6 +29,7 @@ class Metrics:
 
     def __init__(self) -> None:
         self.registry = CollectorRegistry()
+        self.registry.register(UsageCollector("descheduler"))
         self._workloads: set[str] = set()
         self._counters()
         self._gauges()

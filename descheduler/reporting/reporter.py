@@ -30,9 +30,11 @@ from sources.kube import api, custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.consolidation_report import encode_closed, encode_consolidation
 from sources.kube.custom_resources import encode_plan_status
-from sources.kube.decode_fields import rfc3339, unix_seconds_or_none
+from sources.kube.decode_fields import rfc3339, unix_seconds, unix_seconds_or_none
+from sources.kube.run_usage import RUN_USAGE, decode_run_usage, encode_run_usage
 from sources.kube.sightings import MISPLACED_SINCE, decode_sightings
 from sources.kube.tolerances import TOLERANCES, decode_last_use, decode_tolerances
+from sources.prometheus.usage import METER
 from sources.runtime import Clock, SystemClock
 
 _LOG: Final = logging.getLogger("descheduler.reporting")
@@ -52,9 +54,10 @@ MOST_USERS: Final = 3
 
 
 class Reporter:
-    """Writes the report of one namespace."""
+    """Writes the report of one namespace. A single run (`once`) also leaves what it asked of Prometheus."""
 
-    def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None) -> None:
+    def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None, once: bool = False) -> None:
+        self._asked_before = METER.total if once else None
         self._api = api
         self._clock = clock or SystemClock()
         self._namespace = namespace
@@ -146,7 +149,8 @@ class Reporter:
 
         def edit(report: dict[str, Any]) -> dict[str, Any]:
             report = report if notes is None else _annotated(report, notes)
-            return report | {"status": change(report.get("status") or {})}
+            changed = report | {"status": change(report.get("status") or {})}
+            return changed if notes is None else self._with_usage(changed)
 
         try:
             for _ in range(_TRIES):
@@ -160,6 +164,13 @@ class Reporter:
             return False
         _LOG.warning("failed to write the report: every attempt conflicted with another writer")
         return False
+
+    def _with_usage(self, report: dict[str, Any]) -> dict[str, Any]:
+        if self._asked_before is None or not (usage := METER.total.since(self._asked_before)).queries:
+            return report
+        at = int(unix_seconds(report["status"]["lastRun"]["at"]))
+        metadata, text = report["metadata"], encode_run_usage(decode_run_usage(report) | {at: usage})
+        return report | {"metadata": metadata | {"annotations": metadata.get("annotations", {}) | {RUN_USAGE: text}}}
 
     def _try(self, change: Callable[[dict[str, Any]], dict[str, Any]]) -> None:
         path = custom_resources.reports_path(self._namespace, NAME)

@@ -5,6 +5,7 @@ decodes them itself. The library's retries are disabled: they stretch a timeout 
 """
 
 import logging
+import re
 import ssl
 import threading
 from collections.abc import Callable, Sequence
@@ -46,6 +47,7 @@ from sources.prometheus.responses import (
     matrix,
     vector,
 )
+from sources.prometheus.usage import METER, QueryUsage
 from sources.runtime import COLLECTOR, Clock, SystemClock
 from sources.text_files import read_secret, read_token, reject_bom
 
@@ -55,6 +57,9 @@ _CONNECTIONS: Final = 16
 _DECODING: Final = threading.Lock()
 _OK: Final = 200
 _URL_TOO_LONG: Final = frozenset({413, 414, 431})  # proxies disagree on the status
+_STRICT: Final = frozenset({400, 403})  # how a server or a proxy refuses a parameter that it does not know
+_SAMPLES_KEY: Final = b'"totalQueryableSamples"'
+_SAMPLES: Final = re.compile(_SAMPLES_KEY + rb"\s*:\s*(\d{1,18})\s*[,}]")
 _SHOWN: Final = 300  # characters of warnings: each store may send a long one
 # What the library raises, deliberately or not, on a response of an unexpected shape.
 _MALFORMED_RESPONSE_ERRORS: Final = (
@@ -74,6 +79,8 @@ class PrometheusSource:
     def __init__(self, settings: Prometheus, *, clock: Clock | None = None) -> None:
         self.url = _with_scheme(settings.url)
         self._seconds = settings.timeout
+        # Whether the server takes the parameter `stats`; None until it has answered. Google bills no samples.
+        self._takes_stats = False if settings.cloud_auth == "google" else None
         self._session = _session(settings)
         self._client = PrometheusConnect(
             self.url,
@@ -97,7 +104,7 @@ class PrometheusSource:
             QueryError: the query failed.
         """
         exact = {"time": f"{at:.3f}", "timeout": _duration(self._seconds)}
-        result = self._asked(query, partial(self._client.custom_query, query, exact))
+        result = self._with_stats(query, partial(self._client.custom_query, query), exact)
         return result if isinstance(result, ColumnarSeries) else vector(result)
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
@@ -114,17 +121,33 @@ class PrometheusSource:
             "timeout": _duration(self._seconds),
         }
         start, end = (datetime.fromtimestamp(moment, UTC) for moment in (span.start, span.end))
-        result = self._asked(query, partial(self._client.custom_query_range, query, start, end, exact["step"], exact))
+        ask = partial(self._client.custom_query_range, query, start, end, exact["step"])
+        result = self._with_stats(query, ask, exact)
         return result if isinstance(result, ColumnarSeries) else matrix(result)
 
     def close(self) -> None:
         """Close every connection."""
         self._session.close()
 
+    def _with_stats(self, query: str, ask: Callable[..., object], params: dict[str, str]) -> object:
+        """Ask for the number of samples too, unless the server has shown that it answers only without."""
+        if (takes := self._takes_stats) is not False:
+            try:
+                result = self._asked(query, partial(ask, params | {"stats": "all"}))
+            except QueryRefused as refusal:
+                if not _may_be_about_stats(refusal, taken_before=bool(takes)):
+                    raise
+            else:
+                self._takes_stats = True
+                return result
+        result = self._asked(query, partial(ask, params))
+        self._takes_stats = False
+        return result
+
     def _asked(self, query: str, ask: Callable[..., object]) -> object:
         posted = len(query) >= self._session.posts_from
         try:
-            return ask(timeout=urllib3.Timeout(total=self._seconds))
+            return self._counted(ask)
         except QueryRefused as refusal:
             if posted or refusal.status not in _URL_TOO_LONG:
                 raise
@@ -139,6 +162,16 @@ class PrometheusSource:
                 f"{self.url} did not return a Prometheus response: {_describe_exception(problem)}"
             ) from problem
 
+    def _counted(self, ask: Callable[..., object]) -> object:
+        result, last = None, self._transport.last
+        last.samples = None
+        try:
+            result = ask(timeout=urllib3.Timeout(total=self._seconds))
+        finally:
+            series = len(result) if isinstance(result, ColumnarSeries | list) else 0
+            METER.add(QueryUsage(1, series, last.samples or 0, uncounted=int(last.samples is None)))
+        return result
+
     def _transport_error(self, problem: Exception) -> QueryError:
         wrapped = _chain(problem)
         connected = not any(isinstance(one, deadlines.NotConnectedError) for one in wrapped)
@@ -152,6 +185,7 @@ class _Transport(HTTPAdapter):
 
     def __init__(self, clock: Clock) -> None:
         self.dated: DateHeader | None = None
+        self.last = threading.local()  # `samples`: how many the server read for this thread's last answer
         self._clock = clock
         super().__init__(pool_connections=1, pool_maxsize=_CONNECTIONS, max_retries=_NO_RETRY)
 
@@ -173,11 +207,24 @@ class _Transport(HTTPAdapter):
         if response.status_code != _OK:
             raise QueryRefused(response.status_code, _reason(response))
         ranged = (req.url or "").partition("?")[0].endswith("/query_range")
-        response.json = lambda **_: _decoded(resp, ranged=ranged)  # type: ignore[method-assign]  # see the module
+        response.json = lambda **_: self._read(resp, ranged=ranged)  # type: ignore[method-assign]  # see the module
         date = _date(response.headers.get("Date", ""))
         if date is not None:
             self.dated = DateHeader(date, self._clock.monotonic())
         return response
+
+    def _read(self, response: urllib3.BaseHTTPResponse, *, ranged: bool) -> object:
+        """Read a response in one piece, rather than in requests' 10 kB chunks."""
+        body = response.read(decode_content=True)
+        # Not left to the decoder, so that statistics of an unknown shape cannot fail a query.
+        found = _SAMPLES.match(body, max(0, body.rfind(_SAMPLES_KEY)))
+        self.last.samples = int(found[1]) if found else None
+        return _decoded(body, ranged=ranged)
+
+
+def _may_be_about_stats(refusal: QueryRefused, *, taken_before: bool) -> bool:
+    words = str(refusal)
+    return refusal.status in _STRICT and ("stats" in words if taken_before else "parse error" not in words)
 
 
 def _duration(seconds: float) -> str:
@@ -192,12 +239,11 @@ def _date(header: str) -> float | None:
         return None
 
 
-def _decoded(response: urllib3.BaseHTTPResponse, *, ranged: bool) -> object:
-    """Read a response in one piece, rather than in requests' 10 kB chunks, and decode it under a lock.
+def _decoded(body: bytes, *, ranged: bool) -> object:
+    """Decode a response under a lock.
 
     Decoding concurrently would be no faster and would multiply peak memory.
     """
-    body = response.read(decode_content=True)
     with _DECODING, COLLECTOR.paused():
         series = decode_columns(body, "matrix" if ranged else "vector")
         answer = responses.decode(body) if series is None else {"data": {"result": series}}

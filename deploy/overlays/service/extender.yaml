@@ -76,7 +76,7 @@ spec:
             sleep: {seconds: 5}  # wait until the pod is removed from the Service's endpoints
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit, to avoid throttling
+          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md; no CPU limit, to avoid throttling
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

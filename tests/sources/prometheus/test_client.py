@@ -36,6 +36,7 @@ def test_instant_query_is_asked_at_the_exact_moment(source: PrometheusSource, se
         "query": 'sum by (instance) (rate(x{mode="idle"}[1m]))',
         "time": "1800000000.250",
         "timeout": "2s",
+        "stats": "all",
     }
     assert found[0] == Series({"instance": "n1"}, [AT], [0.5])
     assert math.isnan(found[1].values[0])

@@ -56,7 +56,7 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 100m, memory: 128Mi}
+          requests: {cpu: 100m, memory: 384Mi}
         securityContext: &unprivileged
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
@@ -95,7 +95,7 @@ spec:
             sleep: {seconds: 5}  # let kube-scheduler exit first, so that no call hits a closed port
         resources:
           requests: {cpu: 200m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak; no CPU limit, to avoid throttling
+          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md; no CPU limit, to avoid throttling
         securityContext: *unprivileged
         volumeMounts:
         - {name: policy, mountPath: /etc/bayplan, readOnly: true}

@@ -56,8 +56,8 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 100m, memory: 128Mi}
-          limits: {memory: 1Gi}  # 1,000 nodes and 10,000 pods take less than 200 MiB; the rest is for the solver
+          requests: {cpu: 100m, memory: 256Mi}
+          limits: {memory: 1Gi}  # with room for the solver; above 500 nodes, see docs/large-clusters.md
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

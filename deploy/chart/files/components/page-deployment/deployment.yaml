@@ -50,8 +50,8 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 50m, memory: 128Mi}
-          limits: {memory: 1536Mi}  # 5,000 nodes and 150,000 pods take 0.5 GiB at their peak
+          requests: {cpu: 50m, memory: 256Mi}
+          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

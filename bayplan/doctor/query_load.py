@@ -1,0 +1,139 @@
+"""What an installation asks of Prometheus, as its services count it. This is information, never a finding."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from bayplan.doctor.findings import CannotCheckError
+from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, InstallationReader, InstalledContainer
+from bayplan.doctor.services import longest_gap
+from descheduler.reporting import reporter
+from sources.kube.api import ApiError
+from sources.kube.custom_resources import reports_path
+from sources.kube.decode_fields import unix_seconds_or_none
+from sources.kube.run_usage import decode_run_usage
+from sources.prometheus.usage import QueryUsage
+
+_SETTLED_AFTER: Final = 1800.0  # seconds; until then, the counts include the first read of the history
+_MINUTES_A_MONTH: Final = 30 * 24 * 60
+_UNITS: Final = {"samples": "samples read", "series": "series returned", "queries": "queries"}
+
+
+@dataclass(frozen=True, slots=True)
+class _Asker:
+    """A pod's or a CronJob's counts over `seconds`. `caveat` says why they are missing or only an estimate."""
+
+    name: str
+    usage: QueryUsage | None = None
+    seconds: float = 0.0
+    caveat: str = ""
+
+    def per_minute(self) -> dict[str, float | None]:
+        if self.usage is None:
+            return dict.fromkeys(_UNITS)
+        rates: dict[str, float | None] = {unit: getattr(self.usage, unit) * 60 / self.seconds for unit in _UNITS}
+        # Some servers answer with statistics that they never fill in.
+        if not self.usage.samples and (self.usage.uncounted or self.usage.series):
+            rates["samples"] = None
+        return rates
+
+    def caveats(self) -> list[str]:
+        found = [self.caveat] if self.caveat else []
+        if self.usage is not None and self.per_minute()["samples"] is None:
+            found.append("the server has not said how many samples it read")
+        elif self.usage is not None and self.usage.uncounted:
+            found.append(f"the samples of {self.usage.uncounted} of {self.usage.queries} queries are not counted")
+        return found
+
+
+@dataclass(frozen=True, slots=True)
+class QueryLoad:
+    """The load of all services that read Prometheus."""
+
+    askers: Sequence[_Asker]
+
+    @staticmethod
+    def of(installation: InstallationReader) -> "QueryLoad | None":
+        """Ask the services. Return None if the policy reads no Prometheus, or cannot be read."""
+        try:
+            if not installation.policy.reads_prometheus:
+                return None
+            containers = installation.running(EXTENDER, DESCHEDULER, PAGE)
+        except (CannotCheckError, ApiError):  # the checks report these
+            return None
+        return QueryLoad([*dict.fromkeys(one for container in containers for one in _askers(installation, container))])
+
+    def as_json(self) -> dict[str, Any]:
+        """Return the sums and each service's part. What is unknown is null."""
+        services = [
+            {"name": one.name, "perMinute": _rounded(one.per_minute()), "caveats": one.caveats()} for one in self.askers
+        ]
+        sums = {"perMinute": _rounded(self._total(1)), "per30Days": _rounded(self._total(_MINUTES_A_MONTH))}
+        return {**sums, "estimate": self._is_estimate, "services": services}
+
+    def lines(self) -> Iterator[str]:
+        """Yield the sums and each service's part."""
+        yield f"Prometheus, a minute{' (an estimate)' if self._is_estimate else ''}: {_describe(self._total(1))}"
+        for one in self.askers:
+            yield f"  {one.name}: " + "; ".join((_describe(one.per_minute()), *one.caveats()))
+        if any(one.usage for one in self.askers):
+            yield f"  30 days at this rate: {_describe(self._total(_MINUTES_A_MONTH))}"
+
+    @property
+    def _is_estimate(self) -> bool:
+        return any(one.usage for one in self.askers) and any(one.caveats() for one in self.askers)
+
+    def _total(self, minutes: int) -> dict[str, float | None]:
+        """Add up what is known. A standby's zero beside a leader's unknown count gives no total."""
+        totals: dict[str, float | None] = {}
+        for unit in _UNITS:
+            rates = [one.per_minute()[unit] for one in self.askers]
+            known = sum(rate or 0.0 for rate in rates)
+            totals[unit] = None if None in rates and not known else known * minutes
+        return totals
+
+
+def _rounded(counts: Mapping[str, float | None]) -> dict[str, int | None]:
+    return {unit: None if count is None else round(count) for unit, count in counts.items()}
+
+
+def _describe(counts: Mapping[str, float | None]) -> str:
+    if all(count is None for count in counts.values()):
+        return "unknown"
+    return ", ".join(f"{unit} unknown" if one is None else f"{one:,.0f} {_UNITS[unit]}" for unit, one in counts.items())
+
+
+def _askers(installation: InstallationReader, container: InstalledContainer) -> list[_Asker]:
+    try:
+        if container.kind == "cronjob":
+            return [_cron_job(installation, container)]
+        found = [_pod(name, readyz) for name, readyz in installation.readiness_of(container.service or "").items()]
+    except ApiError as problem:
+        return [_Asker(str(container), caveat=str(problem))]
+    return found or [_Asker(str(container), caveat="no running pod was found")]
+
+
+def _pod(name: str, readyz: Mapping[str, Any]) -> _Asker:
+    try:
+        counts = readyz["prometheus"]
+        usage, seconds = QueryUsage(*(int(counts[one]) for one in QueryUsage._fields)), max(1, int(counts["seconds"]))
+    except (KeyError, TypeError, ValueError):
+        return _Asker(f"pod/{name}", caveat="its release does not count" if readyz else "it does not answer")
+    young = "it started less than 30 minutes ago, and a start asks for more"
+    return _Asker(f"pod/{name}", usage, seconds, young if seconds < _SETTLED_AFTER else "")
+
+
+def _cron_job(installation: InstallationReader, container: InstalledContainer) -> _Asker:
+    name, spec = str(container), container.workload["spec"]
+    if spec.get("suspend"):
+        return _Asker(name, caveat="it is suspended")
+    report = installation.find(reports_path(installation.namespace, reporter.NAME)) or {}
+    runs = decode_run_usage(report)
+    last = unix_seconds_or_none(report.get("status", {}).get("lastRun", {}).get("at"))
+    if not runs or last is None or abs(last - max(runs)) > 1:  # after a rollback, the annotation stays behind
+        return _Asker(name, caveat="its last run left no counts")
+    period = longest_gap(spec["schedule"])
+    if len(runs) > 1:  # an uneven schedule has shorter gaps too
+        period = min(period, (max(runs) - min(runs)) / (len(runs) - 1))
+    caveat = f"from {len(runs)} of its runs, without the queries of plans"
+    return _Asker(name, QueryUsage.total(runs.values()), period * len(runs), caveat)
