@@ -45,6 +45,7 @@ properties:
     properties:
       kind: {enum: [CronJob, Deployment]}
       schedule: {type: string}
+      activeDeadlineSeconds: {type: integer, minimum: 1}
       <<: *workload
   extraVolumes: {type: array, items: {type: object, required: [name]}}
   extraVolumeMounts: {type: array, items: {type: object, required: [name, mountPath]}}

@@ -4,6 +4,7 @@ import socket
 import threading
 import urllib.request
 from typing import Any
+from unittest.mock import ANY
 
 import orjson
 import pytest
@@ -60,6 +61,7 @@ def test_a_ready_replica_tells_policy_remarks_and_tasks(client: FlaskClient) -> 
         "policyHash": "abc",
         "plan": None,
         "resources": {},
+        "prometheus": dict.fromkeys(("seconds", "queries", "series", "samples", "uncounted"), ANY),
         "awaitsSignals": False,
         "remarks": ["cpu.node: HTTP 503"],
         "remarkCauses": ["other"],
