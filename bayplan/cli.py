@@ -166,6 +166,8 @@ def run() -> None:
     # OpenBLAS starts a spinning thread for each core of the node, whatever the pod's limit; our arrays are small.
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")
     os.environ.setdefault("PYDANTIC_DISABLE_PLUGINS", "1")  # looking for them reads every installed package's metadata
+    if "--once" in sys.argv:  # a single run keeps most of what it makes until it exits
+        gc.set_threshold(300_000)
     atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
     with lazy_dataclass_methods(), interruptible():  # a service installs handlers of its own
         main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
