@@ -51,6 +51,13 @@ def extender() -> None:
     help="Serve the read-only page for `bayplan page` on the admin port (loopback clients only).",
 )
 @click.option(
+    "--scheduler-lease",
+    metavar="NAME",
+    envvar="BAYPLAN_SCHEDULER_LEASE",
+    show_envvar=True,
+    help="Leader Lease of a kube-scheduler in the same pod. While another pod holds it, Prometheus is rarely asked.",
+)
+@click.option(
     "--tls-certificate",
     type=_FILE,
     envvar="BAYPLAN_TLS_CERTIFICATE",
@@ -77,6 +84,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     tls_client_ca: Path | None,
     page: bool = False,
     diagnostics_access: str = "any",
+    scheduler_lease: str | None = None,
 ) -> None:
     """Run the scheduler extender.
 
@@ -98,7 +106,7 @@ def run(  # noqa: PLR0913  # one parameter an option, all by keyword
     admin = AdminAddress(
         host=admin_host, port=admin_port, page=page, private_diagnostics=diagnostics_access == "loopback"
     )
-    ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin)).run()
+    ExtenderServer(listening, lambda: _service(process, policy_file, listening, admin, scheduler_lease)).run()
 
 
 def _check_api(process: ProcessSettings) -> None:
@@ -110,7 +118,11 @@ def _check_api(process: ProcessSettings) -> None:
 
 
 def _service(
-    process: ProcessSettings, policy_file: PolicyFile, listening: ListenerConfig, admin: AdminAddress
+    process: ProcessSettings,
+    policy_file: PolicyFile,
+    listening: ListenerConfig,
+    admin: AdminAddress,
+    scheduler_lease: str | None = None,
 ) -> ExtenderService:
     policy_file.poll()  # a restarted worker must start with the current policy
     api = connect(process.kubeconfig, context=process.context, trim=True)
@@ -128,5 +140,6 @@ def _service(
             page=admin.page,
             private_diagnostics=admin.private_diagnostics,
             run_probes=probe_in_child,
+            scheduler_lease=scheduler_lease,
         )
     )

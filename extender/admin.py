@@ -41,7 +41,7 @@ class Readiness:
     The replica is ready if all `conditions` hold; unmet conditions are reported by name. `remarks` returns problems
     that do not affect readiness, such as failing queries or an invalid policy file. `plan` returns the version of the
     plan in force, and `resources` how many nodes have a fresh value of each resource. `awaits_signals` returns whether
-    the first signals or their check are still to come, while none has failed.
+    the first signals or their check are still to come, while none has failed. On `standby`, signals are not reported.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -51,6 +51,7 @@ class Readiness:
     plan: Callable[[], str | None] = lambda: None
     resources: Callable[[], Mapping[str, Mapping[str, int]]] = dict
     awaits_signals: Callable[[], bool] = lambda: False
+    standby: Callable[[], bool] = lambda: False
 
     def lacking(self) -> tuple[str, ...]:
         """Return the names of the unmet conditions."""
@@ -58,15 +59,16 @@ class Readiness:
 
     def report(self) -> dict[str, Any]:
         """Return the body of `/readyz`."""
-        lacking, remarks = self.lacking(), list(self.remarks())
+        standby, lacking, remarks = self.standby(), self.lacking(), list(self.remarks())
         return {
             "ready": not lacking,
             "lacking": list(lacking),
             "policyHash": self.compiled_policies.current.digest,
             "plan": self.plan(),
-            "resources": self.resources(),
+            "resources": {} if standby else self.resources(),
+            "awaitsSignals": not standby and self.awaits_signals(),
+            "standby": standby,
             "prometheus": METER.recent(),
-            "awaitsSignals": self.awaits_signals(),
             "remarks": remarks,
             "remarkCauses": [cause_of(text) or RemarkCause.OTHER for text in remarks],
             "tasks": {
@@ -121,12 +123,12 @@ def create_admin_app(
         found = explain(namespace, name, *request.args.getlist("scheduler")[:1])
         if found is None:
             return _json({"error": f"pod {pod} does not exist or cannot be read"}, status=404)
-        return _json(found)
+        return _scores(found)
 
     @app.get("/nodes")
     def node_scores() -> Response:
         """Return the scores of every node."""
-        return _json(nodes())
+        return _scores(nodes())
 
     @app.errorhandler(HTTPException)
     def refuse(problem: HTTPException) -> Response:
@@ -134,6 +136,10 @@ def create_admin_app(
         return _json({"error": f"{problem.code} {problem.name}: {request.method} {request.path}"}, status=problem.code)
 
     return app
+
+
+def _scores(found: Mapping[str, Any]) -> Response:
+    return _json(found, status=503 if "error" in found else 200)
 
 
 def _is_remote() -> bool:

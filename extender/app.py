@@ -163,7 +163,13 @@ class FastPathMiddleware:
         return [reply]
 
 
-def create_app(handler: ExtenderHandler, metrics: RequestMetrics, *, clock: Clock | None = None) -> Flask:
+def create_app(
+    handler: ExtenderHandler,
+    metrics: RequestMetrics,
+    *,
+    clock: Clock | None = None,
+    on_call: Callable[[], None] = lambda: None,
+) -> Flask:
     """Return the application with its three webhooks."""
     app = Flask("bayplan-extender", static_folder=None)
     app.config["MAX_CONTENT_LENGTH"] = (
@@ -173,6 +179,7 @@ def create_app(handler: ExtenderHandler, metrics: RequestMetrics, *, clock: Cloc
 
     def serve(verb: str, body: bytes) -> bytes:
         began = clock.monotonic()
+        on_call()
         reply = answer(VERBS[verb], VerbCall(body, handler, metrics), now=began)
         metrics.seconds.labels(verb).observe(clock.monotonic() - began)
         return reply

@@ -1,7 +1,7 @@
 """Gauges of the extender's state, computed at scrape time. The number of series is bounded for any cluster size."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Final
 
 import numpy as np
@@ -22,18 +22,32 @@ MOST_NODES: Final = 100  # arbitrary: every node of most clusters, and the least
 class Gauges(Collector):
     """A Prometheus collector over the replica's state."""
 
-    def __init__(self, memory: ReplicaState, policy_file: PolicyFile, *, clock: Clock) -> None:
+    def __init__(
+        self,
+        memory: ReplicaState,
+        policy_file: PolicyFile,
+        *,
+        clock: Clock,
+        standby: Callable[[], bool] = lambda: False,
+    ) -> None:
+        self._standby = standby
         self._memory = memory
         self._policy_file = policy_file
         self._clock = clock
 
     def collect(self) -> Iterator[Metric]:
         """Yield the current metrics."""
-        yield from self._signals()
+        standby = self._standby()
+        yield GaugeMetricFamily(
+            "bayplan_extender_standby", "1 while no one needs this replica's scores.", value=standby
+        )
+        if not standby:  # or its stale values would raise alerts
+            yield from self._signals()
+            yield from self._nodes()
+            yield from self._standings()
+            yield from self._objectives()
+        yield from self._pods()
         yield from UsageCollector("extender").collect()
-        yield from self._nodes()
-        yield from self._standings()
-        yield from self._objectives()
         yield from self._plans()
         yield from self._room()
         yield self._pinned_nodes()
@@ -102,6 +116,9 @@ class Gauges(Collector):
         for resource, most in memory.board.largest_loads().items():
             assumed.add_metric([resource], most)
         yield assumed
+
+    def _pods(self) -> Iterator[Metric]:
+        memory = self._memory
         yield GaugeMetricFamily("bayplan_extender_pods", "Bound pods in the cache.", value=len(memory.cache))
         yield GaugeMetricFamily(
             "bayplan_extender_sleeping_pods",

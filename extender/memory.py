@@ -11,6 +11,7 @@ from extender.pinning import PinTracker
 from extender.plans import PlanTracker
 from extender.reservations import ReservationTracker
 from extender.room import RoomTracker
+from extender.standby import SchedulerLease
 from extender.state import (
     CompiledPolicy,
     CompiledPolicyCache,
@@ -79,6 +80,7 @@ class WatchDispatcher:
 
     memory: ReplicaState
     clock: Clock
+    election: SchedulerLease | None = None
 
     def __call__(self, change: ObjectChange) -> None:
         """Apply one watch event."""
@@ -100,6 +102,8 @@ class WatchDispatcher:
 
     def _pod(self, before: Pod | None, after: Pod | None) -> None:
         now = self.clock.now()
+        if self.election is not None:
+            self.election.pod_changed(before, after)
         if after is not None:
             node = self.memory.cache.put(after, now=now)
         else:

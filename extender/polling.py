@@ -4,14 +4,17 @@ import math
 import threading
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import partial
 from typing import Final, Protocol, TypeAlias
 
 import numpy as np
 
 from extender.memory import ReplicaState
 from extender.node_scores import Readings
+from extender.standby import Standby
 from policies.model.loading import dump
 from policies.model.policy import Policy
+from policies.scoring.expected_use import HISTORY_STEP
 from policies.scoring.node_scores import NO_SLACKS, NodeSlacks
 from policies.values.cluster import Node
 from policies.values.pods import Pod
@@ -30,8 +33,9 @@ EAGER: Final = 1.0
 # reader process and takes seconds, and a poll on a busy machine takes half a second.
 _SHARE: Final = 2
 _SHORTEST: Final = 0.05
+_RESTING_PAUSE: Final = 0.5
 
-_DECODING: Final = 10.0  # seconds allowed for the child's start-up and decoding, on top of the queries
+_DECODING: Final = 10.0  # seconds allowed for the child's start-up and decoding, on top of a query
 
 
 class NodeSignals(Protocol):
@@ -74,13 +78,22 @@ class Poller:
     """Polls the signal sources until stopped. `sources` is replaced as a whole when the policy changes.
 
     `asks_at` returns the evaluation time of the queries, in Unix seconds. That time must not lag behind the clock of
-    the sources, or the queries would miss the newest samples.
+    the sources, or the queries would miss the newest samples. While `standby` rests, it polls only often enough to
+    keep the workloads' history complete.
     """
 
     def __init__(
-        self, memory: ReplicaState, sources: Sources, *, clock: Clock, asks_at: Callable[[], float] | None = None
+        self,
+        memory: ReplicaState,
+        sources: Sources,
+        *,
+        clock: Clock,
+        asks_at: Callable[[], float] | None = None,
+        standby: Standby | None = None,
     ) -> None:
         self.sources = sources
+        self._standby = standby or Standby(clock)
+        self._polled_at = -math.inf
         self._asks_at = asks_at or clock.now
         self._memory = memory
         self._board = memory.board
@@ -92,17 +105,28 @@ class Poller:
         """Poll on schedule until `stop` is set."""
         while not stop.is_set():
             self.step()
-            stop.wait(self.pause())
+            if self._standby.outdated:
+                self._standby.wait(_RESTING_PAUSE)
+            else:
+                stop.wait(self.pause())
 
     def step(self) -> None:
         """Poll if a poll is due."""
         self._bring_forward()
-        if self._clock.monotonic() >= self._due:
+        due = self._due
+        if self._standby.rests():
+            due = self._polled_at + HISTORY_STEP
+            self._standby.mark_outdated()
+            if self._board.readings.slacks is not NO_SLACKS:  # unlike samples, they do not expire
+                self._board.take(Readings(history=self._board.readings.history), now=self._clock.now())
+        elif self._standby.outdated:
+            due = -math.inf
+        if self._clock.monotonic() >= due:
             self.poll()
 
     def hurry(self) -> None:
         """Make the next poll due at once, for example after a policy change."""
-        self._due = -math.inf
+        self._due = self._polled_at = -math.inf
 
     def poll(self) -> None:
         """Read all sources once and schedule the next poll."""
@@ -112,6 +136,9 @@ class Poller:
         if sources is not self.sources:
             return  # the policy changed during the read; a poll is still due
         self._board.take(Readings(history=history, slacks=slacks), now=self._clock.now())
+        self._polled_at = began
+        if not self._standby.rests():
+            self._standby.mark_current()
         took = self._clock.monotonic() - began
         self._soonest = began + max(EAGER, took * _SHARE)
         self._due = began + self._memory.compiled_policies.current.policy.signals.step
@@ -125,7 +152,7 @@ class Poller:
         return max(_SHORTEST, min(EAGER, self._due - self._clock.monotonic()))
 
     def _bring_forward(self) -> None:
-        if self._memory.holding.sleepers():
+        if any(hold.congested for hold in self._memory.holding.sleepers().values()):
             self._due = min(self._due, self._soonest)
 
 
@@ -163,27 +190,31 @@ class SignalReadRequest:
     """A request to the reader process for the signal values at a given time.
 
     `nodes` holds what has changed since the last request. `addresses` replaces all nodes by ones that have nothing but
-    addresses, and so no shares of allocatable.
+    addresses, and so no shares of allocatable. A child's first request has what its predecessors `kept`.
     """
 
     at: float
     addresses: Addresses | None = None
     nodes: NodeChanges | None = None
+    kept: Mapping[str, bytes] | None = None
 
 
 class SubprocessSignalReader:
     """Reads node signals in a child process, which returns them as arrays.
 
-    If the child dies or times out, it is replaced at the next read.
+    If the child dies or its queries stop ending, it is replaced at the next read, by one that is given its scrape
+    intervals and history.
 
     Decoding 30,000 series holds the GIL for a third of a second. With 5,000 nodes, doing so in the extender's own
     process raised the p99 latency of webhook calls to 24 ms, against a target of 10 ms.
     """
 
     def __init__(
-        self, policy: Policy, inventory: InventoryProvider, *, start_worker: Callable[[str], WorkerHandle] = Worker
+        self, policy: Policy, inventory: InventoryProvider, *, start_worker: Callable[[str], WorkerHandle] | None = None
     ) -> None:
-        self._start_worker = start_worker
+        self.rate_windows: Mapping[str, float] = {}
+        self._kept: dict[str, bytes] = {}
+        self._start_worker = start_worker or partial(Worker, kept=self._kept)
         self._policy = policy
         self._inventory = inventory
         self._timeout = 2 * policy.signals.prometheus.timeout + _DECODING
@@ -222,12 +253,13 @@ class SubprocessSignalReader:
                 self._worker, self._sent = self._start_worker("extender.signal_reader"), {}
                 messages.append(dump(self._policy))
             nodes = dict(self._inventory().nodes)
-            messages.append(SignalReadRequest(at, nodes=NodeChanges.between(self._sent, nodes)))
+            kept = self._kept if messages else None
+            messages.append(SignalReadRequest(at, nodes=NodeChanges.between(self._sent, nodes), kept=kept))
             history: SignalHistory = self._worker.request(messages, timeout=self._timeout)
         except OSError as error:
             self._close_worker()
             return self._nothing(at, f"the worker failed and will be restarted: {error}")
-        self._sent = nodes
+        self._sent, self.rate_windows = nodes, history.rate_windows
         return history
 
     def _nothing(self, at: float, cause: str) -> SignalHistory:
@@ -249,6 +281,7 @@ class SignalSourceConfig:
     health: Health
     clock: Clock
     by_workload: bool = False  # whether slack is also wanted by workload, for the page
+    rests: Callable[[], bool] = lambda: False  # whether the replica is on standby
 
     @property
     def wants_slack(self) -> bool:
@@ -283,7 +316,14 @@ def _from_prometheus(opening: SignalSourceConfig) -> Sources:
 def _with_slacks(reading: OpenReader | SubprocessSignalReader, opening: SignalSourceConfig) -> Sources:
     if not opening.wants_slack:
         return Sources(signals=reading, close=reading.close)
-    folder = SlackPoller(opening.policy, opening.pods, clock=opening.clock, by_workload=opening.by_workload)
+    folder = SlackPoller(
+        opening.policy,
+        opening.pods,
+        clock=opening.clock,
+        by_workload=opening.by_workload,
+        windows=lambda: reading.rate_windows if isinstance(reading, SubprocessSignalReader) else None,
+        rests=opening.rests,
+    )
     stop = threading.Event()
 
     def fold() -> None:

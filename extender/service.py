@@ -26,6 +26,7 @@ from extender.page.drains import HoldWatch
 from extender.page.frames import FrameReader
 from extender.page.live import LivePage
 from extender.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
+from extender.standby import SchedulerLease, Standby
 from extender.state import CompiledPolicy
 from extender.waking import OwnPod, Waker
 from policies.model.loading import LoadedPolicy
@@ -65,6 +66,8 @@ _LOOKS_EVERY: Final = 0.02
 _SILENT_FOR: Final = 150.0
 _ACKNOWLEDGED: Final = frozenset({RECORDS, PLANS, SLOTS})
 _PLACING: Final = _ACKNOWLEDGED | {NODES, PODS}
+_WAKES_WITHIN: Final = 3.0  # commands wait 5 s for an answer, and then ask the next replica
+_WAKING: Final = "this replica was on standby, and is still reading the nodes' load"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -74,7 +77,8 @@ class ExtenderDependencies:
     `identity` is the pod's name, or the host's outside a pod. `close` ends the API's open watches, so that their
     threads return. `tls_trouble` returns why kube-scheduler cannot connect, or an empty string. Without `admin_port`
     there is no admin listener, and without `run_probes` queries are not checked. With `page`, the admin listener also
-    serves the live page. With `private_diagnostics`, it names pods only on loopback.
+    serves the live page. With `private_diagnostics`, it names pods only on loopback. `scheduler_lease` names the Lease
+    of a kube-scheduler in the same pod.
     """
 
     api: KubeApi
@@ -90,6 +94,7 @@ class ExtenderDependencies:
     run_probes: RunProbes | None = None
     page: bool = False
     private_diagnostics: bool = False
+    scheduler_lease: str | None = None
 
 
 class ExtenderService:
@@ -110,8 +115,12 @@ class ExtenderService:
         self._api = TimedApi(around.api, self._clock)
         pod = OwnPod(around.namespace, around.identity)
         self._waker = Waker(self._api, pod, self.memory, clock=self._clock)
+        self._standby = Standby(around.clock, spare=self._is_spare)
+        self._election = self._follow_election()
         sources = self._open(around.policy_file.current)
-        self._poller = Poller(self.memory, sources, clock=self._clock, asks_at=self._clock.latest)
+        self._poller = Poller(
+            self.memory, sources, clock=self._clock, asks_at=self._clock.latest, standby=self._standby
+        )
         self._ager = SignalExpirer(self.memory, clock=self._clock)
         self._idler = Idler(around.clock, busy=self._is_busy)
         self._lease_idler = Idler(around.clock, busy=self._acknowledges)
@@ -131,8 +140,10 @@ class ExtenderService:
         )
         self._handler = self._make_handler()
         self.readiness = self._make_readiness()
-        self.memory.metrics.registry.register(Gauges(self.memory, around.policy_file, clock=self._clock))
-        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=around.clock)
+        self.memory.metrics.registry.register(
+            Gauges(self.memory, around.policy_file, clock=self._clock, standby=self.readiness.standby)
+        )
+        self.app: Flask = create_app(self._handler, self.memory.metrics, clock=around.clock, on_call=self._standby.use)
         self.admin = None if around.admin_port is None else self._listen(around.admin_host, around.admin_port)
 
     def start(self) -> None:
@@ -151,6 +162,8 @@ class ExtenderService:
         This needs an API client whose watches return after delivering their queued events, instead of blocking.
         """
         self._watch.step(self._stopping)
+        if self._election is not None:
+            self._election.reflector.step(self._stopping)
         if self._watch.synced:
             if not self._stepped:
                 self._stepped = True
@@ -191,6 +204,8 @@ class ExtenderService:
             pod = decode_checked(self._handler.decode_pod, self._api.request("GET", path, timeout=5.0).body)
         except (ApiError, MalformedObject):
             return None
+        if not self._refresh():
+            return {"error": _WAKING}
         pod = replace(pod, scheduler_name=scheduler or pod.scheduler_name)
         objects = dict(self.memory.cache.nodes)
         known = explain(pod, list(objects), handler=self._handler, nodes=self.memory.board, objects=objects)
@@ -198,6 +213,8 @@ class ExtenderService:
 
     def nodes(self) -> dict[str, Any]:
         """Describe every known node, independent of any pod."""
+        if not self._refresh():
+            return {"error": _WAKING}
         board = self.memory.board
         rows = describe_nodes(dict(self.memory.cache.nodes), board.ratings, board.standing)
         return {"nodes": rows, "policyHash": self.memory.compiled_policies.current.digest}
@@ -210,6 +227,7 @@ class ExtenderService:
         self.memory.compiled_policies.current = self._compile(loaded)
         if before.consolidates != loaded.policy.consolidates:
             self._watch.decode_again(self._pod_kind())
+        self._standby.use()  # every replica tries a new policy's queries
         self._poller.hurry()
         self.memory.board.follow(before.signals, now=self._clock.now())
         self.memory.nudged.set()
@@ -233,6 +251,8 @@ class ExtenderService:
         serving: dict[str, Task] = {} if self.admin is None else {"admin": self.admin.run}
         if self._around.page:
             serving["drains"] = self._holds.run
+        if self._election is not None:
+            serving["election"] = self._election.reflector.run
         return serving | {
             "age": self._ager.run,
             "lease": self._keep_lease,
@@ -281,6 +301,24 @@ class ExtenderService:
         """Return whether the webhook steers. No scheduler calls this replica then, and it writes nothing."""
         return self.memory.compiled_policies.current.policy.steers_by_webhook
 
+    def _is_spare(self) -> bool:
+        """Return whether only a viewer would use the scores. Other sources than Prometheus cannot make up for a gap."""
+        if self.memory.compiled_policies.current.policy.signals.source != "prometheus":
+            return False
+        if self._only_shows():
+            return self._around.admin_port is not None
+        return self._election is not None and self._election.is_held_elsewhere()
+
+    def _refresh(self) -> bool:
+        return self._standby.refresh(within=_WAKES_WITHIN)
+
+    def _follow_election(self) -> SchedulerLease | None:
+        around = self._around
+        if not around.scheduler_lease:
+            return None
+        pod, use = (around.namespace, around.identity), self._standby.use
+        return SchedulerLease(self._api, around.scheduler_lease, own_pod=pod, clock=around.clock, on_handover=use)
+
     def _step_plans(self, stop: threading.Event) -> None:
         while not self._idler.wait(stop, _PLANS_EVERY):
             self.memory.plans.step(self._clock.monotonic())
@@ -324,11 +362,12 @@ class ExtenderService:
                 health=self.health,
                 clock=self._clock,
                 by_workload=self._around.page,
+                rests=self._standby.rests,
             )
         )
 
     def _targets(self, policy: Policy) -> Targets | None:
-        if not self._watch.synced:
+        if not self._watch.synced or self._standby.outdated:
             return None
         cache = self.memory.cache
         return Targets.of(policy, nodes=dict(cache.nodes), pods=cache.pods(), at=self._clock.latest())
@@ -343,7 +382,7 @@ class ExtenderService:
             health=self.health,
             clock=self._around.clock,
         )
-        dispatch = WatchDispatcher(memory=self.memory, clock=self._clock)
+        dispatch = WatchDispatcher(memory=self.memory, clock=self._clock, election=self._election)
 
         def on_change(change: ObjectChange) -> None:
             dispatch(change)
@@ -365,13 +404,16 @@ class ExtenderService:
         if self._around.page:
             reader = FrameReader(self.memory, paced=True, holds=self._holds)
             title = f"{self._around.namespace}/{self._around.identity}"
-            app.register_blueprint(LivePage(reader, title=title, clock=self._clock, warnings=self._warnings).routes)
+            page = LivePage(reader, title=title, clock=self._clock, warnings=self._warnings, on_view=self._refresh)
+            app.register_blueprint(page.routes)
         return AdminServer(app, host=host, port=port)
 
     def _warnings(self) -> Iterator[str]:
         who = "page's process" if self._only_shows() else "extender"
         yield from (f"The {who} is not ready; unmet condition: {name}" for name in self.readiness.lacking())
         yield from self.readiness.remarks()
+        if self._standby.outdated:
+            yield _WAKING.capitalize()
 
     def _make_handler(self) -> ExtenderHandler:
         memory = self.memory
@@ -423,6 +465,7 @@ class ExtenderService:
             plan=lambda: self.memory.plans.active_plan.version,
             resources=lambda: self.memory.board.coverage.describe(self._resources()),
             awaits_signals=self._awaits_signals,
+            standby=lambda: self._standby.outdated,
         )
 
     def _awaits_signals(self) -> bool:
@@ -442,7 +485,8 @@ class ExtenderService:
         yield from (f"{kind}: {words}" for kind, words in self._watch.troubles().items())
         failures = (*self.memory.board.readings.history.failures.items(), *self._poller.sources.troubles().items())
         unmeasured = self.memory.board.coverage.remarks(self._resources())
-        for text in (*starmap(prefixed, failures), *self._prober.remarks(), *unmeasured):
+        of_signals = (*starmap(prefixed, failures), *self._prober.remarks(), *unmeasured)
+        for text in () if self._standby.outdated else of_signals:
             yield with_cause(text, cause_of(text) or RemarkCause.SIGNALS)
         troubles = (self._around.policy_file.trouble, self._waker.trouble, self._lease.trouble)
         yield from (text for text in (*troubles, self._around.tls_trouble()) if text)

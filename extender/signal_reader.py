@@ -16,7 +16,8 @@ from policies.values.cluster import Node
 from policies.values.signals import SignalHistory
 from sources.signals.opening import open_signals
 from sources.signals.reader import Inventory, InventoryProvider, OpenReader
-from sources.workers import parent_connection
+from sources.signals.stores import ParentStore, StoringReader
+from sources.workers import ParentLine, parent_connection
 
 
 class KnownNodes:
@@ -37,12 +38,17 @@ class KnownNodes:
 class ReadServer:
     """Answers read requests with a reader of the nodes that they have told of."""
 
-    def __init__(self, open_reader: Callable[[InventoryProvider], OpenReader]) -> None:
+    def __init__(
+        self, open_reader: Callable[[InventoryProvider], OpenReader], *, parent: ParentLine | None = None
+    ) -> None:
+        self._parent = parent
         self._known = KnownNodes()
         self._reader = open_reader(self._known)
 
     def respond(self, request: SignalReadRequest) -> SignalHistory:
         """Apply what a request says about nodes, and read the signals."""
+        if request.kept is not None and self._parent is not None and isinstance(self._reader, StoringReader):
+            self._reader.keep_in(ParentStore(request.kept, self._parent.keep))
         if request.addresses is not None:
             self._known.take(request.addresses)
         if request.nodes is not None:
@@ -57,9 +63,10 @@ class ReadServer:
 def serve(line: Connection) -> None:
     """Answer read requests until the parent process exits."""
     policy = load(line.recv(), file="the parent's policy").policy
-    with closing(ReadServer(partial(open_signals, policy))) as server, suppress(EOFError, OSError):
+    parent = ParentLine(line)
+    with closing(ReadServer(partial(open_signals, policy), parent=parent)) as server, suppress(EOFError, OSError):
         while True:
-            line.send(server.respond(line.recv()))
+            parent.answer(partial(server.respond, line.recv()))
             gc.collect()
 
 

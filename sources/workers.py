@@ -11,17 +11,20 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from multiprocessing.connection import Connection, Pipe
 from pathlib import Path
 from typing import Any, Final, Protocol, TypeAlias
 
+from sources.progress import PROGRESS
 from sources.prometheus.usage import METER
 
 WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
 
 _IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
+_PROGRESS_EVERY: Final = 1.0  # seconds; a quick read does not wake the parent
 _TRANSFER_GRACE: Final = 1.0  # seconds that a message in transit gets beyond the timeout (arbitrary)
 
 
@@ -41,6 +44,13 @@ class StopFlag(Protocol):
         ...
 
 
+@dataclass(frozen=True, slots=True)
+class _StillWorking:
+    """What a worker may send ahead of its reply. `kept` is for the worker that replaces it."""
+
+    kept: Mapping[str, bytes]
+
+
 class WorkerHandle(Protocol):
     """The parent's side of a worker. The simulator has one that needs no process."""
 
@@ -57,9 +67,13 @@ class Worker:
     """A child process that runs `module`. The module's `main` must answer requests on `parent_connection()`.
 
     The process starts on construction. A request that is waiting checks its stop flag every `stop_interval` seconds.
+    What the worker hands to `ParentLine.keep` is added to `kept`.
     """
 
-    def __init__(self, module: str, *arguments: str, stop_interval: float = 0.5) -> None:
+    def __init__(
+        self, module: str, *arguments: str, stop_interval: float = 0.5, kept: dict[str, bytes] | None = None
+    ) -> None:
+        self._kept = {} if kept is None else kept
         self._stop_interval = stop_interval
         self._lock = threading.RLock()
         self._connection, self._process = spawn_with_pipe(module, *arguments)
@@ -75,19 +89,27 @@ class Worker:
         Returns None if `stop` is set first; the worker keeps running, and the next request receives its reply.
 
         Raises:
-            WorkerTimeoutError: there was no reply within `timeout` seconds.
+            WorkerTimeoutError: there was neither a reply nor progress within `timeout` seconds.
             WorkerError: the worker has exited.
         """
+        with self._lock:
+            while isinstance(reply := self._exchange(messages, timeout, stop), _StillWorking):
+                self._kept.update(reply.kept)
+                messages = ()
+                if stop is not None and stop.is_set():
+                    return None
+            return reply
+
+    def _exchange(self, messages: Iterable[object], timeout: float, stop: StopFlag | None) -> object:
         deadline = time.monotonic() + timeout
         # Sending and receiving block if the worker hangs in the middle of a message. Killing it unblocks them.
         watchdog = threading.Timer(timeout + _TRANSFER_GRACE, self._process.kill)
         watchdog.daemon = True
         watchdog.start()
         try:
-            with self._lock:
-                for message in messages:
-                    self._connection.send_bytes(_serialize(message))
-                return self._receive(deadline, stop)
+            for message in messages:
+                self._connection.send_bytes(_serialize(message))
+            return self._receive(deadline, stop)
         except (EOFError, OSError) as error:
             if time.monotonic() >= deadline:
                 raise WorkerTimeoutError(f"no reply within {timeout:g} s") from error
@@ -162,6 +184,36 @@ def parent_connection() -> Iterator[Connection]:
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C reaches the whole process group; the parent handles it
     with suppress(EOFError, ConnectionError), _ParentConnection(int(sys.argv[1])) as connection:
         yield connection
+
+
+class ParentLine:
+    """A worker's sending side, for all its threads."""
+
+    def __init__(self, connection: Connection) -> None:
+        self._connection, self._lock = connection, threading.Lock()
+        self._told_at = 0.0
+
+    def answer(self, respond: Callable[[], object]) -> bool:
+        """Send the reply, if there is one, and return whether there was. Meanwhile, report that queries are ending."""
+        self._told_at, PROGRESS.listener = time.monotonic(), self._tell_progress
+        try:
+            reply = respond()
+        finally:
+            PROGRESS.listener = None
+        if reply is not None:
+            with self._lock:
+                self._connection.send(reply)
+        return reply is not None
+
+    def keep(self, kept: Mapping[str, bytes]) -> None:
+        """Hand data to the parent, which takes it during its present or next request."""
+        with self._lock, suppress(OSError):  # the main thread ends the worker if the parent is gone
+            self._connection.send(_StillWorking(kept))
+
+    def _tell_progress(self) -> None:
+        if (now := time.monotonic()) - self._told_at >= _PROGRESS_EVERY:
+            self._told_at = now
+            self.keep({})
 
 
 def spawn_with_pipe(module: str, *arguments: str) -> tuple[Connection, WorkerPopen]:

@@ -214,7 +214,7 @@ class InstallationReader:
     def measuring(self) -> list[ReplicaStatus]:
         """The status of the replicas that read signals: the extender's, or with the webhook the descheduler's."""
         if not self.steers_by_webhook:
-            return self.replicas
+            return [one for one in self.replicas if not one.readyz.get("standby")]
         pods = [one for one in find_replicas(self.api, self.namespace, service=DESCHEDULER) if one.ready]
         return read_deschedulers(self._get_page, pods)
 

@@ -1,4 +1,4 @@
-# The descheduler as a CronJob: it remembers nothing between runs and decides exactly as the loop does.
+# The descheduler as a CronJob: it keeps only caches between runs and decides exactly as the loop does.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -77,6 +77,9 @@ from sources.runtime import COLLECTOR
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
 _NO_USE: Final[Mapping[str, Grid]] = {}
+# After slow reads a single run waits less for its surges, because the CronJob's deadline of 300 s would undo them.
+_WAITS_UNTIL: Final = 210.0
+_LEAST_WAIT: Final = 10.0
 _GATE_POLL_SECONDS: Final = 0.25  # seconds between tries to take the lock
 
 
@@ -217,7 +220,7 @@ class Cycle:
             attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
         self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
         if surge_wait:
-            self.moves.finish(surge_wait)
+            self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
         ended = self.moves.take_ended()
         with self._signals.turn(), self._timed("plans"):
             self._serve_plans(outcomes, swaps, state, loaded, at=began)

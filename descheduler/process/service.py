@@ -46,6 +46,7 @@ from sources.kube import custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import NOT_LISTED, ClusterWatch, ObjectChange, WatchSettings
+from sources.kube.signal_store import ClusterSignalStore
 from sources.kube.workloads import ScaleReader
 from sources.prometheus.usage import METER
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
@@ -53,6 +54,7 @@ from sources.signals.opening import keeps_reader
 from sources.signals.prober import Prober, RunProbes
 from sources.signals.probing import Targets
 from sources.signals.reader import Inventory, OpenReader
+from sources.signals.stores import StoringReader
 
 if TYPE_CHECKING:
     from descheduler.consolidation.emptying import Consolidator
@@ -85,7 +87,10 @@ class CrdsMissing(Exception):  # noqa: N818  # named after the condition
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CycleRunner:
-    """Runs cycles under the current policy, every `interval` seconds (by default, the policy's `signals.step`)."""
+    """Runs cycles under the current policy, every `interval` seconds (by default, the policy's `signals.step`).
+
+    `is_reported` returns whether the leader runs the policy with a given hash.
+    """
 
     cycle: Cycle
     keeper: LedgerKeeper
@@ -96,7 +101,16 @@ class CycleRunner:
     stop: Event
     interval: float | None = None
     listeners: list[Callable[[CycleResult], None]] = field(default_factory=list)
+    is_reported: Callable[[str], bool] = lambda _: False
     _standing_by: Event = field(default_factory=Event, init=False)
+
+    def stands_by(self) -> bool:
+        """Return whether the last cycle was left to the leader."""
+        return self._standing_by.is_set()
+
+    def _is_spare(self, loaded: LoadedPolicy) -> bool:
+        """Return whether a process that does not lead has nothing to add. One that observes another policy has."""
+        return loaded.policy.eviction.mode == "enforce" or (bool(self.elector.other) and self.is_reported(loaded.hash))
 
     def is_taking_over(self) -> bool:
         """Return whether this process has become leader, but has yet to measure the nodes."""
@@ -119,7 +133,9 @@ class CycleRunner:
         """Run one cycle of the loop. Return None if it failed or this process is on standby."""
         leads = self.elector.leads()
         self.metrics.leader.set(float(leads))
-        if loaded.policy.eviction.mode == "enforce" and not leads:
+        if not leads and self._is_spare(loaded):
+            if not self.stands_by() and self.elector.other:
+                _LOG.info("standing by while %s leads", self.elector.other)
             self.metrics.cycles.labels("standby").inc()
             self.metrics.show_state(None)
             self._standing_by.set()
@@ -284,6 +300,8 @@ class Process:
         self.planned: PlanningResult | None = None
         self._reader: tuple[LoadedPolicy, OpenReader] | None = None
         self._inventory = Inventory()
+        self._store: ClusterSignalStore | None = None
+        self._cycles: CycleRunner | None = None
         self._prober = Prober(
             setting.run_probes, policy=lambda: setting.policy.current.policy, targets=self._targets, clock=setting.clock
         )
@@ -302,6 +320,7 @@ class Process:
         api, clock = self.setting.api, self.setting.clock
         if crd_is_missing(api, self.setting.namespace):
             return self._run_uninstalled()
+        self._store = ClusterSignalStore(api, namespace=self.setting.namespace, leads=self.elector.leads)
         plans = self._planning(None) if enabled_purposes(self.setting.policy.current.policy) else None
         runner = self._runner(ListedClusters(api, clock), plans.queue if plans else PlanRequestQueue())
         ended = threading.Event()
@@ -389,7 +408,7 @@ class Process:
         self.handover = self._keep_handovers(watch)
         self.holds = self._keep_holds(watch)
         plans = self._plans = self._planning(watch)
-        runner = self._runner(WatchedClusters(watch), plans.queue)
+        runner = self._cycles = self._runner(WatchedClusters(watch), plans.queue)
         plans.attempts.awaits_cycle = runner.is_taking_over
         return LoopComponents(watch=watch, plans=plans, runner=runner)
 
@@ -412,10 +431,11 @@ class Process:
         watch, reader, policy = self._watch, self._reader, self.setting.policy
         ready = watch is not None and watch.synced
         resources = policy.current.policy.signals.resources
-        standby = policy.current.policy.eviction.mode == "enforce" and not self.elector.leads()
+        standby = self._stands_by()
         measured = Measured() if standby or self._cycle is None else self._cycle.measured
         gaps = [_STANDBY] if standby and resources else measured.remarks(resources)
-        failures, remarks = {} if reader is None else dict(reader[1].failures()), [*self._prober.remarks(), *gaps]
+        failures = {} if reader is None or standby else dict(reader[1].failures())
+        remarks = [*(() if standby else self._prober.remarks()), *gaps]
         return ready, {
             "leading": self.elector.leads(),
             "policy": policy.current.hash,
@@ -432,11 +452,17 @@ class Process:
             "tasks": self.health.troubles(),
         }
 
+    def _stands_by(self) -> bool:
+        spare = self._cycles is not None and self._cycles.stands_by()
+        return (spare or self.setting.policy.current.policy.eviction.mode == "enforce") and not self.elector.leads()
+
     def describe_nodes(self) -> dict[str, Any]:
         """Return the last cycle's node scores for `/nodes`, or an `error`."""
         scored = None if self._cycle is None else self._cycle.scored
         if scored is None:
             return {"error": "it has run no cycle under `steering.by: webhook`"}
+        if self._stands_by():
+            return {"error": "it is on standby"}
         return scored.describe(now=self.setting.clock.monotonic())
 
     def exposition(self) -> bytes:
@@ -488,6 +514,7 @@ class Process:
             clock=setting.clock,
             stop=setting.stop,
             interval=setting.interval,
+            is_reported=deps.reporter.is_current_for,
         )
 
     def _planning(self, watch: ClusterWatch | None) -> PlanService:
@@ -601,12 +628,14 @@ class Process:
                 return reader
         self._close_reader()
         reader = self.setting.open_signals(loaded.policy, lambda: self._inventory)
+        if self._store is not None and isinstance(reader, StoringReader):
+            reader.keep_in(self._store)
         self._reader = loaded, reader
         return reader
 
     def _targets(self, policy: Policy) -> Targets | None:
         watch = self._watch
-        if watch is None or not watch.synced:
+        if watch is None or not watch.synced or self._stands_by():
             return None
         nodes, pods = watch.values(cluster.NODES), watch.values(cluster.PODS).values()
         return Targets.of(policy, nodes=nodes, pods=pods, at=watch.server_time.now())

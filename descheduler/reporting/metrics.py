@@ -108,6 +108,10 @@ class Metrics:
             self.state.labels(state).set(float(state is current))
         if current is None:  # or a former leader's counts would add to the leader's
             self.show_services(NO_TOLERANCES, now=0.0)
+            for by_label in (self.signal_age, self.signal_state, self.signal_failed, self.unreadable, self.budget_used):
+                by_label.clear()
+            self.candidates.set(0)
+            self.evictable.set(0)
 
     def show_closed(self, nodes: Sequence[ClosedNode], *, overdue: int) -> None:
         """Set the gauge of closed nodes. `overdue` counts those that should be open by now, whoever closed them."""

@@ -80,6 +80,15 @@ class Reporter:
         report = self._read()
         return decode_tolerances(report), decode_last_use(report)
 
+    def is_current_for(self, policy_hash: str) -> bool:
+        """Return whether the last run had this policy, and the next is not overdue; False if that cannot be read."""
+        try:
+            status = self._read().get("status") or {}
+        except api.ApiError:
+            return False
+        same = (status.get("lastRun") or {}).get("policyHash") == policy_hash
+        return same and self._clock.now() < (unix_seconds_or_none(status.get("staleAt")) or 0.0)
+
     def _read(self) -> Mapping[str, Any]:
         try:
             return self._api.request("GET", custom_resources.reports_path(self._namespace, NAME), timeout=5.0).body

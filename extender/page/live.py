@@ -53,10 +53,20 @@ def error_response(status: int, message: str) -> Response:
 class LivePage:
     """Serves the live page's HTML, frames and pod lists.
 
-    Only one request is computed at a time, so more viewers do not add contention for the GIL.
+    Only one request is computed at a time, so more viewers do not add contention for the GIL. `on_view` is called
+    ahead of each frame.
     """
 
-    def __init__(self, reader: FrameReader, *, title: str, clock: Clock, warnings: Callable[[], Iterable[str]]) -> None:
+    def __init__(
+        self,
+        reader: FrameReader,
+        *,
+        title: str,
+        clock: Clock,
+        warnings: Callable[[], Iterable[str]],
+        on_view: Callable[[], object] = lambda: None,
+    ) -> None:
+        self._on_view = on_view
         self._reader = reader
         self._clock = clock
         self._warnings = warnings
@@ -72,6 +82,7 @@ class LivePage:
         return self._html
 
     def _frame(self) -> Response:
+        self._on_view()
         with self._lock:
             if self._clock.monotonic() >= self._expires:
                 self._encoded = orjson.dumps(self._reader.frame(now=self._clock.now(), warnings=self._warnings()))

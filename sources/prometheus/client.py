@@ -31,6 +31,7 @@ from policies.model.fields import without_login
 from policies.model.signals import Prometheus
 from sources import deadlines
 from sources.connections import accept_like_go
+from sources.progress import PROGRESS
 from sources.prometheus import responses
 from sources.prometheus.cloud import CloudAuth
 from sources.prometheus.columns import ColumnarSeries, decode_columns
@@ -53,7 +54,7 @@ from sources.text_files import read_secret, read_token, reject_bom
 
 _LOG = logging.getLogger("sources.prometheus.adapter")
 _NO_RETRY: Final = Retry(total=0, connect=0, read=False, redirect=False, status=0)
-_CONNECTIONS: Final = 16
+_CONNECTIONS: Final = 72  # at most: 16 queries in 4 parts each, and 8 for scrape intervals
 _DECODING: Final = threading.Lock()
 _OK: Final = 200
 _URL_TOO_LONG: Final = frozenset({413, 414, 431})  # proxies disagree on the status
@@ -161,6 +162,8 @@ class PrometheusSource:
             raise AnswerMalformed(
                 f"{self.url} did not return a Prometheus response: {_describe_exception(problem)}"
             ) from problem
+        finally:
+            PROGRESS.note()
 
     def _counted(self, ask: Callable[..., object]) -> object:
         result, last = None, self._transport.last

@@ -22,6 +22,7 @@ from sources.kube.api import (
 )
 from sources.kube.client import KubeClient, json_object
 from sources.kube.port_forward import PodPort, forward_get
+from sources.progress import PROGRESS
 from sources.prometheus.client import require_complete
 from sources.prometheus.responses import (
     AnswerMalformed,
@@ -100,6 +101,8 @@ class ProxiedPrometheus:
             raise self._query_error(error) from error
         except (KeyError, TypeError) as error:
             raise AnswerMalformed(f"Service {self._name} did not return a Prometheus response") from error
+        finally:
+            PROGRESS.note()
 
     def _query_error(self, error: ApiError) -> QueryError:
         if isinstance(error, TimedOut | GatewayTimeout):
@@ -137,9 +140,11 @@ class ProxiedPrometheus:
         raise SourceUnreachable(f"Service {self._name} through the API server: {causes}")
 
     def _tested(self, route: _Route, wait: float, at: float) -> _Route:
+        PROGRESS.note()  # the search for a route is not part of the first query's time
         query = {"query": "vector(1)", "time": f"{at:.3f}"}
         if "data" not in route("query", query, min(wait, self._timeout)).body:
             raise Unreachable("it did not return a Prometheus response")
+        PROGRESS.note()
         return route
 
     def _proxied(self, endpoint: str, query: Mapping[str, str], timeout: float) -> ApiResponse:

@@ -16,6 +16,7 @@ from sources.signals.latency_readings import goal_of, in_force
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
+from sources.signals.stores import SignalStore, StoringReader
 
 
 class CombinedReader:
@@ -29,6 +30,12 @@ class CombinedReader:
         self._objectives = NarrowingReader(
             policy.without_load(), FailFastSource(source), lambda: self._asked, clock=clock
         )
+
+    def keep_in(self, store: SignalStore) -> None:
+        """Pass a store on to both readers."""
+        self._objectives.keep_in(store)
+        if isinstance(self._load, StoringReader):
+            self._load.keep_in(store)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
         """Return load and objectives. Prometheus evaluates at multiples of the step, so up to a step earlier."""

@@ -8,23 +8,40 @@ import math
 from collections.abc import Sequence
 from typing import Final
 
+import msgspec
 import numpy as np
 
 from policies.scoring.expected_use import history_times
 from policies.values.signals import Floats, UseHistory
+from sources.signals.stores import SignalStore
 
 _NODE_MOMENTS: Final = 4_800  # nodes times moments in one query; at 30 pods a node, about half a million samples
 _RETRY_AFTER: Final = 60.0
+_STORED: Final = np.dtype("<f8")
 
 
 class HistoryCache:
-    """The moments of one resource's history that have been read, and those to ask for next."""
+    """The moments of one resource's history that have been read, and those to ask for next.
 
-    def __init__(self) -> None:
-        self.history = UseHistory()
-        self._read: set[float] = set()
+    It begins with what `store` has under `name`, if that was saved with the same `key`.
+    """
+
+    def __init__(self, *, name: str = "", key: str = "", store: SignalStore | None = None) -> None:
+        self.key, self._name, self._store = key, name, store
+        data = None if store is None else store.load(name)
+        self.history = (decode_history(data, key) if data else None) or UseHistory()
+        self._read: set[float] = set(self.history.times.tolist())
+        self._unsaved = False
         self._most = math.inf  # moments in one query; lowered when a query fails
         self._retry_at = -math.inf
+
+    def save(self) -> None:
+        """Store the moments that have been read, if there are new ones."""
+        if self._store is not None and self._unsaved:
+            whole, read = self.history, np.isin(self.history.times, [*self._read])
+            known = UseHistory(times=whole.times[read], row=whole.row, values=whole.values[:, read])
+            self._store.save(self._name, encode_history(known, self.key))
+            self._unsaved = False
 
     def advance(self, at: float) -> None:
         """Drop the moments that are no longer part of the history at `at`, and workloads that have no others."""
@@ -56,10 +73,31 @@ class HistoryCache:
         merged[rows[:, None], np.searchsorted(old.times, times)] = np.where(values >= 0, values, np.nan)
         self.history = UseHistory(times=old.times, row=row, values=merged)
         self._read.update(times.tolist())
+        self._unsaved = True
 
     def fail(self, times: Floats, *, at: float) -> None:
         """Note that the query for `times` failed. The next one comes later and is smaller, in case it was too large."""
         self._most, self._retry_at = len(times) / 2, at + _RETRY_AFTER
+
+
+def encode_history(history: UseHistory, key: str) -> bytes:
+    """Return a history as bytes, without rounding. `key` says where it came from."""
+    names = [*history.row]
+    # The numbers' first bytes, then their second ones and so on: exponents are alike, and compress well together.
+    planes = history.of(names).astype(_STORED).reshape(-1, 1).view(np.uint8).T.tobytes()
+    return msgspec.msgpack.encode((key, history.times.tolist(), names, planes))
+
+
+def decode_history(data: bytes, key: str) -> UseHistory | None:
+    """Return an encoded history, or None if it is malformed or has another key."""
+    try:
+        found, times, names, planes = msgspec.msgpack.decode(data, type=tuple[str, list[float], list[str], bytes])
+        row = {name: at for at, name in enumerate(names)}
+        packed = np.frombuffer(planes, np.uint8).reshape(_STORED.itemsize, len(names) * len(times)).T.tobytes()
+        values = np.frombuffer(packed, _STORED).astype(np.float64).reshape(len(row), len(times))
+    except (msgspec.DecodeError, ValueError):
+        return None
+    return UseHistory(times=np.array(times), row=row, values=values) if found == key else None
 
 
 def _evenly_spaced_end(times: list[float]) -> list[float]:

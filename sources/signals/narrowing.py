@@ -4,6 +4,7 @@ import json
 import math
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import replace
 from functools import lru_cache, partial, reduce
@@ -20,6 +21,7 @@ from sources.prometheus.responses import QueryRefused, Series, SourceUnreachable
 from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.latency_queries import any_of, title_of
+from sources.signals.node_selectors import node_pattern
 from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, QueryRound
 from sources.signals.queries import (
     QueryFailure,
@@ -44,6 +46,7 @@ _NAMED_PODS_PER_NODE: Final = 5  # if that is more; a move needs the memory of e
 _MANY_NODES: Final = 500  # with more, a query over all pods takes Prometheus seconds
 _SAMPLED_NODES: Final = 50
 _MOST_BATCHES: Final = 8
+_BATCHES_AT_ONCE: Final = 4  # one after the other, a slow server's answers would be stale before the last has come
 _LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request line above 8 KiB
 # Functions of PromQL and MetricsQL whose value at one time depends on where the range query starts.
 _FROM_START: Final = re.compile(
@@ -81,22 +84,9 @@ def sample_nodes(nodes: Mapping[str, Node]) -> Mapping[str, Node]:
     return {name: nodes[name] for name in ready[:: max(1, len(ready) // _SAMPLED_NODES)]}
 
 
-def on_sampled_nodes(selector: str, policy: Policy, nodes: Mapping[str, Node]) -> list[str]:
-    """Return a selector restricted to `sample_nodes` by each label that may name a node; nothing if that is all."""
-    if (sample := sample_nodes(nodes)) is nodes:
-        return []
-    quoted = json.dumps(node_pattern(sample.values()))
-    return [with_matcher(selector, f"{label_name(label)}=~{quoted}") for label in policy.signals.node_label]
-
-
 def _pod_pattern(pods: Collection[str], *, most: float = _MOST_NAMES) -> str:
     names = {pod.partition("/")[2] for pod in pods}
     return any_of(names) if len(names) <= most else f"({any_of(name.rsplit('-', 1)[0] for name in names)}).*"
-
-
-def node_pattern(nodes: Iterable[Node]) -> str:
-    """Return a regular expression for the names and addresses of some nodes, with or without a port."""
-    return rf"\[?({any_of(host for node in nodes for host in (node.name, *node.addresses))})\]?(:[-a-z0-9]+)?"
 
 
 def _batches(
@@ -171,9 +161,6 @@ class NarrowingReader(ScreeningReader):
         for name in query_texts.keys() - needed.keys():
             self._add_optional(found, name, query_texts[name], undecided.resources)
         return found
-
-    def _sample(self, selector: str) -> Sequence[str]:
-        return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
 
     def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:
         inventory = self._inventory()
@@ -275,8 +262,8 @@ class _Selection:
             with suppress_refusal(), suppress(SourceUnreachable):  # a proxy may also drop the connection
                 return ask(self._by_name(query))
         if self.possible and (texts := _batches(query, self._labels, self._objects, self._pattern)):
-            with suppress_refusal():
-                return _distinct(map(ask, texts))
+            with suppress_refusal(), ThreadPoolExecutor(_BATCHES_AT_ONCE, thread_name_prefix="batch") as pool:
+                return _distinct(pool.map(ask, texts) if len(texts) > 1 else map(ask, texts))
         return ask(query)
 
     def _pattern(self, names: Collection[str]) -> str:

@@ -19,10 +19,12 @@ from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.node_copies import for_signals
 from sources.signals.probing import Report, Targets, probe_prometheus
-from sources.workers import Worker, WorkerError, WorkerTimeoutError, parent_connection
+from sources.workers import ParentLine, Worker, WorkerError, WorkerTimeoutError, parent_connection
 
 NOT_YET: Final = with_cause("signals: the queries of this policy have not been checked yet", RemarkCause.UNCHECKED)
-_PERIOD: Final = 600.0
+_PERIOD: Final = 3600.0  # in between, the polls report the queries that fail
+_LONGEST_RETRY: Final = 1200.0
+_TIMEOUT: Final = 600.0  # without progress; the child has a low priority
 _RETRY: Final = 60.0
 _TICK: Final = 0.5
 _NICENESS: Final = 5
@@ -32,9 +34,9 @@ RunProbes: TypeAlias = Callable[[Policy, Targets, threading.Event], Report | Non
 class Prober:
     """Periodically checks that the policy's queries return usable data.
 
-    It runs at startup, after each policy change and every ten minutes. After finding a problem, it retries sooner.
+    It runs at startup, after each policy change and every hour. After finding a problem, it retries sooner.
 
-    `targets` returns None until the cluster is known. Without `run_probes`, probing is disabled.
+    `targets` returns None until the cluster is known, and on standby. Without `run_probes`, probing is disabled.
     """
 
     def __init__(
@@ -83,7 +85,7 @@ class Prober:
         findings = [*report.errors, *report.warnings]
         # Findings may last for months, so retries back off, except for an unreachable server, which they do not load.
         lasting = self._last[0] is policy and self._last[1] and not report.lost
-        self._retry = min(_PERIOD, 2 * self._retry) if lasting else _RETRY
+        self._retry = min(_LONGEST_RETRY, 2 * self._retry) if lasting else _RETRY
         self._due = self._clock.monotonic() + (self._retry if findings else _PERIOD)
         self._last = policy, findings
 
@@ -99,9 +101,9 @@ def probe_in_child(policy: Policy, targets: Targets, stop: threading.Event) -> R
     request = policy, replace(targets, inventory=replace(targets.inventory, nodes=nodes)), began
     with closing(Worker(__name__)) as worker:
         try:
-            report: Report | None = worker.request([request], timeout=_PERIOD, stop=stop)
+            report: Report | None = worker.request([request], timeout=_TIMEOUT, stop=stop)
         except WorkerTimeoutError:
-            return Report(policy=policy, troubles=(f"signals: the query check timed out after {_PERIOD:.0f} s",))
+            return Report(policy=policy, troubles=(f"signals: the query check timed out after {_TIMEOUT:.0f} s",))
         except WorkerError:
             return Report(policy=policy, troubles=("signals: the process that checks the queries has died",))
     return report
@@ -116,7 +118,7 @@ def main() -> None:
         # The time that this process took to start would look like clock skew.
         targets = replace(targets, at=targets.at + time.monotonic() - began)
         with closing(PrometheusSource(policy.signals.prometheus)) as source:
-            connection.send(probe_prometheus(policy, source, targets))
+            ParentLine(connection).answer(lambda: probe_prometheus(policy, source, replace(targets, routine=True)))
 
 
 if __name__ == "__main__":

@@ -30,7 +30,8 @@ from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
 from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
-from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, on_sampled_nodes, only_for, sample_nodes
+from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
+from sources.signals.node_selectors import on_sampled_nodes
 from sources.signals.opening import open_load
 from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
 from sources.signals.queries import ThreadedQueryRunner
@@ -41,6 +42,7 @@ _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
 NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan judges their nodes by use"
 _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are chosen only by their use"
+_ROUTINE_PODS: Final = 50
 _NEED_RULES: Final = 1_000  # nodes
 _USE_RULES: Final = "; a cluster of this size needs recording rules (docs/large-clusters.md)"
 _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh sample", Freshness.NAN: "no number"}
@@ -55,7 +57,9 @@ class Targets:
     in `left_out`, nor of their pods. `by_node` has, under the same keys, the names that each node contributes. It holds
     no pods, because sending 150,000 of them to the probing process takes seconds and 60 MiB.
 
-    If there is a `sample` of pods, queries for the use of pods are checked for those alone.
+    If there is a `sample` of pods, queries for the use of pods are checked for those alone. A service's `routine`
+    check takes a smaller one. In a large cluster it runs no other query: the service sends those all the time, and
+    reports their failures.
     """
 
     at: float
@@ -64,6 +68,7 @@ class Targets:
     left_out: Mapping[str, str] = field(default_factory=dict)
     by_node: Mapping[str, Mapping[str | None, Collection[str]]] = field(default_factory=dict)
     sample: Collection[str] = ()
+    routine: bool = False
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
@@ -86,12 +91,21 @@ class Targets:
     def sampled(self) -> "Targets":
         """Return the targets with a sample of the pods if a query for all of them might time out."""
         nodes, pods = sample_nodes(self.inventory.nodes), self.by_node.get("pod", {})
-        most = MOST_OBJECTS // max(1, len(nodes))
-        some = {node: [*names][:most] for node, names in pods.items() if node in nodes}
-        if nodes is self.inventory.nodes or not some:
+        whole, most = nodes is self.inventory.nodes, _ROUTINE_PODS if self.routine else MOST_OBJECTS
+        if whole and (not self.routine or sum(map(len, pods.values())) <= most):
+            return self
+        hosts = sorted(node for node in nodes if node in pods)
+        hosts = hosts[:: max(1, -(-len(hosts) // most))]
+        some: dict[str | None, list[str]] = {node: [*pods[node]][: most // len(hosts)] for node in hosts}
+        if not some:
             return self
         sample = {name for names in some.values() for name in names}
         return replace(self, by_node={**self.by_node, "pod": some}, sample=sample)._without(self.left_out)  # noqa: SLF001
+
+    @property
+    def only_sample(self) -> bool:
+        """Whether no query may cover the whole cluster."""
+        return self.routine and sample_nodes(self.inventory.nodes) is not self.inventory.nodes
 
     def _without(self, left_out: Mapping[str, str]) -> "Targets":
         ready = {name for name, node in self.inventory.nodes.items() if node.ready and name not in left_out}
@@ -220,7 +234,8 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
         inventory = replace(targets.inventory, pods=targets.sample or targets.inventory.pods)
         reader = NarrowingReader(policy, source, lambda: inventory, asker=asker)
         # These queries are expensive, and one resource shows whether several clusters are mixed.
-        mixed = reader.clusters(list(policy.signals.resources)[:1], targets.at)
+        resources = list(policy.signals.resources)[:1] if targets.sample or not targets.only_sample else []
+        mixed = reader.clusters(resources, targets.at, only_pods=targets.only_sample)
     return _report(policy, targets, probes, troubles=(skew, mixed))
 
 
@@ -273,6 +288,7 @@ class _Probing:
         self._sampling = sampling
         self._queries = queries.all_queries(policy)
         self._namings = NameResolvers(policy, targets.inventory)
+        self._only_sample = targets.only_sample
         self._tables: dict[str, SampleTable] = {}
 
     def run(self) -> tuple[tuple[Probe, ...], Targets]:
@@ -298,6 +314,8 @@ class _Probing:
             interval=self._sampling.interval_of(query),
             window=min(map(seconds, fixed_ranges(query)), default=None),
         )
+        if self._only_sample and not self._is_sampled(name):
+            return replace(found, warnings=tuple(_misfits(found, self._policy.signals.stale_after)))
         try:
             answer = self._run(name, queries.age_as_timestamp(name, query))
         except SourceTimedOut as problem:
@@ -321,15 +339,20 @@ class _Probing:
         optional = (_of_slo(name) and expected) or queries.is_optional(name)
         return replace(found, warnings=(why,)) if optional else replace(found, trouble=why)
 
+    def _is_sampled(self, name: str) -> bool:
+        return bool(self._targets.sample) and not _of_slo(name) and self._namings.of(name).what == "pod"
+
     def _run(self, name: str, query: str) -> Sequence[Series]:
         targets = self._targets
 
         def ask(text: str) -> Sequence[Series]:
             return self._source.instant(text, targets.at)
 
-        if not targets.sample or _of_slo(name) or self._namings.of(name).what != "pod":
+        if not self._is_sampled(name):
             return ask(query)
         narrowed = only_for(targets.sample, ask, name=name, policy=self._policy, inventory=targets.inventory)
+        if self._only_sample:
+            return narrowed(query)
         return narrowed(query) or ask(query)  # without any match, the whole answer shows which labels are wrong
 
     def _empty(self, query: str) -> str:

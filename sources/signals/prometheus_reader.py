@@ -3,7 +3,6 @@
 A failed query affects only its own signal and raises no exception.
 """
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -35,6 +34,7 @@ from sources.signals.grids import (
 from sources.signals.history import HistoryCache
 from sources.signals.latency import LatencyReader
 from sources.signals.latency_readings import GoalReader, Reading, in_force, unreadable, with_readings
+from sources.signals.node_selectors import on_sampled_nodes
 from sources.signals.queries import (
     CLUSTER_LABELS,
     QueryFailure,
@@ -48,6 +48,7 @@ from sources.signals.queries import (
 )
 from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, QueryErrorLog
 from sources.signals.scrape_intervals import ScrapeIntervals
+from sources.signals.stores import SignalStore, origin_key
 
 NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
@@ -125,14 +126,20 @@ class PrometheusReader:
         self._asker = asker or ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=self._clock)
         self._troubles = QueryErrorLog()
         self._minor_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
-        self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample)
+        # A caller with its own runner, such as the simulator, gets no work in the background.
+        self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample, beside=asker is None)
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
-        self._caches: defaultdict[str, HistoryCache] = defaultdict(HistoryCache)
+        self._caches: dict[str, HistoryCache] = {}
+        self._store: SignalStore | None = None
+
+    def keep_in(self, store: SignalStore) -> None:
+        """Keep scrape intervals and the workloads' history in a store, which is read when they are first needed."""
+        self._store = self._sampling.store = store
 
     def latest(self, at: float) -> SignalHistory:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
-        self._adapt_windows(at)
+        self._adapt_windows(at, provisional=True)
         texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
         latest = self._history(self._reported(self._read_latest(texts, at)), workloads=True)
         resources, failures = dict(latest.resources), dict(latest.failures)
@@ -219,9 +226,8 @@ class PrometheusReader:
         self._minor_errors.tell(name, None if name in found.tables else found.errors.get(name))
         return Traces(times=times, use=grid_of(found.tables[name], None)) if name in found.tables else Traces()
 
-    def _sample(self, selector: str) -> Sequence[str]:  # noqa: ARG002  # for subclasses
-        """Return narrower selectors to try first when the scrape interval is measured."""
-        return ()
+    def _sample(self, selector: str) -> Sequence[str]:
+        return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
 
     def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
         """Return a function that runs the named query for at least the inventory's pods."""
@@ -274,13 +280,13 @@ class PrometheusReader:
                 found.setdefault(pod, set()).add(node)
         return {pod: frozenset(places) for pod, places in found.items()}
 
-    def clusters(self, resources: Iterable[str], at: float) -> str | None:
+    def clusters(self, resources: Iterable[str], at: float, *, only_pods: bool = False) -> str | None:
         """Describe the first node or pod that has series from several clusters, or return None if there is none."""
-        namings = self._resolvers()
+        namings, fields = self._resolvers(), ("pod",) if only_pods else _SUMMED
         checks = {
             f"{name} {one}": (name, one)
             for resource in resources
-            for name, query in queries.resource_queries(self._policy, _SUMMED, resource=resource).items()
+            for name, query in queries.resource_queries(self._policy, fields, resource=resource).items()
             for one in selectors(query)
         }
 
@@ -318,9 +324,12 @@ class PrometheusReader:
 
     def _read_use_history(self, resource: str, at: float, *, patience: float) -> UseHistory:
         """Query unread moments, newest first, and start no further query after `patience` seconds."""
-        texts, cache = queries.resource_queries(self._policy, ("history",), resource=resource), self._caches[resource]
+        name, texts = f"{resource}.history", queries.resource_queries(self._policy, ("history",), resource=resource)
+        key, cache = origin_key(self._policy, texts.get(name, "")), self._caches.get(resource)
+        if cache is None or cache.key != key:  # a window that was too short may have found nothing
+            cache = self._caches[resource] = HistoryCache(name=name, key=key, store=self._store)
         cache.advance(at)
-        name, until = f"{resource}.history", self._clock.monotonic() + patience
+        until = self._clock.monotonic() + patience
         while texts and len(times := cache.next_query(at, nodes=len(self._inventory().nodes))):
             ask = self._at(float(times[0])) if len(times) == 1 else self._over(times, step=float(times[1] - times[0]))
             table = self._reported(self._round(texts, times, ask)).tables.get(name)
@@ -330,6 +339,7 @@ class PrometheusReader:
             cache.add(times, table.objects, table.values)
             if self._clock.monotonic() >= until:
                 break
+        cache.save()
         return cache.history
 
     def failures(self) -> dict[str, str]:
@@ -338,6 +348,7 @@ class PrometheusReader:
 
     def close(self) -> None:
         """Close threads and connections."""
+        self._sampling.close()
         self._asker.close()
         self._source.close()
 
@@ -348,9 +359,9 @@ class PrometheusReader:
             nodes = self._node_names = NodeNameResolver(dict(inventory.nodes), self._policy.signals.node_label)
         return NameResolvers(self._policy, inventory, nodes=nodes)
 
-    def _adapt_windows(self, at: float) -> None:
+    def _adapt_windows(self, at: float, *, provisional: bool = False) -> None:
         """Adapt the queries' rate windows to the measured scrape intervals."""
-        windows = self._sampling.windows(at)
+        windows = self._sampling.windows(at, provisional=provisional)
         if windows != self._windows:
             self._windows, self._policy = windows, with_rate_windows(self._given, windows)
 

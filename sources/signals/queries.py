@@ -15,6 +15,7 @@ from typing import Final, Protocol
 from policies.model.policy import Policy
 from policies.model.signals import QUERY_FIELDS
 from policies.values.resources import CPU
+from sources.progress import PROGRESS
 from sources.prometheus.responses import QueryError, QueryRefused, Series, SourceTimedOut, Span, label_name
 from sources.runtime import Clock
 from sources.signals.grids import NameResolver
@@ -290,7 +291,10 @@ class ThreadedQueryRunner:
         resting = {text: left for text in texts if (left := self._backoff_left(text)) > 0}
         asked = {text: self._pool.submit(self._one, text, ask) for text in texts if text not in resting}
         rounds = -(-len(asked) // _QUERY_WORKERS)
-        wait(asked.values(), timeout=rounds * self._timeout + _GRACE)
+        ended = PROGRESS.count
+        # `ask` may send a query in several parts, each of which has the whole timeout.
+        while wait(asked.values(), timeout=rounds * self._timeout + _GRACE).not_done and ended != PROGRESS.count:
+            ended = PROGRESS.count
         answers = {text: self._answer(future) for text, future in asked.items()}
         answers |= {
             text: QueryFailure(f"the last attempt timed out; retrying in {left:.0f} s")

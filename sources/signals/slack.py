@@ -1,8 +1,8 @@
 """Poll a worker process for the minimum SLO slack of each node's pods.
 
 A vector of 150,000 pod series is 16 MB, and decoding it holds the GIL for half a second, too long for a webhook to
-wait. A long-lived child therefore queries and decodes, and returns one number per node. A child that does not respond
-in time is killed; the next poll starts another.
+wait. A long-lived child therefore queries and decodes, and returns one number per node. A child that makes no
+progress is killed; the next poll starts another.
 """
 
 import logging
@@ -26,9 +26,11 @@ from sources.workers import Worker, WorkerHandle
 
 _LOG = logging.getLogger("sources.signals.folding")
 _CHUNK: Final = 2000  # pod placements per message: holds the GIL for about a millisecond
+_LOOKS_EVERY: Final = 1.0  # while it rests
 _DECODING: Final = 10.0  # seconds allowed for decoding: 150,000 series take 2
 Place = tuple[str, float | None] | tuple[str, float | None, str]  # node, since when samples count, workload
 Key = tuple[int, str]
+_Windows = Callable[[], Mapping[str, float] | None]
 
 
 class SlackWorker(Protocol):
@@ -49,6 +51,7 @@ class SlackPoller:
     By default, the worker is a child process.
 
     With `by_workload` the result also has the slack of workloads, including objectives that are `per: workload`.
+    `windows` returns the rate windows if another reader measures them. Nothing is asked while `rests` holds.
     """
 
     def __init__(  # noqa: PLR0913  # all but two are optional keywords
@@ -61,26 +64,31 @@ class SlackPoller:
         open_child: "Callable[[], SlackWorker] | None" = None,
         by_workload: bool = False,
         start_worker: Callable[[str], WorkerHandle] = Worker,
+        windows: _Windows = lambda: None,
+        rests: Callable[[], bool] = lambda: False,
     ) -> None:
+        self._rests = rests
         self._by_workload = by_workload
         self._slos = polled_slos(policy, by_workload=by_workload)
         self._policy = policy
-        self._timeout = 2 * policy.signals.prometheus.timeout * max(1, len(self._slos)) + decoding
+        self._timeout = 2 * policy.signals.prometheus.timeout + decoding
         self._pods = pods
         self._clock = clock or SystemClock()
         self._reaches = [slo_matcher(slo, policy) for slo in self._slos]
         self._troubles = QueryErrorLog()
         self._open_child = open_child or partial(
-            _SlackProcess, policy, start_worker, timeout=self._timeout, by_workload=by_workload
+            _SlackProcess, policy, start_worker, timeout=self._timeout, by_workload=by_workload, windows=windows
         )
         self._child: SlackWorker | None = None
         self._newest = NO_SLACKS
+        self._took = 0.0
         self._answered_at = -float("inf")
 
     def newest(self) -> NodeSlacks:
         """Return the worker's last result, or `NO_SLACKS` if it is stale."""
         signals = self._policy.signals
-        fresh = self._clock.monotonic() - self._answered_at <= signals.stale_after + signals.step
+        # The objectives are read one after the other, so with a slow server the next result takes more than a step.
+        fresh = self._clock.monotonic() - self._answered_at <= signals.stale_after + max(signals.step, self._took)
         return self._newest if fresh else NO_SLACKS
 
     def failures(self) -> Mapping[str, str]:
@@ -94,6 +102,9 @@ class SlackPoller:
             return
         try:
             while not stop.is_set():
+                if self._rests():
+                    stop.wait(_LOOKS_EVERY)
+                    continue
                 began = self._clock.monotonic()
                 self.fold()
                 stop.wait(max(0.0, self._policy.signals.step - (self._clock.monotonic() - began)))
@@ -102,6 +113,7 @@ class SlackPoller:
 
     def fold(self) -> None:
         """Poll the worker once. If it fails, shut it down and keep the previous result."""
+        began = self._clock.monotonic()
         try:
             self._child = self._child or self._open_child()
             answer = self._child.ask(self._places(), at=self._clock.now())
@@ -114,6 +126,7 @@ class SlackPoller:
             any=answer["any"], verified=answer["verified"], objectives=objectives, workloads=answer.get("workloads", ())
         )
         self._answered_at = self._clock.monotonic()
+        self._took = self._answered_at - began
         self._troubles.replace(answer["failures"])
 
     def _places(self) -> dict[Key, Place]:
@@ -149,8 +162,15 @@ class _SlackProcess:
     """A handle on the slack worker process. It remembers which node the worker believes each pod is on."""
 
     def __init__(
-        self, policy: Policy, start_worker: Callable[[str], WorkerHandle], *, timeout: float, by_workload: bool
+        self,
+        policy: Policy,
+        start_worker: Callable[[str], WorkerHandle],
+        *,
+        timeout: float,
+        by_workload: bool,
+        windows: _Windows,
     ) -> None:
+        self._windows = windows
         self._timeout = timeout
         self._settings = [{"policy": dump(policy), "byWorkload": by_workload}]  # sent with the first request
         self._sent: dict[Key, Place] = {}
@@ -162,7 +182,9 @@ class _SlackProcess:
         Raises:
             WorkerError: the worker exited or timed out.
         """
-        messages = chain(self._settings, placement_messages(self._sent, places), [{"fold": at}])
+        messages = chain(
+            self._settings, placement_messages(self._sent, places), [{"fold": at, "windows": self._windows()}]
+        )
         result = self._worker.request(messages, timeout=self._timeout)
         self._settings, self._sent = [], dict(places)
         return result

@@ -1,7 +1,7 @@
 """The worker process of `sources.signals.slack`: queries per-pod SLO series and returns the minimum slack per node.
 
 The first message has the policy. After it, `{"pods": …, "gone": …}` updates pod placements and `{"fold": at}` requests
-a result.
+a result. With `"windows"`, it brings the rate windows, which the worker otherwise measures itself.
 """
 
 import gc
@@ -10,6 +10,7 @@ import math
 import sys
 from collections.abc import Iterator, Mapping
 from contextlib import closing
+from functools import partial
 from itertools import islice
 from multiprocessing.connection import Connection
 from typing import Any, Final
@@ -40,7 +41,7 @@ from sources.signals.grids import (
 )
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.scrape_intervals import ScrapeIntervals
-from sources.workers import parent_connection
+from sources.workers import ParentLine, parent_connection
 
 # Limits of the result by workload, so that the parent decodes it in about a millisecond.
 _MAX_WORKLOADS: Final = 500
@@ -194,7 +195,7 @@ class SlackAggregator:
     def respond(self, message: Mapping[str, Any]) -> dict[str, Any] | None:
         """Return the result that a message asks for, or apply the message and return None."""
         if "fold" in message:
-            return self.fold(message["fold"])
+            return self.fold(message["fold"], windows=message.get("windows"))
         self.take(message)
         return None
 
@@ -205,9 +206,9 @@ class SlackAggregator:
         for slo, pod, *place in message.get("pods", ()):
             self._columns[slo].place(pod, *place)
 
-    def fold(self, at: float) -> dict[str, Any]:
+    def fold(self, at: float, *, windows: Mapping[str, float] | None = None) -> dict[str, Any]:
         """Query every SLO and return the minimum average slack by node, and any errors."""
-        policy = with_rate_windows(self._given, self._sampling.windows(at))
+        policy = with_rate_windows(self._given, self._sampling.windows(at) if windows is None else windows)
         self._signals = policy.signals
         self._queries = {
             name: queries.age_as_timestamp(name, query) for name, query in queries.slo_queries(policy).items()
@@ -283,9 +284,9 @@ def _lower(totals: dict[str, float], least: Mapping[str, float]) -> None:
 
 def serve_requests(connection: Connection, aggregator: SlackAggregator) -> None:
     """Apply placement updates and reply to requests, until the closed connection raises `EOFError`."""
+    parent = ParentLine(connection)
     while True:
-        if (result := aggregator.respond(connection.recv())) is not None:
-            connection.send(result)
+        if parent.answer(partial(aggregator.respond, connection.recv())):
             gc.collect()
 
 

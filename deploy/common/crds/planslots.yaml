@@ -1,4 +1,5 @@
 # Which placement plan is active: one object, named active. Written by the descheduler only, always by resourceVersion.
+# Those named signals-* name no plan: their annotations are a cache between single runs.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

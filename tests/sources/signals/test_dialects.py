@@ -9,9 +9,10 @@ from policies.model.signals import Prometheus, Signals
 from policies.values.cluster import Node
 from sources.prometheus.client import PrometheusSource
 from sources.prometheus.responses import AnswerPartial, QueryRefused, Series, Span
-from sources.signals import queries, scrape_intervals
+from sources.signals import interval_queries, queries
 from sources.signals.grids import NodeNameResolver
-from sources.signals.narrowing import NarrowedQueryRunner, narrow, node_pattern
+from sources.signals.narrowing import NarrowedQueryRunner, narrow
+from sources.signals.node_selectors import node_pattern
 from sources.signals.reader import Inventory
 from tests.sources.http_fake import Reply
 from tests.sources.prometheus.answers import AT, INSTANT, RANGE, one, success
@@ -82,7 +83,7 @@ def test_label_names_with_dots_are_quoted_wherever_they_are_written():
     assert queries.recent_labels_query("a", labels, window=60).startswith('count by ("k8s.node.name") ')
     assert queries.duplicate_objects_query("a", labels, by=["job"]).count('"k8s.node.name"') == 4
     assert (
-        scrape_intervals._timestamps_query([{"job": "j", "k8s.cluster.name": "c"}])
+        interval_queries._timestamps_query([{"job": "j", "k8s.cluster.name": "c"}])
         == 'timestamp({job="j","k8s.cluster.name"="c"})'
     )
 

@@ -123,7 +123,7 @@ def test_a_clock_that_is_ahead_is_an_error():
 
 @pytest.mark.parametrize(
     ("found", "minutes"),
-    [({}, [0, 10, 20]), ({"troubles": ("bad",)}, [0, 1, 3, 7, 15, 25]), ({"lost": "away"}, list(range(30)))],
+    [({}, [0, 60]), ({"troubles": ("bad",)}, [0, 1, 3, 7, 15, 31, 51]), ({"lost": "away"}, list(range(70)))],
 )
 def test_a_service_checks_sooner_after_findings(found, minutes):
     clock, asked = ManualClock(), []
@@ -133,7 +133,7 @@ def test_a_service_checks_sooner_after_findings(found, minutes):
         return Report(policy=policy, **found)
 
     prober = Prober(run_probes, policy=lambda: POLICY, targets=lambda _: TARGETS, clock=clock)
-    for _ in range(30):
+    for _ in range(70):
         prober.step(NEVER)
         clock.advance(60)
 

@@ -75,6 +75,7 @@ spec:
         - name: NODE_NAME
           valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
+        - {name: BAYPLAN_SCHEDULER_LEASE, value: bayplan-scheduler}  # beside the standby, Prometheus is rarely asked
         ports:
         - {name: admin, containerPort: 8889}
         startupProbe:
