@@ -287,6 +287,16 @@ def test_extender_speaks_for_a_prometheus_that_is_out_of_reach(remarks, metrics,
     assert "of-the-pod" not in report
 
 
+def test_a_replica_on_standby_is_not_called_blind():
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        prometheus = {"url": f"127.0.0.1:{closed.getsockname()[1]}"}
+        fake = FakeInstallation(signals={"prometheus": prometheus, "resources": {"cpu": {"node": "q", "age": "q"}}})
+        fake.readyz["standby"], fake.metrics = True, "bayplan_extender_standby 1\n"
+
+        assert fake.report("signals").startswith("1. unchecked [signals] no query could be run")
+
+
 @pytest.mark.parametrize(
     ("remark", "cause", "expected"),
     [

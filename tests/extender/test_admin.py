@@ -63,6 +63,7 @@ def test_a_ready_replica_tells_policy_remarks_and_tasks(client: FlaskClient) -> 
         "resources": {},
         "prometheus": dict.fromkeys(("seconds", "queries", "series", "samples", "uncounted"), ANY),
         "awaitsSignals": False,
+        "standby": False,
         "remarks": ["cpu.node: HTTP 503"],
         "remarkCauses": ["other"],
         "tasks": {"poll": {"state": "failing", "restarts": 0, "detail": "ValueError: lost"}},

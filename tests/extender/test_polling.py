@@ -132,6 +132,15 @@ def test_while_a_pod_sleeps_signals_are_read_every_second(clock: ManualClock) ->
     assert source.asked == [0.0, 1.0, 2.0, 3.0]
 
 
+def test_a_replacement_that_is_sent_to_its_node_hurries_no_poll(clock: ManualClock) -> None:
+    poller, memory, source = make_poller(clock)
+    memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0, congested=False)
+
+    poller.run(SteppingEvent(clock, stop_at=20.0))
+
+    assert source.asked == [0.0, 15.0]
+
+
 def test_stepping_reads_as_often_as_the_thread_while_a_pod_sleeps(clock: ManualClock) -> None:
     poller, memory, source = make_poller(clock)
     memory.holding.refuse("u", now=0.0, until=300.0, asleep=True, wakes=300.0)

@@ -2,10 +2,12 @@
 
 import math
 import threading
+from dataclasses import replace
 
 import pytest
 
 from descheduler.process.service import CycleRunner, NotLeading
+from descheduler.reporting.reporter import Reporter
 from policies.model.loading import LoadedPolicy
 from simulator.clock import SteppingEvent
 from simulator.kube.faults import Fail, LostAnswer, LostRequest
@@ -181,3 +183,25 @@ def test_a_single_run_decides_as_the_loop_does_given_the_same_history() -> None:
         kinds.append([(line.kind, line.pod and line.pod.name, line.reason) for line in result.decisions])
 
     assert kinds[0] == kinds[1] != []
+
+
+@pytest.mark.parametrize(("digest", "later", "cycles"), [("abc", 0, False), ("new", 0, True), ("abc", 700, True)])
+def test_a_second_observer_leaves_the_same_policy_to_a_leader_that_reports(digest, later, cycles):
+    site = hot(mode="observe")
+    site.process("leader").run()
+    reporter = Reporter(site.server, namespace="bayplan-system", clock=site.clock)
+    second = replace(runner(site.process("second")), is_reported=reporter.is_current_for)
+    site.clock.advance(later)
+
+    assert (second.step(LoadedPolicy(policy=site.policy, hash=digest)) is not None) == cycles
+
+
+def test_after_slow_reads_a_single_run_waits_less_for_its_surges(monkeypatch):
+    site, waits = hot(mode="observe"), []
+    process, read = site.process(), type(site.signals).history
+    monkeypatch.setattr(type(site.signals), "history", lambda *a, **k: (site.clock.advance(50), read(*a, **k))[1])
+    monkeypatch.setattr(process.cycle.moves, "finish", waits.append)
+
+    process.cycle.run(site.loaded, surge_wait=200)
+
+    assert waits == [160]

@@ -125,7 +125,7 @@ def test_page_cache_is_read_only_for_nodes_that_may_be_short_of_memory(short):
     with reader(source, history=scope) as signals:
         signals.history(NOW, span=180)
 
-    asked = [query for query in source.asked if "active_file" in query and not query.startswith("topk")]
+    asked = [query for query in source.asked if "active_file" in query and "topk" not in query]
     assert [set(re.findall(r"\bn\d+\b", query)) for query in asked] == ([{"n7"}] if short else [])  # n8 has no value
 
 
@@ -142,7 +142,7 @@ def test_a_probe_takes_the_pods_of_some_nodes():
 
     assert (found.fresh, found.expected, found.trouble) == (50, 50, None)
     assert not source.over_all_pods('container_pressure_io_waiting_seconds_total{pod!=""}[')
-    assert any(query.startswith("topk by (job) (1, node_cpu_seconds_total{node=~") for query in source.asked)
+    assert any("topk by (job) (1, node_cpu_seconds_total{node=~" in query for query in source.asked)
 
 
 def test_a_timeout_points_to_the_recording_rules():
@@ -171,16 +171,22 @@ def test_mixed_clusters_are_found_behind_a_server_that_refuses_long_queries(stat
 def test_a_job_that_scrapes_none_of_the_sampled_nodes_sets_the_window():
     class TwoJobs(Source):
         def instant(self, query, at):
+            self._fail(query)
             job = "rare" if 'job!="usual"' in query else "usual"
             return [Series({"job": job}, [at], [1])] if query.startswith("topk by (job)") else []
 
         def range(self, query, span):
+            self._fail(query)
             times = np.arange(span.start, span.end, span.step)
             jobs = {job: every for job, every in {"usual": 15, "rare": 60}.items() if job in query}
             return [Series({"job": job}, times, times // every * every) for job, every in jobs.items()]
 
-    with reader(TwoJobs()) as signals:
-        assert signals.latest(NOW).rate_windows["cpu.node"] == 240
+    def refuse_shared(query):
+        if "bayplan_part" in query:
+            raise QueryRefused(422, "too long")
+
+    with reader(TwoJobs(refuse_shared)) as signals:
+        assert signals.history(NOW, span=0).rate_windows["cpu.node"] == 240
 
 
 @pytest.mark.slow
@@ -264,7 +270,7 @@ def test_nothing_is_read_for_no_pods_and_no_nodes():
         assert not signals.traces("cpu", NOW, span=240).nodes
         assert not signals.failures()
 
-    assert all(query.startswith("topk") for query in source.asked)
+    assert all("topk" in query for query in source.asked)
 
 
 def test_selecting_by_node_does_not_walk_the_index_of_all_pods():

@@ -8,6 +8,7 @@ from sources.prometheus.responses import SourceUnreachable
 from sources.signals.prometheus_reader import PrometheusReader
 from sources.signals.reader import Inventory
 from sources.signals.scrape_intervals import ScrapeIntervals
+from sources.signals.stores import ParentStore
 from tests.builders import make_node
 from tests.sources.signals.source_fake import AT, FakeSource, policy_of
 
@@ -110,3 +111,30 @@ def test_readings_are_asked_with_the_window_and_tell_it(source: FakeSource, poli
     assert history.resources["cpu"].node.newest("n1") == 0.5
     assert history.rate_windows == {"cpu.node": 240.0}
     assert "rate(other[1m])" in source.asked
+
+
+@pytest.mark.parametrize(("field", "minutes"), [("pod", [0, 1, 3, 7, 15]), ("pressure", [*range(16)])])
+def test_an_absent_metric_is_searched_for_ever_less_often_unless_evictions_go_by_it(field, minutes):
+    clock, source, asked = ManualClock(), FakeSource(), []
+    sampling = ScrapeIntervals(policy_of(cpu={"node": "q", field: "rate(use[$rateWindow])"}), source, clock)
+
+    for minute in range(16):
+        sampling.windows(AT)
+        asked += [minute] * (len(source.asked) - len(asked))
+        clock.advance(60)
+
+    assert asked == minutes
+
+
+@pytest.mark.parametrize(
+    ("later", "damaged", "queries"), [(120, False, 0), (601, False, 2), (-9, False, 2), (0, True, 2)]
+)
+def test_the_next_process_measures_only_what_is_due(source, policy, later, damaged, queries):
+    first, second, kept = *(ScrapeIntervals(policy, source, ManualClock()) for _ in range(2)), {}
+    first.store = second.store = ParentStore(kept, kept.update)
+    first.windows(AT)
+    if damaged:
+        kept["intervals"] = kept["intervals"].replace(b"60.0", b"-1")
+
+    assert second.windows(AT + later) == {"cpu.node": 240.0}
+    assert len(source.asked) == 2 + queries
