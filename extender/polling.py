@@ -25,7 +25,7 @@ from sources.signals.node_copies import NodeChanges
 from sources.signals.opening import open_load, open_signals
 from sources.signals.reader import InventoryProvider, OpenReader, QueryErrorLog
 from sources.signals.slack import SlackPoller
-from sources.workers import Worker, WorkerHandle
+from sources.workers import START_UP_FACTOR, Worker, WorkerHandle
 
 # The poll interval while pods are refused for buoyancy: they must be woken within 2 s of a sample showing recovery.
 EAGER: Final = 1.0
@@ -35,7 +35,7 @@ _SHARE: Final = 2
 _SHORTEST: Final = 0.05
 _RESTING_PAUSE: Final = 0.5
 
-_DECODING: Final = 10.0  # seconds allowed for the child's start-up and decoding, on top of a query
+_DECODING: Final = 10.0  # seconds allowed for decoding, on top of a query
 
 
 class NodeSignals(Protocol):
@@ -253,9 +253,9 @@ class SubprocessSignalReader:
                 self._worker, self._sent = self._start_worker("extender.signal_reader"), {}
                 messages.append(dump(self._policy))
             nodes = dict(self._inventory().nodes)
-            kept = self._kept if messages else None
+            kept, timeout = (self._kept, START_UP_FACTOR * self._timeout) if messages else (None, self._timeout)
             messages.append(SignalReadRequest(at, nodes=NodeChanges.between(self._sent, nodes), kept=kept))
-            history: SignalHistory = self._worker.request(messages, timeout=self._timeout)
+            history: SignalHistory = self._worker.request(messages, timeout=timeout)
         except OSError as error:
             self._close_worker()
             return self._nothing(at, f"the worker failed and will be restarted: {error}")

@@ -24,6 +24,7 @@ from sources.prometheus.usage import METER
 WorkerPopen: TypeAlias = "subprocess.Popen[bytes]"
 
 _IMPORT_ROOT: Final = Path(__file__).resolve().parents[1]
+START_UP_FACTOR: Final = 4  # of the timeout of a first request: on a busy node, imports alone can use it up
 _PROGRESS_EVERY: Final = 1.0  # seconds; a quick read does not wake the parent
 _TRANSFER_GRACE: Final = 1.0  # seconds that a message in transit gets beyond the timeout (arbitrary)
 

@@ -22,7 +22,7 @@ from policies.values.pods import Pod
 from sources.runtime import Clock, SystemClock
 from sources.signals.reader import QueryErrorLog
 from sources.signals.slack_worker import polled_slos
-from sources.workers import Worker, WorkerHandle
+from sources.workers import START_UP_FACTOR, Worker, WorkerHandle
 
 _LOG = logging.getLogger("sources.signals.folding")
 _CHUNK: Final = 2000  # pod placements per message: holds the GIL for about a millisecond
@@ -185,7 +185,7 @@ class _SlackProcess:
         messages = chain(
             self._settings, placement_messages(self._sent, places), [{"fold": at, "windows": self._windows()}]
         )
-        result = self._worker.request(messages, timeout=self._timeout)
+        result = self._worker.request(messages, timeout=self._timeout * (START_UP_FACTOR if self._settings else 1))
         self._settings, self._sent = [], dict(places)
         return result
 

@@ -105,7 +105,6 @@ def test_the_extender_measures_from_its_first_poll_while_intervals_follow(proxy)
     assert all(one.resources["cpu"].node.newest("n1") == pytest.approx(0.99) for one in polls)
     assert not polls[0].rate_windows
     assert polls[-1].rate_windows.items() >= WINDOWS.items()
-    print("TOOK", sum("topk" in one or "timestamp({" in one for one in proxy.queries))
     assert proxy.take_counts()[0] <= 10
 
 
@@ -210,7 +209,6 @@ def test_a_single_run_moves_a_pod_before_its_deadline_if_every_query_takes_nearl
 
     process = Process(replace(setting(site, chosen=policy)[0], open_signals=open_reader, clock=site.clock))
     result = process.run_once()
-    print("TOOK", result.duration)
 
     assert (result.decisions[0].kind, result.decisions[0].pod.name) == ("evicted", "web-0")
     assert result.duration < 210
