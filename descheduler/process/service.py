@@ -438,6 +438,7 @@ class Process:
         remarks = [*(() if standby else self._prober.remarks()), *gaps]
         return ready, {
             "leading": self.elector.leads(),
+            "standby": standby,
             "policy": policy.current.hash,
             "policyTrouble": policy.trouble,
             "mode": policy.current.policy.eviction.mode,

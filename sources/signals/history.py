@@ -29,7 +29,7 @@ class HistoryCache:
     def __init__(self, *, name: str = "", key: str = "", store: SignalStore | None = None) -> None:
         self.key, self._name, self._store = key, name, store
         data = None if store is None else store.load(name)
-        self.history = (decode_history(data, key) if data else None) or UseHistory()
+        self.history = (_decode_history(data, key) if data else None) or UseHistory()
         self._read: set[float] = set(self.history.times.tolist())
         self._unsaved = False
         self._most = math.inf  # moments in one query; lowered when a query fails
@@ -40,7 +40,7 @@ class HistoryCache:
         if self._store is not None and self._unsaved:
             whole, read = self.history, np.isin(self.history.times, [*self._read])
             known = UseHistory(times=whole.times[read], row=whole.row, values=whole.values[:, read])
-            self._store.save(self._name, encode_history(known, self.key))
+            self._store.save(self._name, _encode_history(known, self.key))
             self._unsaved = False
 
     def advance(self, at: float) -> None:
@@ -80,7 +80,7 @@ class HistoryCache:
         self._most, self._retry_at = len(times) / 2, at + _RETRY_AFTER
 
 
-def encode_history(history: UseHistory, key: str) -> bytes:
+def _encode_history(history: UseHistory, key: str) -> bytes:
     """Return a history as bytes, without rounding. `key` says where it came from."""
     names = [*history.row]
     # The numbers' first bytes, then their second ones and so on: exponents are alike, and compress well together.
@@ -88,7 +88,7 @@ def encode_history(history: UseHistory, key: str) -> bytes:
     return msgspec.msgpack.encode((key, history.times.tolist(), names, planes))
 
 
-def decode_history(data: bytes, key: str) -> UseHistory | None:
+def _decode_history(data: bytes, key: str) -> UseHistory | None:
     """Return an encoded history, or None if it is malformed or has another key."""
     try:
         found, times, names, planes = msgspec.msgpack.decode(data, type=tuple[str, list[float], list[str], bytes])

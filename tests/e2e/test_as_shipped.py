@@ -159,11 +159,11 @@ def check_fresh(installation, way):
         everywhere["io"] = {"fresh": 0, "nodes": 0}
 
     def lacking():
-        seen = {name: (one["resources"], one["remarks"]) for name, one in installation.readiness().items()}
+        active = {name: one for name, one in installation.readiness().items() if not one["standby"]}
+        seen = {name: (one["resources"], one["remarks"]) for name, one in active.items()}
         return {name: one for name, one in seen.items() if one != (everywhere, [])}
 
-    assert installation.readiness()
-    # A descheduler that stands by may be a cycle behind the leader.
+    assert not all(one["standby"] for one in installation.readiness().values())
     wait_until(lambda: not lacking(), "every process to measure everything", timeout=40, interval=0.2, seen=lacking)
     assert installation.report()["lastRun"]["troubles"] == {}
 

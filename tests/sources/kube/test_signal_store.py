@@ -9,7 +9,7 @@ from policies.values.signals import UseHistory
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.kube.signal_store import ClusterSignalStore
-from sources.signals.history import decode_history, encode_history
+from sources.signals.history import _decode_history, _encode_history
 from tests.manifests import NAMESPACE, rights
 
 LARGE = random.Random(1).randbytes(200_000)
@@ -53,9 +53,9 @@ def test_without_the_lease_or_the_right_nothing_is_kept(api, who):
 @pytest.mark.parametrize("rows", [0, 2])
 def test_a_history_comes_back_exactly_and_only_for_its_origin(rows):
     values = np.array([[0.1, np.nan, 3], [1e-9, 2 / 3, 0]])[:rows]
-    data = encode_history(
+    data = _encode_history(
         UseHistory(times=np.arange(3.0), row={f"a/{at}": at for at in range(rows)}, values=values), "k"
     )
 
-    assert np.array_equal(decode_history(data, "k").values, values, equal_nan=True)
-    assert [decode_history(data, "other"), decode_history(data[:-1], "k"), decode_history(b"{}", "k")] == [None] * 3
+    assert np.array_equal(_decode_history(data, "k").values, values, equal_nan=True)
+    assert [_decode_history(data, "other"), _decode_history(data[:-1], "k"), _decode_history(b"{}", "k")] == [None] * 3

@@ -18,12 +18,12 @@ from typing import Any
 from urllib.parse import parse_qsl
 
 import orjson
-from sources.signals.screening_queries import lighter_form
 
 from bench.loads.serving import Handler, serve
 from policies.model.objectives import RANGES
 from sources.signals.latency_queries import RANGE_LABEL, title_of
 from sources.signals.queries import without_any_value
+from sources.signals.screening_queries import lighter_form
 
 _HEAD = '{"status":"success","data":{"resultType":"%s","result":['
 _AS_TIMESTAMP = re.compile(r"time\(\) - \(\n(.*)\n\)", re.DOTALL)
