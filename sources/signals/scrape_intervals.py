@@ -166,7 +166,7 @@ class ScrapeIntervals:
             stored = msgspec.json.decode(data, type=dict[str, dict[str, _Known]]).get(origin_key(self._policy), {})
             for selector in stored.keys() & self._due.keys():
                 known = self._known[selector] = stored[selector]
-                if known.at <= at and not known.failed:
+                if known.at <= at + RESOLUTION and not known.failed:  # each process estimates the server's time
                     self._due[selector] = self._clock.monotonic() + known.holds - (at - known.at)
 
 

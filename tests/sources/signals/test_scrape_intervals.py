@@ -127,7 +127,7 @@ def test_an_absent_metric_is_searched_for_ever_less_often_unless_evictions_go_by
 
 
 @pytest.mark.parametrize(
-    ("later", "damaged", "queries"), [(120, False, 0), (601, False, 2), (-9, False, 2), (0, True, 2)]
+    ("later", "damaged", "queries"), [(120, False, 0), (601, False, 2), (-1, False, 0), (-9, False, 2), (0, True, 2)]
 )
 def test_the_next_process_measures_only_what_is_due(source, policy, later, damaged, queries):
     first, second, kept = *(ScrapeIntervals(policy, source, ManualClock()) for _ in range(2)), {}

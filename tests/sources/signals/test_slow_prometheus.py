@@ -175,7 +175,7 @@ def run_once(site, policy):
     def open_reader(opened, inventory):
         return NarrowingReader(opened, Undated(opened.signals.prometheus), inventory)
 
-    result = Process(replace(setting(site, chosen=policy)[0], open_signals=open_reader)).run_once()
+    result = Process(replace(setting(site, chosen=policy)[0], open_signals=open_reader, clock=site.clock)).run_once()
     return [(one.kind, one.pod and one.pod.name, one.destination, one.reason) for one in result.decisions]
 
 
