@@ -37,6 +37,7 @@ from policies.model.document import PolicyErrors
 from policies.model.policy import Policy, needs_loop
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
+from sources.metrics_server.past import UsagePast
 from sources.policy_file import PolicyFile, log_single_run_warnings
 from sources.runtime import keep_freed_memory
 from sources.signals import reader
@@ -147,8 +148,10 @@ def _holder(process: ProcessSettings) -> str:
 def _setting(
     process: ProcessSettings, api: KubeApi, policy: PolicyFile, *, stop: threading.Event, interval: float | None
 ) -> DeschedulerConfig:
+    past = UsagePast()
+
     def open_reader(opened: Policy, inventory: InventoryProvider) -> OpenReader:
-        return open_signals(opened, inventory, api=api)
+        return open_signals(opened, inventory, api=api, past=past)
 
     return DeschedulerConfig(
         api=api,
@@ -164,7 +167,7 @@ def _setting(
 
 
 def _open_for_one_run(api: KubeApi, policy: Policy, inventory: InventoryProvider) -> OpenReader:
-    if policy.signals.source == "kubelet":
+    if policy.signals.source == "kubelet" or policy.signals.keeps_usage:
         return EmptyReader(policy.signals.step, lost=needs_loop(policy.signals))
     return open_signals(policy, inventory, api=api)
 

@@ -9,7 +9,8 @@ from bayplan.objective_probes import ObjectiveProbes, needs_prometheus
 from policies.model.rules.objectives import ObjectivesRule
 from policies.values.formatting import name_some, printable
 from policies.values.pods import LATENCY
-from sources.signals.latency_readings import in_force
+from sources.signals.combined import SENSITIVE_NEEDS
+from sources.signals.latency_readings import goal_of, in_force
 
 _MOST_CAUSES: Final = 5  # of those that quote what a team wrote
 _ADDRESS: Final = "check `signals.prometheus`; the NetworkPolicy bayplan-egress must allow its port"
@@ -106,6 +107,9 @@ def _unknown(probes: ObjectiveProbes) -> Iterator[Finding]:
             f"{name_some(unread) or '`slos`'} could not be measured from this machine: {probes.lost}",
             "set `signals.prometheus.url`, or forward Prometheus' port and pass --prometheus-url",
         )
+    sensitive = [name for name in unread if not goal_of(unknown[name]).percentile]
+    if policy.signals.source == "metrics-server" and sensitive:
+        yield note(f"{name_some(sensitive)}: {SENSITIVE_NEEDS}", "see docs/without-prometheus.md#objectives")
     if policy.signals.source == "kubelet" and (others := sorted(unknown.keys() - set(unread))):
         yield note(
             f"only the descheduler can read the CPU pressure of {name_some(others)}, and has not reported it yet",

@@ -20,6 +20,7 @@ from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import SignalHistory
 from sources.kube.api import KubeApi
+from sources.metrics_server.past import UsagePast
 from sources.runtime import Clock, Health, supervise
 from sources.signals.node_copies import NodeChanges
 from sources.signals.opening import open_load, open_signals
@@ -294,12 +295,13 @@ def signal_source_opener(api: KubeApi) -> Callable[[SignalSourceConfig], Sources
 
     `api` is used for metrics-server and the kubelets. SLOs always come from Prometheus.
     """
+    past = UsagePast()
 
     def open_sources(opening: SignalSourceConfig) -> Sources:
         policy = opening.policy
         if policy.signals.source == "prometheus":
             return _from_prometheus(opening)
-        return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock), opening)
+        return _with_slacks(open_load(policy, opening.inventory, api=api, clock=opening.clock, past=past), opening)
 
     return open_sources
 

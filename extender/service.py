@@ -357,7 +357,7 @@ class ExtenderService:
         return self._around.open_sources(
             SignalSourceConfig(
                 policy=loaded.policy,
-                inventory=lambda: Inventory(nodes=dict(cache.nodes)),
+                inventory=lambda: Inventory(nodes=dict(cache.nodes), bound=cache.pods),
                 pods=cache.pods,
                 health=self.health,
                 clock=self._clock,

@@ -21,6 +21,7 @@ from simulator.clock import CooperativeThreads
 from simulator.kube.objects import KINDS, Raw
 from simulator.kube.rbac import Rights
 from simulator.kube.server import ApiServer, NonBlockingApi
+from simulator.metrics_server import metrics_server_reader
 from simulator.prometheus import InProcessSlacks, Scraper, extender_reader, simulated_reader
 from sources.policy_file import PolicyFile
 from sources.signals.reader import InventoryProvider, OpenReader
@@ -119,7 +120,11 @@ class SimulatedExtender:
 
     def _open(self, opening: SignalSourceConfig) -> Sources:
         policy, clock = opening.policy, opening.clock
-        signals = extender_reader(policy, self._scraper, opening.inventory, clock)
+        signals = (
+            metrics_server_reader(policy, self._scraper, opening.inventory)
+            if policy.signals.keeps_usage
+            else extender_reader(policy, self._scraper, opening.inventory, clock)
+        )
         if not opening.wants_slack:
             return Sources(signals=signals, close=signals.close)
         slacks = InProcessSlacks(policy, self._scraper, opening.pods, clock, by_workload=opening.by_workload)
@@ -213,6 +218,8 @@ class SimulatedDescheduler:
             do()
 
     def _open(self, policy: Policy, inventory: InventoryProvider) -> OpenReader:
+        if policy.signals.keeps_usage:
+            return metrics_server_reader(policy, self._scraper, inventory)
         return simulated_reader(policy, self._scraper, inventory, self._clock)
 
 

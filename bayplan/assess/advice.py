@@ -16,6 +16,7 @@ from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
+from policies.model.metrics_server import KEEPING_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
 
@@ -46,9 +47,15 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
         yield f"preset: standalone  # {layout.why}"
         return
     minor, preset = minor_of(layout.version), preset_to_write(assessment.judged_by)
+    if layout.signals.metrics_server:
+        preset = KEEPING_PRESET
     yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
     yield from _layout_lines(layout)
-    yield from _kubelet_lines(layout) if layout.signals.url is None else _prometheus_lines(layout.signals, prometheus)
+    yield from (
+        _lines_without_prometheus(layout)
+        if layout.signals.url is None
+        else _prometheus_lines(layout.signals, prometheus)
+    )
 
 
 def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
@@ -68,7 +75,11 @@ def gains_from_drains(assessment: Assessment) -> bool:
     )
 
 
-def _kubelet_lines(layout: LayoutChoice) -> Iterator[str]:
+def _lines_without_prometheus(layout: LayoutChoice) -> Iterator[str]:
+    if layout.signals.metrics_server:
+        yield f"# {printable(layout.signals.why_kubelets)}, so load is read from metrics-server."
+        yield "signals: {source: metrics-server}"
+        return
     yield f"# {printable(layout.signals.why_kubelets)}, so load is read from the kubelets."
     if layout.signals.certificates.signed is None:
         yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."

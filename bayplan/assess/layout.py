@@ -111,7 +111,7 @@ def _values(name: Layout, inputs: AssessInputs, signals: SignalsChoice) -> Itera
     if name is not Layout.ALONE:
         ports += [(port, "TCP") for port in signals.ports]
         yield "--set", "surge.fence=extended"
-        if signals.url is None:
+        if signals.url is None and not signals.metrics_server:
             yield "--set", f"kubelets={'unverified' if signals.certificates.signed is False else 'verified'}"
     yield from chart_values(inputs.cluster, inputs.server_version, on_hosts=name is Layout.HOST)
     if ports:
@@ -129,7 +129,11 @@ def _choose(
     )
     evaded = any(one.at_admission for one in moving)
     choices = (
-        (_lacks_signals(inputs, signals), Layout.ALONE, f"above {MAX_NODES} nodes, moves for load need a Prometheus"),
+        (
+            _lacks_signals(inputs, signals),
+            Layout.ALONE,
+            f"above {MAX_NODES} nodes, moves for load need a Prometheus or metrics-server",
+        ),
         (busiest == SECOND_SCHEDULER, Layout.BASE, f"most pods already use {SECOND_SCHEDULER}"),
         (provider, Layout.WEBHOOK, f"{provider} manages the scheduler, so it cannot be given the extender"),
         (busiest != DEFAULT_SCHEDULER, Layout.WEBHOOK, f"most pods use {busiest}, and can keep it"),
@@ -153,7 +157,7 @@ def _warnings(choice: LayoutChoice, inputs: AssessInputs, moving: Sequence[Found
     if name is Layout.ALONE:
         yield "it only repairs and cleans up: moves for load and emptying nodes need another layout"
     elif _lacks_signals(inputs, choice.signals):
-        yield f"above {MAX_NODES} nodes, moves for load need a Prometheus: pass --prometheus-url"
+        yield f"above {MAX_NODES} nodes, moves for load need metrics-server or a Prometheus: pass --prometheus-url"
     if name is Layout.HOST and (provider := find_provider(inputs.cluster, inputs.server_version)):
         yield f"{provider} does not let you configure its kube-scheduler"
     for one in moving:
@@ -195,7 +199,7 @@ def _base_warnings(version: str) -> Iterator[str]:
 
 
 def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:
-    return signals.url is None and len(inputs.cluster.nodes) > MAX_NODES
+    return signals.url is None and not signals.metrics_server and len(inputs.cluster.nodes) > MAX_NODES
 
 
 def _can_enrol(version: str) -> bool | None:

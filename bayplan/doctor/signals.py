@@ -134,6 +134,11 @@ def check_signals(installation: InstallationReader) -> Iterator[Finding]:
         yield from (note(text, _ENABLE_PSI) for text in report.notes)
         if report.errors:
             return
+        if policy.signals.keeps_usage:
+            yield note(
+                "metrics-server reports no pressure, IO or page cache, so nodes are judged by their use",
+                "docs/without-prometheus.md says what another source would add",
+            )
         if policy.signals.source == "prometheus" and policy.signals.with_history:
             yield from check_history(
                 policy, connect_from_here(installation)[0], Inventory(nodes=listed.nodes), at=listed.now

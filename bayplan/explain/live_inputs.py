@@ -342,6 +342,8 @@ class LiveInputs:
             why = f"{policy.signals.source} keeps no history"
             if policy.signals.source == "kubelet":
                 why = "only the running descheduler has the kubelets' history; see its records and events"
+            elif policy.signals.keeps_usage:
+                why = "only the running descheduler has a history of metrics-server; see its records and events"
             self.missing["rules and history"] = why
             return case
         live = {str(pod): pod.node for pod in cluster.pods.values() if not pod.ended}

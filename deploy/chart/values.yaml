@@ -22,6 +22,7 @@ preset: ""  # default: standalone in the layout descheduler, recommended in webh
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
+#  signals: {source: metrics-server}  # with recommended-v2: needs no Prometheus, and sends no token to any node
 #  eviction: {mode: enforce}
 #  scope: {namespaces: {include: [shop]}}  # the descheduler may then evict only there
 
@@ -41,7 +42,7 @@ extender:  # in layout base these also apply to the scheduler's pod; in webhook,
   priorityClassName: ""  # default: a system class, since scheduling depends on these pods
 
 descheduler:
-  kind: CronJob  # or Deployment, which runs continuously and is always used to read the kubelets and in the layout webhook
+  kind: CronJob  # or Deployment, which runs continuously and is always used for a history in memory and in the layout webhook
   schedule: "*/2 * * * *"  # CronJob
   activeDeadlineSeconds: 300  # CronJob
   replicas: 2  # Deployment

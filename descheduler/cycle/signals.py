@@ -379,8 +379,9 @@ class CycleSignals:
     ) -> SignalReader:
         """Return the policy's signal reader for the whole cluster."""
         with self._timed("snapshot"):
+            bound, names = self._index(cluster)
             inventory = Inventory(
-                nodes=cluster.nodes, pods=self._index(cluster)[1], history=scope, age=age, goals=goals or {}
+                nodes=cluster.nodes, pods=names, history=scope, age=age, goals=goals or {}, bound=bound.by_name.values
             )
             return self._open_reader(loaded, inventory)
 

@@ -321,7 +321,9 @@ def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> I
     bound = (bound_pods or LiveBoundPods.of(cluster)).by_name
     waiting = live_pods(select(cluster.pods, is_unbound))
     return Inventory(
-        nodes=cluster.nodes, pods=({**bound, **{str(pod): pod for pod in waiting}} if waiting else bound).keys()
+        nodes=cluster.nodes,
+        pods=({**bound, **{str(pod): pod for pod in waiting}} if waiting else bound).keys(),
+        bound=bound.values,
     )
 
 

@@ -17,7 +17,8 @@ from policies.model.document import (
     value_at,
 )
 from policies.model.fields import Location, shown
-from policies.model.presets import preset_names, preset_text
+from policies.model.metrics_server import KEEPING_PRESET, KEPT_RESOURCES
+from policies.model.presets import builds_on, preset_names, preset_text
 
 PRESET: Final = "preset"
 PATCH_KIND: Final = "PolicyPatch"
@@ -80,11 +81,13 @@ class MergedPolicy:
         settings = self._read_preset(name)
         chosen = [source for one in documents if (source := value_at(one.data, ("signals", "source"))) is not None]
         if chosen and chosen[-1] != settings["signals"]["source"]:
-            settings["signals"]["resources"] = self._resources_of(str(chosen[-1]))
+            settings["signals"]["resources"] = self._resources_of(str(chosen[-1]), name)
             settings["slos"] = []
         return settings
 
-    def _resources_of(self, source: str) -> dict[str, Any]:
+    def _resources_of(self, source: str, name: str) -> dict[str, Any]:
+        if source == "metrics-server" and builds_on(name, KEEPING_PRESET):
+            return copy.deepcopy(KEPT_RESOURCES)
         if source == "kubelet":
             return copy.deepcopy(kubelet.RESOURCES)
         preset = self._read_preset(source) if source in preset_names() else {}

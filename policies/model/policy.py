@@ -356,8 +356,9 @@ class Policy(Section):
 
     def _no_history(self) -> Iterator[Remark]:
         why = needs_loop(self.signals)
-        if self.signals.source == "kubelet":
+        if self.signals.source == "kubelet" or self.signals.keeps_usage:
             yield Remark(at=("signals", "source"), message=why, only_with="single-run")
+            return
         if self.signals.source != "metrics-server":
             return
         consecutive, lasting = self.eviction.consecutive, self.buoyancy.deschedule_after
@@ -432,6 +433,8 @@ class Policy(Section):
 def needs_loop(signals: Signals) -> str:
     """Return the message that a source without a history of its own is of no use to a single run."""
     message = f"keeps no history, so the descheduler must run as a Deployment: {NOT_WITH_ONCE}"
+    if signals.keeps_usage:
+        return f"{signals.source} {message} for load"
     return f"the kubelet {message} for load" if signals.source == "kubelet" else f"{signals.source} {message}"
 
 

@@ -24,6 +24,7 @@ from policies.model.fields import (
     duration_text,
 )
 from policies.model.kubelet import RESOURCES, Kubelet
+from policies.model.metrics_server import KEPT_RESOURCES
 from policies.model.queries import expand
 from policies.model.query_corrections import apply_corrections
 
@@ -355,7 +356,7 @@ class Signals(Section):
                 about=(("staleAfter",), ("step",)),
             )
         for name, resource in self.resources.items():
-            for remark in _CONFLICTS[self.source](name, resource):
+            for remark in (_kept_conflicts if self.keeps_usage else _CONFLICTS[self.source])(name, resource):
                 at: tuple[str, ...] = ("resources", name)
                 yield remark.within(at)
 
@@ -399,6 +400,12 @@ class Signals(Section):
         return not 0 <= at - last < self.calm_step - self.step / 2
 
     @property
+    def keeps_usage(self) -> bool:
+        """Whether a history is kept from metrics-server. The resources then name its figures, as in recommended-v2."""
+        named = (one.node == KEPT_RESOURCES.get(name, {}).get("node", "") for name, one in self.resources.items())
+        return self.source == "metrics-server" and any(named)
+
+    @property
     def with_history(self) -> tuple[str, ...]:
         """The resources whose past usage by workload is read."""
         return tuple(name for name, one in self.resources.items() if one.additive and one.workload and one.history)
@@ -410,7 +417,7 @@ class Signals(Section):
 
     def measure_pods(self, resource: str) -> bool:
         """Return whether per-pod usage of a resource is measured; metrics-server needs no query for it."""
-        return self.source == "metrics-server" or self.resources[resource].pod is not None
+        return (self.source == "metrics-server" and not self.keeps_usage) or self.resources[resource].pod is not None
 
 
 def _prometheus_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
@@ -441,14 +448,24 @@ def _kubelet_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
     if name not in RESOURCES:
         yield Remark(at=(), message=f"the kubelet does not measure {name!r}, only {', '.join(RESOURCES)}")
         return
+    yield from _figure_conflicts(resource, RESOURCES[name], source="kubelet")
+
+
+def _kept_conflicts(name: str, resource: ResourceSignal) -> Iterator[Remark]:
+    if name not in KEPT_RESOURCES:
+        return _metrics_server_conflicts(name, resource)
+    return _figure_conflicts(resource, KEPT_RESOURCES[name], source="metrics-server")
+
+
+def _figure_conflicts(resource: ResourceSignal, figures: Mapping[str, object], *, source: str) -> Iterator[Remark]:
     for field in (*QUERY_FIELDS, "node_per", "pod_per"):
         info = ResourceSignal.model_fields[field]
         key = info.alias or field
-        given, expected = getattr(resource, field), RESOURCES[name].get(key, info.default)
+        given, expected = getattr(resource, field), figures.get(key, info.default)
         dropped = given is None and field not in {"node", "node_per"}
         if given != expected and not dropped:
             wanted = "nothing" if expected is None else repr(expected)
-            yield Remark(at=(key,), message=f"expected {wanted} with source: kubelet, which runs no queries")
+            yield Remark(at=(key,), message=f"expected {wanted} with source: {source}, which runs no queries")
 
 
 _CONFLICTS: Final = {

@@ -361,6 +361,11 @@ def estimate_use(
     """Return the expected use of all workloads, given the total requests of their bound pods."""
     now = float(history.times[-1])
     resources = {name: _by_full_name(readings, requested) for name, readings in history.resources.items()}
+    for name, readings in resources.items():
+        if readings.replicas is not None and readings.workload is not None and name in signals.resources:
+            unseen = _unseen_replicas(turns, SampleWindow(newest=now, rate_window=signals.resources[name].rate_window))
+            total = _rescaled(readings.workload, readings.replicas, requested=requested, unseen=unseen)
+            resources[name] = replace(readings, workload=total)
     history = replace(history, resources=resources)
     by_resource = {}
     for name, readings in history.resources.items():
@@ -458,10 +463,20 @@ def _unseen_replicas(turns: Iterable[PodTransition], sampling: SampleWindow) -> 
     return unseen
 
 
-def _replica_use(total: Grid, past: UseHistory, *, requested: Requested, unseen: Mapping[str, float]) -> ReplicaUse:
+def _rescaled(total: Grid, replicas: Mapping[str, int], *, requested: Requested, unseen: Mapping[str, float]) -> Grid:
+    """Return sums over `replicas` as if they were measured now, since a workload may have been scaled meanwhile."""
+    then = np.array([replicas.get(name, np.nan) for name in total.objects])
+    return replace(total, values=total.values * (_measured_replicas(total, requested, unseen) / then)[:, None])
+
+
+def _measured_replicas(total: Grid, requested: Requested, unseen: Mapping[str, float]) -> Floats:
     # Every pod requests one of the resource `pods`.
     measured = np.array([one.get(PODS, 0) if one else 0 for one in map(requested.get, total.objects)], np.float64)
     for name in unseen.keys() & total.row.keys():
         measured[total.row[name]] -= unseen[name]
-    present = total.values[:, -1] / np.where(measured > _LEAST_MEASURED, measured, np.nan)
+    return np.where(measured > _LEAST_MEASURED, measured, np.nan)
+
+
+def _replica_use(total: Grid, past: UseHistory, *, requested: Requested, unseen: Mapping[str, float]) -> ReplicaUse:
+    present = total.values[:, -1] / _measured_replicas(total, requested, unseen)
     return ReplicaUse.of(total.row, present, past.values if past.row is total.row else past.of(total.objects))

@@ -92,7 +92,7 @@ class Node:
     `spec.unschedulable`, and `declared_features` is `status.declaredFeatures`. `ready` is True only if the Ready
     condition is True. `ready_since` is when the node last became Ready, or None if it is not Ready or the time is
     unknown. `created_at` is in Unix seconds by the API server's clock. `conditions` leaves out Ready, and the kubelet's
-    other conditions while they are False.
+    other conditions while they are False. `reserved` is the CPU and memory that it has beyond `allocatable`.
     """
 
     name: str
@@ -109,6 +109,7 @@ class Node:
     ready_since: float | None = None
     declared_features: tuple[str, ...] = ()
     conditions: tuple[NodeCondition, ...] = ()
+    reserved: Resources = NOTHING
 
 
 PLATFORM_LABELS: Final = ("kubernetes.io/arch", "kubernetes.io/os")

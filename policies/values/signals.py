@@ -104,6 +104,8 @@ class ResourceReadings:
 
     Some nodes cannot report pressure at all, which differs from a lost sample. They are in `by_use` if their use must
     stand in for it, and in `unsupported` if this resource is nothing but a pressure.
+
+    Where `workload` may be minutes old, `replicas` says how many pods each of its sums is of.
     """
 
     node: Grid
@@ -114,6 +116,7 @@ class ResourceReadings:
     history: UseHistory | None = None
     by_use: frozenset[str] = frozenset()
     unsupported: frozenset[str] = frozenset()
+    replicas: Mapping[str, int] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

@@ -64,6 +64,8 @@ def encode_node(node: Node, *, now: float) -> Raw:
     for one in node.conditions:
         since = {} if one.since is None else {"lastTransitionTime": timestamp(one.since)}
         status["conditions"].append({"type": one.type, "status": one.status, **since})
+    if node.reserved.amounts:
+        status["capacity"] = _quantities(node.allocatable + node.reserved)
     if node.declared_features:
         status["declaredFeatures"] = [*node.declared_features]
     return manifest("nodes", **meta) | {"spec": spec, "status": status}

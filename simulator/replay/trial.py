@@ -167,7 +167,8 @@ def _without_unrecorded_cache(policy: Policy, recording: Recording) -> Policy:
 def _adapted(policy: Policy, recording: Recording, *, schedulers: Sequence[str]) -> Policy:
     """Return the policy for the simulated cluster, with the recorded rate windows and further schedulers in scope."""
     digests, recorded = query_digests(policy, recorded=recording.series), recording.header.rate_windows
-    windows = {name: recorded[digests[name]] for name in adaptive_queries(policy) if digests[name] in recorded}
+    adaptive = digests if policy.signals.keeps_usage else adaptive_queries(policy)
+    windows = {name: recorded[digests[name]] for name in adaptive if digests[name] in recorded}
     policy = with_rate_windows(with_queries(policy), windows)
     served = {"api_version": SCALABLE_KIND.api_version, "resource": SCALABLE_KIND.plural}
     owners = {one.kind: one.model_copy(update=served) for one in policy.eviction.scalable_owners}

@@ -11,6 +11,7 @@ from policies.model.fields import duration_text
 from policies.model.loading import dump
 from policies.model.policy import DEFAULT_SCHEDULER, Policy
 from policies.model.scope import Selector
+from policies.model.signals import Signals
 from policies.model.slos import Slo
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.pods import Pod
@@ -309,9 +310,14 @@ def _start_autoscaler(simulated: cluster.SimulatedCluster, scenario: ScenarioSpe
     return ClusterAutoscaler(simulated.server, group)
 
 
+def _simulated_signals(policy: Policy) -> Signals:
+    """Return the signals, with stand-in queries for a source that is not simulated. They decide nothing."""
+    return policy.signals if policy.signals.keeps_usage else with_queries(policy).signals
+
+
 def _kept(given: Policy, adapted: Policy) -> Policy:
     """Return the given policy with those changes of the adapted one that another note or warning names."""
-    signals = with_queries(given).signals  # stand-ins for another source's readings, which decide nothing
+    signals = _simulated_signals(given)
     resources = {name: one for name, one in signals.resources.items() if name in adapted.signals.resources}
     slos = tuple(slo for slo in given.slos if slo in adapted.slos)
     scope = given.scope.model_copy(update={"scheduler_names": adapted.scope.scheduler_names})
@@ -336,7 +342,7 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
             and not is_annotated(one, policy)
             and f"{one.namespace}/{one.name}" not in policy.objectives.latency
         )
-    signals = with_queries(policy).signals
+    signals = _simulated_signals(policy)
     resources = {
         name: one for name, one in signals.resources.items() if name in _SIMULATED or is_working_set(name, one)
     }

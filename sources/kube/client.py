@@ -382,6 +382,28 @@ class KubeClient:
 
         return self._with_fresh_credentials(once, repeatable=True)
 
+    def get_chunks(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[bytes]:
+        """GET a path, and yield its body as that arrives.
+
+        Raises:
+            ApiError: the request failed, or the body was not whole after `timeout` seconds.
+        """
+        until = time.monotonic() + timeout
+
+        def once(link: _ApiSession) -> tuple[urllib3.BaseHTTPResponse, PreparedApiRequest]:
+            call = link.call("GET", path, query)
+            return open_stream(link.watches, call, urllib3.Timeout(total=timeout)), call
+
+        response, call = self._with_fresh_credentials(once, repeatable=True)
+        try:
+            for chunk in _chunks(response, call):
+                if time.monotonic() > until:
+                    raise TimedOut(f"GET {call.url}: no whole response within {timeout:g} s")
+                yield chunk
+            response.release_conn()
+        finally:
+            response.close()
+
     def stream(self, path: str, *, query: Mapping[str, str], timeout: float) -> Iterator[dict[str, Any]]:
         """Open a watch and yield its events, as described in `KubeApi.stream`."""
         patience = urllib3.Timeout(connect=min(timeout, _CONNECT_WITHIN), read=timeout)

@@ -16,9 +16,10 @@ from policies.values.pods import (
     Owner,
     relevant_annotations,
 )
-from policies.values.resources import NodeSelectorTerm, Operator, Requirement
+from policies.values.resources import CPU, MEMORY, NOTHING, NodeSelectorTerm, Operator, Requirement, Resources
 from policies.values.volumes import Attachment, Claim, CsiDriver, CsiNode, StorageClass, Volume, VolumeAttachment
 from sources.kube.decode_fields import (
+    amount,
     disk_of,
     driver_of,
     intern_or_none,
@@ -45,6 +46,7 @@ def decode_node(raw: _Raw) -> Node:
     metadata, spec, status = raw["metadata"], raw.get("spec") or {}, raw.get("status") or {}
     conditions = status.get("conditions") or ()
     ready = next((one for one in conditions if one.get("type") == "Ready" and one.get("status") == "True"), None)
+    allocatable = resources(status.get("allocatable"))
     return Node(
         name=intern_text(metadata["name"]),
         uid=metadata.get("uid") or "",
@@ -52,7 +54,8 @@ def decode_node(raw: _Raw) -> Node:
         annotations=relevant_annotations(metadata.get("annotations")),
         addresses=tuple(dict.fromkeys(one["address"] for one in status.get("addresses") or ())),
         taints=tuple(Taint(one["key"], one.get("value") or "", one["effect"]) for one in spec.get("taints") or ()),
-        allocatable=resources(status.get("allocatable")),
+        allocatable=allocatable,
+        reserved=_reserved(status.get("capacity") or {}, allocatable),
         cordoned=bool(spec.get("unschedulable")),
         ready=ready is not None,
         ready_since=None if ready is None else unix_seconds_or_none(ready.get("lastTransitionTime")),
@@ -61,6 +64,13 @@ def decode_node(raw: _Raw) -> Node:
         created_at=unix_seconds(metadata["creationTimestamp"]),
         conditions=tuple(_node_condition(one) for one in conditions if _is_notable(one)),
     )
+
+
+def _reserved(capacity: _Raw, allocatable: Resources) -> Resources:
+    more = {
+        name: rest for name in (CPU, MEMORY) if (rest := amount(name, capacity.get(name, 0)) - allocatable[name]) > 0
+    }
+    return Resources(more) if more else NOTHING
 
 
 def decode_cordoner(raw: _Raw) -> str:

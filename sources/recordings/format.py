@@ -114,8 +114,8 @@ def with_queries(policy: Policy) -> Policy:
     source = policy.signals.source
     if source not in {"metrics-server", "kubelet"}:
         return policy
-    prefix = source.replace("-", "_")
-    measured = ("node", "pod", "age", "pod_age") if source == "metrics-server" else ("age", "pod_age")
+    prefix = "kept_usage" if policy.signals.keeps_usage else source.replace("-", "_")
+    measured = ("node", "pod", "age", "pod_age") if prefix == "metrics_server" else ("age", "pod_age")
     resources = {
         name: one.model_copy(update={field: f"{prefix}_{name}_{field}" for field in (*measured, *one.queries())})
         for name, one in policy.signals.resources.items()

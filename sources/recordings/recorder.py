@@ -21,9 +21,10 @@ from policies.model.workload_names import full_names
 from policies.scope import workload_of
 from policies.scoring.expected_use import HISTORY_STEP, history_times
 from policies.scoring.goals import find_goals
+from policies.scoring.resource_scores import estimated_pressure
 from policies.values.cluster import RECORDS, Cluster
 from policies.values.evictions import Action
-from policies.values.signals import Floats
+from policies.values.signals import Floats, Grid
 from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.listing import list_kind, records_of
 from sources.kube.workloads import ScaleReader
@@ -42,7 +43,7 @@ from sources.runtime import Clock
 from sources.signals.grids import align_to_step, tabulate
 from sources.signals.latency import LatencyReader
 from sources.signals.latency_readings import in_force
-from sources.signals.metrics_server import MetricsServerReader
+from sources.signals.opening import open_load
 from sources.signals.prometheus_reader import NameResolvers, QuerySource
 from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
@@ -114,25 +115,52 @@ class MetricsServerSampler:
 
     def __init__(self, policy: Policy, api: KubeApi, *, beside: PrometheusSampler | None = None) -> None:
         self.policy, self.beside, self._inventory = policy, beside, Inventory()
-        self._reader = MetricsServerReader(policy, api, lambda: self._inventory)
+        self._reader = open_load(policy, lambda: self._inventory, api=api)
+        self._at = -math.inf
+        self._windows: Mapping[str, float] = {}
+
+    def find_windows(self, inventory: Inventory, at: float) -> None:
+        """Find out how often metrics-server scrapes, if the policy adapts to that."""
+        if self.policy.signals.keeps_usage:
+            self._inventory = inventory
+            self._windows = self._reader.latest(at).rate_windows
 
     def rate_windows(self, at: float) -> Mapping[str, float]:
-        """Return the windows of SLOs only: metrics-server computes its own rates."""
-        return {} if self.beside is None else self.beside.rate_windows(at)
+        """Return the windows that were found, and those of SLOs."""
+        return {**self._windows, **({} if self.beside is None else self.beside.rate_windows(at))}
 
     def sample(self, name: str, inventory: Inventory, times: Floats) -> Rows:
         """Return the current values as samples for the last of `times`, with NaN for the earlier ones."""
         if name.startswith("slo/"):
             return {} if self.beside is None else self.beside.sample(name, inventory, times)
-        self._inventory, at = inventory, float(times[-1])
+        if not is_history(name):
+            self._inventory, self._at = inventory, float(times[-1])
+        elif times[-1] <= self._at - HISTORY_STEP:
+            return {}
+        at = self._at
         resource, _, measured = name.partition(".")
         of_pods = measured.startswith("pod")
-        grid = self._reader.pods(resource, at) if of_pods else self._reader.latest(at).resources[resource].node
+        grid = self._reader.pods(resource, at) if of_pods else self._as_queried(resource, measured, at)
         if not grid.objects and (failures := self._reader.failures()):
             raise QueryError("; ".join(failures.values()))
         values = np.full((len(grid.objects), len(times)), np.nan)
         values[:, -1:] = grid.ages if is_age(name) else grid.values
         return dict(zip(grid.objects, values, strict=True))
+
+    def _as_queried(self, resource: str, measured: str, at: float) -> Grid:
+        """Return the figures of nodes or workloads in the unit of the query that a replay takes them for."""
+        readings = self._reader.latest(at).resources[resource]
+        grid = readings.node
+        if measured in {"workload", "history"}:
+            grid, replicas = readings.workload or Grid.empty(), readings.replicas or {}
+            counts = np.array([replicas[name] if measured == "history" else 1 for name in grid.objects])
+            return replace(grid, values=grid.values / counts[:, None])
+        if measured == "pressure":
+            return replace(grid, values=estimated_pressure(grid.values))
+        if self.policy.signals.keeps_usage and self.policy.signals.resources[resource].node_per:
+            sizes = np.array([self._inventory.nodes[name].allocatable[resource] for name in grid.objects])
+            return replace(grid, values=grid.values * sizes[:, None])
+        return grid
 
 
 @dataclass(kw_only=True)
@@ -237,6 +265,8 @@ class ClusterRecorder:
     def _header(self, start: float) -> RecordingHeader:
         windows: dict[str, float] = {}
         for sampler in self.samplers:
+            if isinstance(sampler, MetricsServerSampler):
+                sampler.find_windows(self._inventory(), self.end)
             digests = query_digests(sampler.policy)
             windows |= {digests[name]: window for name, window in sampler.rate_windows(self.end).items()}
         names = {digest: "masked" if self.masked else name for digest, (name, _) in self._queries.items()}
@@ -277,9 +307,12 @@ class ClusterRecorder:
         members = ADAPTER.dump_python(document(snapshot), mode="json")
         return {name: value for name, value in members.items() if value not in ([], {}, None)}
 
-    def _samples(self, times: Floats) -> object:
+    def _inventory(self) -> Inventory:
         cluster = self.state.cluster
-        inventory = Inventory(nodes=cluster.nodes, pods=set(map(str, cluster.pods.values())))
+        return Inventory(nodes=cluster.nodes, pods=set(map(str, cluster.pods.values())), bound=cluster.pods.values)
+
+    def _samples(self, times: Floats) -> object:
+        inventory = self._inventory()
         values: dict[str, object] = {}
         failed: dict[str, str] = {}
         down: dict[SignalSampler, str] = {}

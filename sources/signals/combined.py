@@ -3,8 +3,9 @@
 Whatever happens to Prometheus, the load stays measured.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
+from typing import Final
 
 import numpy as np
 
@@ -14,21 +15,35 @@ from sources.runtime import Clock
 from sources.signals.fail_fast import FailFastSource
 from sources.signals.latency_readings import goal_of, in_force
 from sources.signals.narrowing import NarrowingReader
-from sources.signals.prometheus_reader import QuerySource
+from sources.signals.prometheus_reader import PrometheusReader, QuerySource
 from sources.signals.reader import Inventory, InventoryProvider, NewestSampleReader, OpenReader, PodPressureReader
 from sources.signals.stores import SignalStore, StoringReader
+
+SENSITIVE_NEEDS: Final = (
+    "metrics-server has no CPU pressure, so `sensitive` needs signals.source: kubelet, "
+    "or a Prometheus that scrapes the kubelets"
+)
 
 
 class CombinedReader:
     """Adds objectives to the history of `load`. Prometheus is asked only if there are some that need it."""
 
-    def __init__(
-        self, policy: Policy, load: OpenReader, source: QuerySource, inventory: InventoryProvider, *, clock: Clock
+    def __init__(  # the last is for the simulator
+        self,
+        policy: Policy,
+        load: OpenReader,
+        source: QuerySource,
+        inventory: InventoryProvider,
+        *,
+        clock: Clock,
+        open_objectives: Callable[[InventoryProvider], PrometheusReader] | None = None,
     ) -> None:
         self._policy, self._load, self._inventory, self._clock = policy, load, inventory, clock
         self._asked = Inventory()
-        self._objectives = NarrowingReader(
-            policy.without_load(), FailFastSource(source), lambda: self._asked, clock=clock
+        self._objectives = (
+            open_objectives(lambda: self._asked)
+            if open_objectives
+            else NarrowingReader(policy.without_load(), FailFastSource(source), lambda: self._asked, clock=clock)
         )
 
     def keep_in(self, store: SignalStore) -> None:
@@ -47,13 +62,15 @@ class CombinedReader:
             return load
         self._asked = replace(inventory, goals=goals, age=inventory.age + self._clock.monotonic() - began)
         more = self._objectives.history(at, span=(len(load.times) - 1) * load.step)
+        sensitive = (name for name in more.unmeasured if name in goals and not goal_of(goals[name]).percentile)
+        hints = {name: f"{SENSITIVE_NEEDS}: {more.unmeasured[name]}" for name in sensitive}
         return replace(
             load,
             slos={**load.slos, **more.slos},
             slo_ranges={**load.slo_ranges, **more.slo_ranges},
-            unmeasured={**load.unmeasured, **more.unmeasured},
+            unmeasured={**load.unmeasured, **more.unmeasured, **hints},
             failures={**load.failures, **more.failures},
-            rate_windows=more.rate_windows,
+            rate_windows={**load.rate_windows, **more.rate_windows},
         )
 
     def latest(self, at: float) -> SignalHistory:

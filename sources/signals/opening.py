@@ -7,9 +7,11 @@ from policies.model.policy import Policy
 from sources.kube.api import KubeApi
 from sources.kubelet.client import connect_kubelets, list_endpoints
 from sources.kubelet.polling import KubeletPoller
+from sources.metrics_server.past import UsagePast
 from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock, SystemClock
 from sources.signals.combined import CombinedReader
+from sources.signals.kept_usage import KeptUsageReader
 from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
@@ -20,10 +22,15 @@ _OUTSIDE: Final = "the kubelets are read only from a pod, with its ServiceAccoun
 
 
 def open_signals(
-    policy: Policy, inventory: InventoryProvider, *, api: KubeApi | None = None, clock: Clock | None = None
+    policy: Policy,
+    inventory: InventoryProvider,
+    *,
+    api: KubeApi | None = None,
+    clock: Clock | None = None,
+    past: UsagePast | None = None,
 ) -> OpenReader:
     """Create a reader as `open_load` does. If that has no objectives, they are read from Prometheus beside it."""
-    load = open_load(policy, inventory, api=api, clock=clock)
+    load = open_load(policy, inventory, api=api, clock=clock, past=past)
     if policy.signals.source == "prometheus" or not policy.reads_prometheus or isinstance(load, EmptyReader):
         return load
     source = PrometheusSource(policy.signals.prometheus, clock=clock)
@@ -31,11 +38,17 @@ def open_signals(
 
 
 def open_load(
-    policy: Policy, inventory: InventoryProvider, *, api: KubeApi | None = None, clock: Clock | None = None
+    policy: Policy,
+    inventory: InventoryProvider,
+    *,
+    api: KubeApi | None = None,
+    clock: Clock | None = None,
+    past: UsagePast | None = None,
 ) -> OpenReader:
     """Create a reader for the policy's signal source, without querying it yet.
 
-    Each read calls `inventory` to get the current nodes and pods.
+    Each read calls `inventory` to get the current nodes and pods. A process passes the same `past` for each of its
+    policies, so that metrics-server's history survives a reload.
 
     Raises:
         ValueError: the source is metrics-server or the kubelets, and no API is given.
@@ -47,6 +60,8 @@ def open_load(
         return EmptyReader(policy.signals.step)
     if api is None:
         raise ValueError(f"the {policy.signals.source} source requires a Kubernetes API client")
+    if policy.signals.keeps_usage:
+        return KeptUsageReader(policy, api, inventory, past)
     if policy.signals.source == "metrics-server":
         return MetricsServerReader(policy, api, inventory)
     settings = policy.signals.kubelet

@@ -29,7 +29,7 @@ from sources.prometheus.responses import QueryError, QueryRefused, Series, Sourc
 from sources.runtime import SystemClock
 from sources.signals import queries
 from sources.signals.grids import Ages, SampleTable, ages_of, grid_of, tabulate
-from sources.signals.metrics_server import NODES_PATH, PODS_PATH, MetricsServerReader
+from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
 from sources.signals.node_selectors import on_sampled_nodes
 from sources.signals.opening import open_load
@@ -241,7 +241,7 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
 
 def probe_metrics_server(policy: Policy, api: KubeApi, targets: Targets) -> Report:
     """Check that metrics-server reports usage for the expected nodes and pods."""
-    reader = MetricsServerReader(policy, api, lambda: targets.inventory)
+    reader = open_load(policy, lambda: targets.inventory, api=api)
     return _probe_reader(policy, reader, targets, paths=(NODES_PATH, PODS_PATH))
 
 
@@ -256,6 +256,7 @@ def _probe_reader(policy: Policy, reader: SignalReader, targets: Targets, *, pat
     history, probes = reader.latest(targets.at), []
     if history.lost:
         return Report(policy=policy, lost=prefixed(policy.signals.source, history.lost))
+    policy = with_rate_windows(policy, history.rate_windows)
     targets = targets.given(history, policy)
     for name, readings in history.resources.items():
         for kind, path, grid in (

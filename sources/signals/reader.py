@@ -11,6 +11,7 @@ import numpy as np
 from policies.scoring.goals import Goals
 from policies.values.cluster import Node
 from policies.values.messages import RemarkCause, cause_of, with_cause
+from policies.values.pods import Pod
 from policies.values.signals import Freshness, Grid, SignalHistory, Traces, Undecided, UseHistory
 
 LOG = logging.getLogger("sources.signals.troubles")
@@ -121,7 +122,7 @@ class Inventory:
 
     `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
     `goals` are the objectives in one line that a history is to cover. With `only_new_pods`, a lack of their series
-    says nothing about the source.
+    says nothing about the source. `bound` gives the pods on nodes, for a source that does not know where they run.
     """
 
     nodes: Mapping[str, Node] = field(default_factory=dict)
@@ -131,6 +132,7 @@ class Inventory:
     age: float = 0.0
     goals: Goals = field(default_factory=dict)
     only_new_pods: bool = False
+    bound: Callable[[], Iterable[Pod]] | None = field(default=None, compare=False)
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

@@ -378,3 +378,20 @@ def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(ki
     assert "http://prom-server.m.svc:80 was passed over: the Service is gone" in found["unknown"]
     assert found["next"][1].startswith("helm upgrade --install")
     assert {one.method for one in server.asked} == {"GET"}
+
+
+@pytest.mark.slow
+def test_metrics_server_is_advised_where_the_kubelets_are_too_many(tmp_path, monkeypatch):
+    for module in ("layout", "fitting.signals"):
+        monkeypatch.setattr(f"bayplan.assess.{module}.MAX_NODES", 1)
+    usage = {"metadata": {"name": "n2"}, "timestamp": timestamp(NOW), "usage": {"cpu": "1", "memory": "1Gi"}}
+    lists = {"/api/v1/nodes": NODES, "/api/v1/pods": [], "/api/v1/services": []}
+    lists |= {"/apis/metrics.k8s.io/v1beta1/nodes": [usage], "/apis/metrics.k8s.io/v1beta1/pods": []}
+    with serve(HttpFake()) as server:
+        for path, items in lists.items():
+            server.script(path, Reply(body={"metadata": {}, "items": items}))
+        options = [f"--write-policy={tmp_path / 'policy.yaml'}", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
+        commands = " ".join(json.loads(CliRunner().invoke(main, ["assess", "-ojson", *options]).stdout)["next"])
+
+    assert load((tmp_path / "policy.yaml").read_text(), file="-").policy.signals.keeps_usage
+    assert ("layout=webhook" in commands, "kubelets=" in commands) == (True, False)

@@ -165,7 +165,11 @@ WORKLOADS = {
 TEMPLATES = {"unprobed": {"probed": False}, "edited": {"node": "n2"}}
 NODES = {
     "n2": {"taints": (Taint("level", "3", "NoSchedule"),)},
-    "n3": {"declared_features": (FEATURE,), "conditions": (NodeCondition("KernelDeadlock", "True", OLD),)},
+    "n3": {
+        "reserved": Resources({"cpu": 100}),
+        "declared_features": (FEATURE,),
+        "conditions": (NodeCondition("KernelDeadlock", "True", OLD),),
+    },
     "n4": {"annotations": {marks.NO_EVICT: "true"}},
     "n5": {"taints": (Taint("node.cilium.io/agent-not-ready", "", "NoSchedule"),)},
     "cordoned": {"cordoned": True, "terminating": True},

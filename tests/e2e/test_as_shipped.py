@@ -55,6 +55,7 @@ def way(request, cluster, tmp_path):
     with (
         cluster.shop(request.param.named_scheduler),
         cluster.prometheus() if request.param.source == "prometheus" else contextlib.nullcontext(),
+        cluster.metrics_server() if request.param.source == "metrics-server" else contextlib.nullcontext(),
     ):
         cluster.wait_until_bare()
         yield request.param(cluster, Checkout(tmp_path, cluster.plane))
@@ -148,7 +149,7 @@ def expected_notes(way):
     notes = {
         "installation": way.named_scheduler,
         "policy": way.source == "kubelet",
-        "pressure": way.source and not PRESSURE.present,
+        "pressure": way.source == "metrics-server" or (way.source and not PRESSURE.present),
     }
     return [check for check, expected in notes.items() if expected]
 
@@ -157,6 +158,8 @@ def check_fresh(installation, way):
     everywhere = {name: {"fresh": len(NODES), "nodes": len(NODES)} for name in RESOURCES}
     if way.source == "kubelet" and not PRESSURE.present:
         everywhere["io"] = {"fresh": 0, "nodes": 0}
+    if way.source == "metrics-server":
+        del everywhere["io"]
 
     def lacking():
         active = {name: one for name, one in installation.readiness().items() if not one["standby"]}

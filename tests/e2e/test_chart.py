@@ -241,6 +241,14 @@ def test_one_value_reads_the_kubelets_from_a_loop(policy_of, values, insecure):
     assert granted(render(preset="recommended"), "nodes/stats") == set()
 
 
+@pytest.mark.parametrize(("preset", "kind"), [("recommended-v2", "Deployment"), ("recommended", "CronJob")])
+def test_metrics_server_gets_a_loop_only_where_a_history_is_kept(preset, kind):
+    found = render(preset=preset, policy={"signals": {"source": "metrics-server"}})
+
+    assert {one for one, _, name in found if name == "bayplan-descheduler"} & {"CronJob", "Deployment"} == {kind}
+    assert (granted(found, "metrics.k8s.io"), granted(found, "nodes/stats")) == ({None}, set())
+
+
 def test_another_source_needs_one_value(policy_of):
     assert policy_of(render(policy=EVERY_RIGHT)).signals.source == "metrics-server"
 

@@ -13,7 +13,21 @@ from bench import commits, publishing, results, setup
 from bench.publishing import BenchRun
 from bench.repair import report as repair
 from bench.results import BenchResult, machine_facts
-from bench.rows import assess, bind, cycle, drains, explain, extender, idle, page, queries, rules, scale, steering
+from bench.rows import (
+    assess,
+    bind,
+    cycle,
+    drains,
+    explain,
+    extender,
+    idle,
+    metrics,
+    page,
+    queries,
+    rules,
+    scale,
+    steering,
+)
 from bench.setup import BenchEnvironment
 from controlplane.processes import RunSandbox
 
@@ -32,6 +46,7 @@ GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("scale",), scale.measure),
     (("queries",), queries.measure),
     (("idle",), idle.measure),
+    (("metrics",), metrics.measure),
     (("explain",), explain.measure),
     (("page",), page.measure),
     (("assess",), assess.measure),

@@ -11,6 +11,7 @@ from bayplan.assess.fitting.series import Needed, describe_missing, find_missing
 from bayplan.assess.inputs import AssessInputs
 from bayplan.assess.surroundings import UNREADABLE
 from bayplan.options import DEFAULT_NAMESPACE
+from policies.model.kubelet import MAX_NODES
 from policies.model.policy import Policy
 from policies.model.signals import Prometheus
 from sources.kube.api import KubeApi
@@ -31,7 +32,7 @@ _OWN_LABELS: Final = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class SignalsChoice:
-    """The Prometheus at `url`, or else the kubelets, for the reason in `why_kubelets`.
+    """The Prometheus at `url`, or else the kubelets or `metrics_server`, for the reason in `why_kubelets`.
 
     `ports` are those of Prometheus' pods that the chart's NetworkPolicy would not open by itself.
     """
@@ -43,10 +44,11 @@ class SignalsChoice:
     why_kubelets: str = "No Prometheus was queried"
     certificates: KubeletCertificates = field(default_factory=KubeletCertificates)
     warnings: Sequence[str] = ()
+    metrics_server: bool = False
 
 
 def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy) -> SignalsChoice:
-    """Choose the Prometheus that was read if it measures pods, and the kubelets otherwise."""
+    """Choose the Prometheus that was read if it measures pods, else the kubelets, or metrics-server for many."""
     url, use = inputs.prometheus_url, inputs.source
     if url is None or not isinstance(use, PrometheusUse):
         return _kubelets(inputs, api, _why_no_prometheus(api, live=inputs.surroundings.live is not None))
@@ -64,6 +66,10 @@ def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy) -> Signal
 
 
 def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
+    has_metrics = inputs.basis == "metrics-server"
+    if has_metrics and len(inputs.cluster.nodes) > MAX_NODES:
+        lost = "metrics-server has no pressure, IO or page cache: see docs/without-prometheus.md"
+        return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[lost])
     found = find_kubelet_certificates(api, inputs.cluster, inputs.server_version)
     risk = (
         f"going by {found.evidence}, the kubelets' certificates are self-signed; "
@@ -71,6 +77,8 @@ def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
     )
     doubt = "the kubelets' certificates were not checked; if they are self-signed, say kubelets=unverified"
     warnings = [] if found.signed else [doubt if found.signed is None else risk]
+    if warnings and has_metrics:
+        warnings.append("to send no token to any node, read load from metrics-server: docs/without-prometheus.md")
     return SignalsChoice(why_kubelets=why, certificates=found, warnings=warnings)
 
 

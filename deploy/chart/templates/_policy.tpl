@@ -216,6 +216,13 @@ mistakes; it is never deployed.
   {{- if and (ne (dig "signals" "source" "" .) "none") (or .slos (.objectives).namespaces (.objectives).latency) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if the services keep a history from metrics-server under .policy: with recommended-v2, named or saved. */}}
+{{- define "bayplan.keepsUsage" -}}
+  {{- $resources := (.policy.signals).resources | default dict -}}
+  {{- $saved := or (eq (toString ($resources.cpu).node) "usage") (eq (toString ($resources.memory).node) "workingSet") -}}
+  {{- if and (eq (dig "signals" "source" "" .policy) "metrics-server") (or $saved (eq (include "bayplan.preset" .root) "recommended-v2")) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
 {{- define "bayplan.recommended" -}}
   {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}

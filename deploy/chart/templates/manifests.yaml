@@ -24,8 +24,8 @@
   {{- $skipped = append $skipped "overlays/webhook/certificates-" -}}
 {{- end -}}
 {{- if include "bayplan.gates" . }}{{ $folders = append $folders "components/steering-gates" }}{{ end -}}
-{{- /* A single run could never move a pod for load, as the kubelets keep no history. It closes no node and serves no drain. */ -}}
-{{- if or $kubelets $consolidation $drains $steers (eq .Values.descheduler.kind "Deployment") -}}
+{{- /* A single run could never move a pod for load, as the kubelets and metrics-server keep no history. It closes no node and serves no drain. */ -}}
+{{- if or $kubelets (include "bayplan.keepsUsage" (dict "root" . "policy" $policy)) $consolidation $drains $steers (eq .Values.descheduler.kind "Deployment") -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}

@@ -4,6 +4,7 @@ It ranks pods as the buoyancy rule does, but acts sooner. A pod that leaks is na
 node too, and the kubelet evicts the pod that is furthest above its request. Nor does page cache move a pod.
 """
 
+import math
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial
@@ -12,7 +13,9 @@ from typing import Final
 from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit
 from policies.eviction.rules import buoyancy
 from policies.eviction.rules.analysis import SignalAnalysis, short_of_memory
+from policies.eviction.rules.departures import has_left
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.model.policy import memory_rules
 from policies.model.rules.memory import MemoryRule
 from policies.scoring.resource_scores import above, below
 from policies.values.evictions import Proposal, Refusal, Scope
@@ -23,6 +26,7 @@ from policies.values.resources import MEMORY
 LEAK: Final = "memory-leak"
 PAGE_CACHE: Final = "page-cache"
 _NOTABLE_RISE: Final = 0.001
+_REFILLS_WITHIN: Final = 86_400.0  # seconds for which a move in vain stops the next
 
 
 def build(settings: MemoryRule) -> Rule:
@@ -52,6 +56,10 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     score = analysis.contention.scores_on(node)[MEMORY]
     if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
         return  # moving its neighbours would only make room for the leak
+    if analysis.policy.signals.keeps_usage and (sign := _sign_of_cache(analysis, node)):
+        refusal = Refusal(PAGE_CACHE, f"{sign}, as page cache does; metrics-server cannot tell if it is", Scope.NODE)
+        yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=refusal)
+        return
     signal = analysis.policy.signals.resources[MEMORY]
     rise = (expected - score) * signal.full * 60 / MOVE_TAKES
     exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
@@ -79,6 +87,24 @@ def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
         else "which the kernel frees when pods need the memory"
     )
     return Refusal(PAGE_CACHE, message, Scope.NODE)
+
+
+def _sign_of_cache(analysis: SignalAnalysis, node: str) -> str | None:
+    """Say how a move for memory has shown that some pod takes whatever is free; None if none has."""
+    policy, known = analysis.policy, analysis.memory.pods
+    limit, score = bytes_at_limit(node, analysis.cluster, policy), analysis.contention.scores_on(node)[MEMORY]
+    pods = [(pod, known[pod.uid]) for pod in analysis.bound_pods.on(node) if pod.uid in known]
+    for pod, memory in pods:
+        grown = memory.size - memory.replaced if memory.moved_for_memory and memory.replaced else 0.0
+        if grown > 0 and above(1.0 - score + grown / limit, policy.buoyancy.filter_below):
+            return f"{pod} was moved for memory and has grown to fill {node} too"
+    since, rules = analysis.cluster.now - _REFILLS_WITHIN, memory_rules(policy)
+    for record in analysis.evictions.origins.values():
+        if record.node == node and record.rule in rules and record.at > since and has_left(record, analysis.cluster):
+            arrived = sum(memory.size for pod, memory in pods if (pod.bound_at or 0.0) > record.at) / limit
+            if score - arrived > record.node_scores.get(MEMORY, math.inf) - record.pod_scores.get(MEMORY, 0.0) / 2:
+                return f"the pods of {node} have filled the memory that {record.namespace}/{record.pod} freed"
+    return None
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

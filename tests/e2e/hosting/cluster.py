@@ -23,6 +23,7 @@ from controlplane.waiting import wait_until
 from tests.e2e.hosting import backdating
 from tests.e2e.hosting.containers import API_SERVICE
 from tests.e2e.hosting.kubelets import ADDRESS, Kubelets
+from tests.e2e.hosting.metrics_api import metrics_api
 from tests.e2e.hosting.usage import GI, Usage, uses
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import DEPLOY, NAMESPACE
@@ -146,6 +147,10 @@ class HostedCluster:
                     yield
                 finally:
                     self.api.delete(f"{services}/prometheus")
+
+    def metrics_server(self):
+        """Serve the Metrics API during a block, from the pod that otherwise stands for Prometheus."""
+        return metrics_api(self.api, self.kubelets.usage, address=_PROMETHEUS, selector={"app": "prometheus"})
 
     def populate(self):
         """Add the nodes, and the pod behind Prometheus' Service."""

@@ -4,6 +4,8 @@ Only the page is switched on besides. A new layout is one more class here.
 """
 
 # ruff: noqa: D102  # `Way` says what the methods do
+import re
+
 import pytest
 
 from tests.e2e.versions import ENROLMENT
@@ -57,6 +59,17 @@ class QuickStart(Way):
 
     def enforce(self):
         self.checkout.run(_of_quick_start("helm upgrade"))
+
+
+class MetricsServer(QuickStart):
+    """The README's commands, with the flags that it names for metrics-server."""
+
+    source = "metrics-server"
+    marks = (pytest.mark.long_installation,)
+
+    def install(self):
+        (flags,) = re.findall(r"`(--set [^`]*=metrics-server)`", (DEPLOY.parent / "README.md").read_text())
+        self.checkout.run(_of_quick_start("helm install").replace("--set kubelets=unverified", flags) + _PAGE)
 
 
 class PrometheusByHelm(Way):
@@ -156,6 +169,7 @@ def _of_quick_start(words):
 
 WAYS = (
     QuickStart,
+    MetricsServer,
     PrometheusByHelm,
     PrometheusByKustomize,
     DeschedulerAlone,

@@ -9,6 +9,7 @@ import numpy as np
 import pytest
 
 from bayplan.policy import load_preset
+from policies.model.loading import load
 from policies.values.pods import Owner
 from simulator.kube.objects import timestamp
 from simulator.kube.server import ApiServer
@@ -132,6 +133,17 @@ def test_metrics_server_is_sampled_while_watching(file):
 
     assert [*row(recording, "cpu.node", "n1", preset)] == [0.25, 0.25]
     assert [*row(recording, "cpu.age", "n1", preset)] == [0, 15]
+
+
+def test_kept_usage_is_recorded_in_the_units_of_queries(file):
+    api, policy = ApiServer(), load("{preset: recommended-v2, signals: {source: metrics-server}}", file="-").policy
+    head = {"apiVersion": "metrics.k8s.io/v1beta1", "timestamp": timestamp(NOW), "window": "1m0.2s"}
+    api.put(head | {"kind": "NodeMetrics", "metadata": {"name": "n1"}, "usage": {"cpu": "4", "memory": "1Gi"}})
+    recording = record(file, cluster(), cluster(), samplers=[MetricsServerSampler(policy, api)])
+
+    newest = [row(recording, name, "n1", policy)[-1] for name in ("cpu.node", "cpu.pressure", "memory.node")]
+    assert newest == pytest.approx([1, 0.3, 2**30])
+    assert {*recording.header.rate_windows.values()} == {150}
 
 
 def test_recording_stops_at_a_limit_with_a_usable_file(file, monkeypatch):

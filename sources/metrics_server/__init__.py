@@ -1,0 +1,1 @@
+"""Reads the Metrics API, and keeps the past that it lacks."""

@@ -1,0 +1,221 @@
+"""metrics-server under recommended-v2."""
+
+from contextlib import closing
+from dataclasses import replace
+
+import numpy as np
+import orjson
+import pytest
+
+from policies.model.document import PolicyErrors
+from policies.model.loading import dump, load, load_preset
+from policies.scoring.assumed_load import estimate_use
+from policies.values.pods import Owner, Pod
+from policies.values.resources import Resources
+from sources.kube.api import ApiResponse, ServerError
+from sources.kube.decode_fields import rfc3339
+from sources.metrics_server.lists import _pieces
+from sources.metrics_server.past import UsagePast
+from sources.signals.opening import open_signals
+from sources.signals.reader import Inventory, TraceScope, pod_use_failure
+from tests.builders import GIB, make_node, make_pod
+
+AT = 1_800_000_000.0
+
+
+def policy_of(preset="recommended-v2", signals=""):
+    return load(f"{{preset: {preset}, signals: {{source: metrics-server, {signals}}}}}", file="-").policy
+
+
+POLICY = policy_of()
+
+
+class Metrics:
+    """A node of 4 cores and 8 GiB, its metrics-server, and a reader. Each pod has 1 GiB."""
+
+    def __init__(self, **cores):
+        self.cores, self.elsewhere, self.node = cores, {}, make_node("n1")
+        self.now, self.resolution, self.ahead, self.system = AT, 15, 0, 0
+        self.asked, self.failing, self.past = [], "nothing", UsagePast()
+        self.wanted, self.others = None, ()  # the pods to read, and idle nodes
+        self.open(POLICY)
+
+    def open(self, policy):
+        """Take a new reader, as after a reload."""
+        with closing(open_signals(policy, self._inventory, api=self, past=self.past)) as self.reader:
+            pass  # only the Prometheus beside it is closed
+
+    def run(self, seconds):
+        """Poll in every step, and return the last history."""
+        for _ in range(seconds // 15):
+            self.now += 15
+            history = self.reader.history(self.now, span=POLICY.history_span)
+        return history
+
+    def request(self, _method, path, *, query, **_):
+        """Answer a list."""
+        name = query.get("fieldSelector", "").partition("=")[2]
+        self.asked.append(name or path.partition("v1beta1/")[2])
+        if path.endswith(self.failing):
+            raise ServerError(503)
+        head = {
+            "timestamp": rfc3339(self.now - self.now % self.resolution + self.ahead),
+            "window": f"{self.resolution}s",
+        }
+        if path.endswith("nodes"):
+            usage = {"cpu": str(sum(self.cores.values())), "memory": f"{len(self.cores) + self.system}Gi"}
+            nodes = {"n1": usage} | {one: {"cpu": "0", "memory": "0"} for one in self.others}
+            return ApiResponse(
+                200, {"items": [head | {"metadata": {"name": one}, "usage": nodes[one]} for one in nodes]}
+            )
+        items = [
+            head
+            | {
+                "metadata": {"namespace": "default", "name": pod},
+                "containers": [{"usage": {"cpu": str(cores), "memory": "1048576Ki"}}],
+            }
+            for pod, cores in (self.cores | self.elsewhere).items()
+            if name in {"", pod}
+        ]
+        return ApiResponse(200, {"items": items})
+
+    def _inventory(self):
+        places = dict.fromkeys(self.cores, "n1") | dict.fromkeys(self.elsewhere, "n2")
+        pods, nodes = [*map(pod_on, places, places.values())], {"n1": self.node, "n2": make_node("n2")}
+        return Inventory(nodes=nodes, pods=self.wanted, bound=lambda: pods, traces=TraceScope(nodes={"n1"}, pods=()))
+
+
+def pod_on(name, node):
+    return Pod(
+        namespace="default",
+        name=name,
+        uid=name,
+        node=node,
+        owner=Owner(kind="StatefulSet", name=name.partition("-")[0]),
+    )
+
+
+@pytest.mark.parametrize("preset", ["recommended", "kubelet-psi", "metrics-server"])
+def test_released_presets_read_as_before(preset):
+    signals = policy_of(preset).signals
+
+    assert not signals.keeps_usage
+    assert signals.resources == load_preset("metrics-server").policy.signals.resources
+
+
+def test_a_saved_policy_keeps_usage_and_takes_no_query():
+    assert load(dump(POLICY), file="-").policy.signals.keeps_usage
+    with pytest.raises(PolicyErrors, match="expected 'usage' with source: metrics-server"):
+        policy_of(signals="resources: {cpu: {pod: up}}")
+
+
+def test_a_spike_is_averaged_but_shows_in_the_newest_sample():
+    metrics = Metrics(web=2)
+    metrics.run(60)
+    metrics.cores["web"] = 4
+
+    assert metrics.run(15).resources["cpu"].node.newest("n1") == 0.625
+    assert metrics.reader.newest("cpu", metrics.now, nodes=["n1"], span=0).resources["cpu"].node.newest("n1") == 1
+
+
+@pytest.mark.parametrize(("system", "share"), [(1, 2 / 8), (3, 3.1 / 8)])
+def test_the_systems_memory_counts_only_beyond_its_reservation(system, share):
+    metrics = Metrics(web=1, db=1)
+    metrics.node, metrics.system = replace(metrics.node, reserved=Resources({"cpu": 1000, "memory": 2 * GIB})), system
+
+    shares = {name: one.node.newest("n1") for name, one in metrics.run(15).resources.items()}
+
+    assert shares == pytest.approx({"cpu": 0.4, "memory": share}, abs=0.001)
+
+
+def test_history_survives_another_policy_but_not_another_machine():
+    metrics = Metrics(web=2)
+    metrics.run(900)
+    metrics.open(policy_of(signals="prometheus: {url: 'http://127.0.0.1:9090'}"))
+
+    assert metrics.run(15).resources["cpu"].node.values.tolist() == [[0.5] * 53]
+    assert metrics.reader.use_history("cpu", metrics.now).of(["default/web"])[0, -4:].tolist() == [2] * 4
+    metrics.node = replace(metrics.node, uid="another")
+    assert np.isfinite(metrics.run(15).resources["cpu"].node.values).sum() == 1
+
+
+def test_scaling_since_the_last_list_does_not_change_the_use_of_a_replica():
+    latest = Metrics(**{"web-0": 1, "web-1": 2}).reader.latest(AT)
+
+    expected = estimate_use(
+        latest, signals=POLICY.signals, requested={"default/web": {"pods": 10, "cpu": 5000}}, turns=()
+    )
+
+    assert expected.present(make_pod("web-9"), "default/web", "cpu") == 1.5
+    assert expected.ratios["default/web", "cpu"] == 3
+
+
+def test_a_departed_pod_is_traced_for_as_long_as_it_is_in_its_nodes_mean():
+    metrics = Metrics(web=1, job=3)
+    metrics.run(180)
+    del metrics.cores["job"]
+    metrics.run(75)
+
+    traces = metrics.reader.traces("cpu", metrics.now, span=75)
+
+    assert traces.nodes == {"default/job": {"n1"}}
+    np.testing.assert_equal(traces.use.values, [[3, 3, 2.25, 1.5, 0.75, np.nan]])
+
+
+@pytest.mark.slow
+def test_a_large_cluster_is_listed_rarely_and_a_hot_nodes_pods_by_name():
+    metrics = Metrics(web=1, job=3)
+    metrics.elsewhere = {f"other-{number}": 1 for number in range(12_000)}
+
+    metrics.run(240)
+
+    assert [one for one in metrics.asked if one != "nodes"] == ["pods", *["job", "web"] * 3]
+
+
+@pytest.mark.parametrize(("resolution", "ahead"), [(15, 300), (30, -25), (60, -25)])
+def test_slow_scrapes_and_a_fast_clock_leave_no_gap(resolution, ahead):
+    metrics = Metrics(web=2)
+    metrics.resolution, metrics.ahead = resolution, ahead
+
+    assert [metrics.run(15).resources["cpu"].node.newest("n1") for _ in range(12)] == [0.5] * 12
+
+
+def test_an_outage_ends_the_values_once_they_are_stale():
+    metrics = Metrics(web=2)
+    metrics.run(15)
+    metrics.failing = "nodes"
+
+    assert not metrics.run(60).lost
+    assert "kubectl top nodes" in metrics.run(15).lost
+    assert metrics.run(15).resources["cpu"].node.newest("n1") is None
+
+
+def test_unreadable_pods_stop_moves_but_not_the_nodes_scores():
+    metrics = Metrics(web=4)
+    metrics.run(15)
+    metrics.failing, reader = "pods", metrics.reader
+
+    assert metrics.run(60).resources["cpu"].node.newest("n1") == 1
+    assert reader.traces("cpu", metrics.now, span=60) is None
+    assert pod_use_failure(reader.pods("memory", metrics.now), reader.failures(), "memory") == "503"
+    metrics.failing = "nothing"
+    metrics.run(60)
+    assert reader.failures() == {}
+
+
+def test_a_malformed_pod_is_unknown_and_spares_the_others():
+    metrics = Metrics(web=1)
+    metrics.elsewhere, metrics.wanted = {"odd": "much"}, {"default/web", "default/odd"}
+
+    assert metrics.reader.pods("cpu", AT).objects == ("default/web",)
+
+
+@pytest.mark.parametrize("size", [1, 7, 100])
+def test_a_list_is_cut_between_items_wherever_its_chunks_end(size):
+    items = [{"metadata": {"name": f'{number}}},{{"metadata":{{'}} for number in range(9)]
+    text = orjson.dumps({"metadata": {}, "items": items})
+
+    pieces = [orjson.loads(one)["items"] for one in _pieces(text[at : at + size] for at in range(0, len(text), size))]
+
+    assert [one for piece in pieces for one in piece] == items
+    assert max(map(len, pieces)) <= 3
