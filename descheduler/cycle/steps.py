@@ -113,7 +113,8 @@ class Recheck:
             if refusal := claims.check(candidate, victim.destination):
                 return refusal
             done = (*done, *claims.steps_before(candidate.rule))
-        return self._on_fresh_state(victim, ledger, done)
+        with COLLECTOR.paused():  # what a check builds would grow old, and cause full collections
+            return self._on_fresh_state(victim, ledger, done)
 
     def _on_fresh_state(self, victim: Victim, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
         deps, state = self.deps, self.state

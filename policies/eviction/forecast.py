@@ -94,12 +94,9 @@ class ClusterForecast:
     @cached_property
     def departing(self) -> frozenset[str]:
         """The UIDs of the pods whose eviction or surge is in flight. While observing, also those already observed."""
-        context = self.context
-        return frozenset(
-            record.pod_uid
-            for record in context.records
-            if is_in_flight(record, context) or (record.state is RecordState.OBSERVED and context.counts(record))
-        )
+        context, state = self.context, RecordState.OBSERVED
+        observed = [one for one in context.records if one.state is state and context.counts(one)]
+        return frozenset(record.pod_uid for record in (*_in_flight(context), *observed))
 
     def stays(self, pod: Pod) -> bool:
         """Return whether a pod will still be on its node after the moves that are chosen or in flight."""
@@ -280,10 +277,15 @@ def without_moves(context: EvictionContext, occupancy: Occupancy) -> ClusterFore
     return ClusterForecast(context=context, standings=context.standings, troubled=context.troubled, occupancy=occupancy)
 
 
+def _in_flight(context: EvictionContext) -> list[EvictionRecord]:
+    since, intent = context.now - context.policy.eviction.landing_timeout, RecordState.INTENT
+    return [one for one in context.records if (one.at >= since or one.state is intent) and is_in_flight(one, context)]
+
+
 def awaiting_replacement(context: EvictionContext) -> Iterable[EvictionRecord]:
     """Yield the in-flight evictions whose replacement is not yet bound to a node in the snapshot."""
-    for record in context.records:
-        if not is_in_flight(record, context) or record.verification.node is not None:
+    for record in _in_flight(context):
+        if record.verification.node is not None:
             continue
         replacement = context.cluster.pods.get(record.verification.replacement_uid or "")
         if replacement is None or replacement.node is None:

@@ -1,5 +1,6 @@
 """Weighs the move of a pod by the expected overload that it removes from both nodes, against the price of a move."""
 
+import weakref
 from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
 from dataclasses import dataclass, field, replace
 from typing import TYPE_CHECKING, Any, ClassVar, Final, NamedTuple
@@ -97,7 +98,12 @@ class OverloadGain:
         if not (forecast.context.tolerances.services and self.resource == CPU):
             return None
         counts = forecast.context.policy.protects_services
-        return forecast.memo((self, MissCosts), lambda: MissCosts(forecast, self.nodes(forecast))) if counts else None
+        # The forecast keeps them. A circle would keep its snapshot until the garbage collector runs.
+        return (
+            forecast.memo((self, MissCosts), lambda: MissCosts(weakref.proxy(forecast), self.nodes(forecast)))
+            if counts
+            else None
+        )
 
     def by_node(self, candidate: Candidate, forecast: "ClusterForecast", among: Mask | None = None) -> Floats:
         """Return the gain less the price for each destination, or at least for those `among` some.
@@ -154,10 +160,11 @@ class OverloadGain:
 
     def _unit_price(self, candidate: Candidate, forecast: "ClusterForecast") -> float:
         context = forecast.context
-        chosen = (one.candidate for one in context.victims)
-        moved = self._recently_moved(context) | {one.pod.uid for one in chosen if self._raises_price(one)}
-        pods = len(context.cluster.pods)
-        return overload.move_price(self.model, recent_moves=len(moved - {candidate.pod.uid}), pods=pods)
+        chosen = (one.candidate.pod.uid for one in context.victims if self._raises_price(one.candidate))
+        # The memo keeps the context, so that no other can get its id.
+        _, moved = forecast.memo((self, id(context)), lambda: (context, self._recently_moved(context).union(chosen)))
+        others = len(moved) - (candidate.pod.uid in moved)
+        return overload.move_price(self.model, recent_moves=others, pods=len(context.cluster.pods))
 
     def _raises_price(self, move: Candidate | EvictionRecord) -> bool:
         return move.overload_gain is not None and (self.counts_cures or not move.for_services)
@@ -166,7 +173,7 @@ class OverloadGain:
         """Return the UIDs of the pods whose move within `PRICE_WINDOW` raises the price."""
 
         def find() -> frozenset[str]:
-            recent = (record for record in context.records if record.at > context.now - overload.PRICE_WINDOW)
+            recent = context.view.records_after(context.now - overload.PRICE_WINDOW)
             return frozenset(one.pod_uid for one in recent if self._raises_price(one) and context.counts(one))
 
         return context.view.memo((type(self), context.observing, context.hypothetical), find)

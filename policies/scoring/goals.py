@@ -2,14 +2,14 @@
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
 from policies.model.objectives import LatencyGoal, parse_goal
 from policies.model.policy import Policy
 from policies.scope import workload_of
 from policies.values.cluster import Cluster, has_latency_annotation
-from policies.values.index import bound_node
-from policies.values.indexer import summarise
+from policies.values.index import ClusterIndex, bound_node
+from policies.values.indexer import index_by, summarise
 from policies.values.pods import LATENCY, Pod
 
 
@@ -25,6 +25,7 @@ class WorkloadGoal:
     problem: str = ""
 
 
+_FEW: Final = 5  # one workload in so many; the pods of more take longer to look up than all summaries
 Goals: TypeAlias = Mapping[str, WorkloadGoal]
 
 
@@ -36,7 +37,8 @@ def find_goals(cluster: Cluster, policy: Policy) -> dict[str, WorkloadGoal]:
     # A workload without pods is kept, so that what was learned about it outlasts a restart.
     idle = {f"{ref.namespace}/{ref.name}": line for ref, line in annotated.items()} | of_policy
     found = {}
-    for name, (pods, newest) in replicas_by_workload(cluster).items():
+    replicas = summarise(cluster.pods, live_workload, _with_line, only=_may_have_line(cluster, idle))
+    for name, (pods, newest) in replicas.items():
         ref, line, top = cluster.workload_of.get(newest.uid), newest.annotations.get(LATENCY), name
         if ref is not None:
             line, top = annotated.get(ref, line), f"{ref.namespace}/{ref.name}"
@@ -45,6 +47,25 @@ def find_goals(cluster: Cluster, policy: Policy) -> dict[str, WorkloadGoal]:
             found[name] = _parsed(name, line, pods, policy, granted=bool(granted))
             idle.pop(top, None)
     return {name: _parsed(name, line, {}, policy, granted=name in of_policy) for name, line in idle.items()} | found
+
+
+def _may_have_line(cluster: Cluster, named: Collection[str]) -> Collection[str]:
+    """Return the `named` workloads under the names that their pods give them, and those with an annotated pod."""
+    if len(named) * _FEW > len(every := index_by(cluster.pods, live_workload)):
+        return every
+    refs = ClusterIndex(cluster, ()).refs_by_name if named else {}
+    uids = (uid for name in {one.partition("/")[2] for one in named} for uid in refs.get(name, ()))
+    pods = {(pod.namespace, id(pod.owner), id(pod.labels)): pod for pod in map(cluster.pods.get, uids) if pod}
+    return {*named, *map(workload_of, pods.values()), *index_by(cluster.pods, _workload_if_annotated)}
+
+
+def _workload_if_annotated(pod: Pod) -> str | None:
+    return workload_of(pod) if LATENCY in pod.annotations else None
+
+
+def _with_line(pods: Collection[Pod]) -> tuple[dict[str, Pod], Pod]:
+    """A function of its own, so that these few summaries do not replace those of all workloads."""
+    return _replicas(pods)
 
 
 def replicas_by_workload(cluster: Cluster) -> Mapping[str, tuple[Mapping[str, Pod], Pod]]:

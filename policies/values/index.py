@@ -1,6 +1,7 @@
 """Lookups into one cluster snapshot and its ledger: pods by workload, node and PVC; PDBs; eviction records."""
 
-from collections import defaultdict
+from bisect import bisect_right
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
@@ -147,6 +148,7 @@ class ClusterIndex:
         self.records = records
         self._ready: dict[WorkloadRef | None, frozenset[str]] = {}
         self._lookups = 0
+        self._scanned: dict[WorkloadRef | None, tuple[EvictionRecord, ...]] = {}
         self._memos: dict[Hashable, Any] = {}
 
     def memo(self, key: Hashable, compute: Callable[[], Item]) -> Item:
@@ -189,11 +191,12 @@ class ClusterIndex:
         if ref is None:
             return self.pods_of.get(None, ())
         pods = self.cluster.pods
-        namesakes = self._refs_by_name.get(ref.name, {})
+        namesakes = self.refs_by_name.get(ref.name, {})
         return live_pods(pods[uid] for uid, one in namesakes.items() if one == ref and uid in pods)
 
     @cached_property
-    def _refs_by_name(self) -> Mapping[str, Mapping[str, WorkloadRef]]:
+    def refs_by_name(self) -> Mapping[str, Mapping[str, WorkloadRef]]:
+        """The workload of each pod, by the workload's bare name and the pod's UID."""
         return index_by(self.cluster.workload_of, _name_of)
 
     @cached_property
@@ -332,16 +335,27 @@ class ClusterIndex:
 
     def pod_records(self, uid: str) -> tuple[EvictionRecord, ...]:
         """Return the records of one pod, oldest first."""
-        if self._worth_indexing():
-            return self.records_of_pod.get(uid, ())
-        return _oldest_first(record for record in self.records if record.pod_uid == uid)
+        counts, last = self._recorded_pods
+        return self.records_of_pod[uid] if counts.get(uid, 0) > 1 else (last[uid],) if uid in last else ()
+
+    @cached_property
+    def _recorded_pods(self) -> tuple[Mapping[str, int], Mapping[str, EvictionRecord]]:
+        """How many records each pod has, and one of them. Hardly any has two, so this spares grouping them."""
+        uids = [record.pod_uid for record in self.records]
+        return Counter(uids), dict(zip(uids, self.records, strict=True))
+
+    def records_after(self, time: float) -> tuple[EvictionRecord, ...]:
+        """Return the records that are dated later than a time, oldest first."""
+        return self.ledger[bisect_right(self.ledger, time, key=attrgetter("at")) :]
 
     def workload_records(self, ref: WorkloadRef | None) -> tuple[EvictionRecord, ...]:
         """Return the records of one workload, oldest first."""
+        if self._lookups <= _SCANS and ref in self._scanned:
+            return self._scanned[ref]
         if ref is None or self._worth_indexing():
             return self.records_of.get(ref, ())
         namesakes = (record for record in self.records if record.workload and record.workload.name == ref.name)
-        return _oldest_first(record for record in namesakes if record.workload == ref)
+        return self._scanned.setdefault(ref, _oldest_first(record for record in namesakes if record.workload == ref))
 
     def origin_of(self, uid: str) -> EvictionRecord | None:
         """Return the record of the eviction that a replacement pod resulted from, if any."""
@@ -368,7 +382,7 @@ def _has_mixed_platforms(nodes: Mapping[str, Node]) -> bool:
 
 
 def _oldest_first(records: Iterable[EvictionRecord]) -> tuple[EvictionRecord, ...]:
-    return tuple(sorted(records, key=attrgetter("at", "name")))
+    return tuple(sorted(sorted(records, key=attrgetter("name")), key=attrgetter("at")))
 
 
 def bound_node(pod: Pod) -> str | None:

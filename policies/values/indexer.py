@@ -4,8 +4,9 @@ The cluster is read again before every eviction, and one pass over 150,000 pods 
 accept any mapping, and scan it unless it is an `Indexer`.
 """
 
+import weakref
 from collections import defaultdict
-from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Collection, Container, Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from functools import cache, wraps
 from itertools import compress
@@ -37,7 +38,7 @@ class Indexer(dict[str, Value]):
     Threads may share one: at worst an index is built twice.
     """
 
-    __slots__ = ("_derived", "_followed", "_indexes")
+    __slots__ = ("__weakref__", "_derived", "_followed", "_indexes", "_origin")
 
     def __init__(self, objects: Mapping[str, Value]) -> None:
         super().__init__(objects)
@@ -45,6 +46,7 @@ class Indexer(dict[str, Value]):
         self._derived: dict[Hashable, Any] = {}
         # By function: its last result, and the objects that have changed since, as they were then.
         self._followed: dict[Callable[..., Any], tuple[Any, Mapping[str, Value | None]]] = {}
+        self._origin: tuple[weakref.ref[Indexer[Value]], Mapping[str, Value | None]] | None = None
 
     def __reduce__(self) -> tuple[Any, ...]:
         return Indexer, (dict(self),)
@@ -58,7 +60,8 @@ class Indexer(dict[str, Value]):
             _store(updated, name, value)
         for key, index in [*self._indexes.items()]:
             updated._indexes[key] = _Index(_regroup(index.groups, key, self, changes), index.summaries)
-        before = {name: self.get(name) for name in changes} if self._followed else {}
+        before = {name: self.get(name) for name in changes}
+        updated._origin = weakref.ref(self), before
         for advance, (result, earlier) in [*self._followed.items()]:
             if len(earlier) <= len(self) // 2:  # or starting afresh is as quick, and old objects are let go
                 updated._followed[advance] = result, {**before, **earlier}
@@ -73,6 +76,13 @@ class Indexer(dict[str, Value]):
 
     def follow(self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
         """Return a result that `advance` makes from an earlier one, which it must not change, or at first from None."""
+        known = self._followed.get(advance)
+        if (known is None or known[1]) and self._origin and (origin := self._origin[0]()) is not None:
+            # Later versions may be made from that one instead of this, and should not repeat the work.
+            self._followed[advance] = Indexer._catch_up(origin, advance), self._origin[1]
+        return self._catch_up(advance)
+
+    def _catch_up(self, advance: Callable[[Summary | None, Changes[Value]], Summary]) -> Summary:
         if (known := self._followed.get(advance)) is None:
             result = _lasting(advance)(None, ((None, value) for value in self.values()))
         else:
@@ -110,10 +120,16 @@ def index_by(objects: Mapping[str, Value], key: Callable[[Value], Key | None]) -
 
 
 def summarise(
-    objects: Mapping[str, Value], key: Callable[[Value], Key | None], summary: Callable[[Collection[Value]], Summary]
+    objects: Mapping[str, Value],
+    key: Callable[[Value], Key | None],
+    summary: Callable[[Collection[Value]], Summary],
+    *,
+    only: Container[Key] | None = None,
 ) -> Mapping[Key, Summary]:
-    """Return a value for each group of `index_by`. `summary` must depend on nothing but its argument."""
+    """Return a value for each group of `index_by`, or `only` for some. `summary` must depend on its argument alone."""
     index = as_indexer(objects).index(key)
+    if only is not None:
+        index = _Index({name: index.groups[name] for name in filter(only.__contains__, index.groups)}, index.summaries)
     groups, known = index.summaries.get(summary) or ({}, {})
     if groups is not index.groups:
         new = {name: summary(index.groups[name].values()) for name in changed_keys(index.groups, groups)}
@@ -157,8 +173,9 @@ def _regroup(
 ) -> _Groups[Value]:
     changed: dict[Any, dict[str, Value]] = {}
     for name, value in changes.items():
-        old, new = (None if one is None else key(one) for one in (before.get(name), value))
-        for found in {old: None, new: None}:
+        old = None if (known := before.get(name)) is None else key(known)
+        new = None if value is None else key(value)
+        for found in (new,) if old == new else (old, new):
             if found is not None:
                 if found not in changed:
                     changed[found] = dict(groups.get(found, {}))

@@ -95,10 +95,11 @@ def refresh(api: KubeApi, stores: Stores, focus: RefreshTarget) -> Refreshed:
     for part in _parts(fresh, focus):
         kind, listed = part.kind.name, list_kind(api, part.kind, path=part.path, select=part.select)
         known = chain(part.among(stores.get(kind, {})).items(), read.setdefault(kind, {}).items())
-        outdated = dict.fromkeys(key for key, one in known if part.covers(one))
-        fresh[kind] = with_changes(fresh.get(kind, {}), {**outdated, **listed.values})
-        read[kind] |= listed.values
+        read[kind] |= {**dict.fromkeys(key for key, one in known if one and part.covers(one)), **listed.values}
+        if part.kind is not PODS:  # those are many to copy, and no later request depends on them
+            fresh[kind] = with_changes(stores.get(kind, {}), read[kind])
         skipped.setdefault(kind, {}).update(listed.skipped)
+    fresh[PODS.name] = with_changes(stores.get(PODS.name, {}), read[PODS.name])
     return Refreshed(stores=fresh, skipped=skipped)
 
 

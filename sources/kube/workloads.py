@@ -164,9 +164,14 @@ class WorkloadResolver:
         due = [*changed_keys(owned, last.owned), *filterfalse(owned.__contains__, last.owned)]
         if changed := {*changed_keys(namespaces, last.namespaces), *(last.namespaces.keys() - namespaces.keys())}:
             due += [owner for owner in owned if owner[0] in changed]
-        changes: dict[str, WorkloadRef | None] = {uid: None for owner in due for uid in last.owned.get(owner, ())}
+        changes: dict[str, WorkloadRef | None] = {}
+        pods: list[Pod] = []
         for owner in dict.fromkeys(due):
-            changes |= _replicas(owned.get(owner, {}).values(), partial(_find, stores), workloads)
+            now, before = owned.get(owner, {}), last.owned.get(owner, {})
+            uids = [*(now if owner[0] in changed else changed_keys(now, before))]
+            changes |= dict.fromkeys((*(before.keys() - now.keys()), *uids))
+            pods += map(now.__getitem__, uids)
+        changes |= _replicas(pods, partial(_find, stores), workloads)
         refs = last.refs.updated({uid: ref for uid, ref in changes.items() if ref != last.refs.get(uid)})
         self._last = _Resolved(namespaces, owned, refs)
         return workloads, refs

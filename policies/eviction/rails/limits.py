@@ -1,9 +1,8 @@
 """Rails that enforce a budget: time windows, victims per node, rolling limits and PodDisruptionBudgets."""
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
-from itertools import takewhile
 from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
@@ -82,17 +81,15 @@ def evictions_in_window(
     This includes every record that `EvictionContext.counts` accepts, whichever process wrote it. Victims of this cycle
     that have no record yet count as evicted now. If `rule` is given, only that rule's evictions count.
     """
-    records = _records(candidate, limit.scope, context)
+    records = _records(candidate, limit, context)
     if not records and not context.victims:
         return []
     key = limit_key_of(candidate, limit, context)
-    begin = context.now - limit.window
-    recent = takewhile(lambda record: record.at > begin, reversed(records))
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
     own_limits_of = context.policy.own_limits_of
     shared = {None, own_limits_of(candidate.rule)}
-    counted = (one for one in recent if counts(one) and own_limits_of(one.rule) in shared)
+    counted = (one for one in records if counts(one) and own_limits_of(one.rule) in shared)
     counted = (record for record in counted if rule is None or record.is_for_rule(rule))
     if not context.urgency(candidate).can_wait:
         counted = (_as_against(candidate, record, limit, context) for record in counted)
@@ -102,7 +99,8 @@ def evictions_in_window(
         for one in victims
         if rule in {None, one.rule, context.for_rule, *one.for_rules} and own_limits_of(one.rule) in shared
     )
-    at = limit_usage(limit, counted, now=context.now).get(key, [])
+    begin = context.now - limit.window
+    at = [record.at for record in counted if record.at > begin]
     at += [
         context.now
         for other in chosen
@@ -135,8 +133,8 @@ def _is_overtaken(begun: Candidate, limit: Limit, context: EvictionContext) -> b
     if limit.max != 1:
         return False
     urgency = context.urgency(begun)
-    for one in _records(begun, limit.scope, context):
-        if one.at <= context.now - limit.window or one.rule in _URGENT_PLANS or not context.uses_limits(one):
+    for one in _records(begun, limit, context):
+        if one.rule in _URGENT_PLANS or not context.uses_limits(one):
             continue
         other, surge = context.policy.urgency_of(one.rule), one.surge
         evicts = surge is None or surge.phase in {SurgePhase.EVICTING, SurgePhase.DONE}
@@ -186,17 +184,19 @@ def _namespace_if_bound(pod: Pod) -> str | None:
     return None if bound_node(pod) is None else pod.namespace
 
 
-def _records(candidate: Candidate, scope: str, context: EvictionContext) -> tuple[EvictionRecord, ...]:
-    """Return the records of the candidate's workload, namespace, node or cluster, as `scope` says, oldest first."""
-    view = context.view
-    match scope:
-        case "workload":
-            return view.workload_records(context.ref(candidate))
-        case "namespace":
-            return view.records_in.get(candidate.pod.namespace, ())
-        case "node":
-            return view.records_on.get(candidate.node, ())
-    return context.view.ledger
+def _records(candidate: Candidate, limit: Limit, context: EvictionContext) -> Sequence[EvictionRecord]:
+    """Return the records within a limit's window that have the candidate's key, oldest first."""
+
+    def group() -> dict[LimitKey, list[EvictionRecord]]:
+        found: dict[LimitKey, list[EvictionRecord]] = {}
+        for one in context.view.records_after(context.now - limit.window):
+            found.setdefault(
+                limit_key(limit, workload=one.workload, namespace=one.namespace, node=one.node), []
+            ).append(one)
+        return found
+
+    by_key = context.view.memo((_records, limit.scope, limit.window), group) if context.records else None
+    return by_key.get(limit_key_of(candidate, limit, context), ()) if by_key else ()
 
 
 LIMITS: Final = "limits"

@@ -23,6 +23,7 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Traces
 
+_SPARE: Final = 3600.0  # seconds; arbitrary, for a history that ends before the snapshot
 # Seconds for which a node waits for a terminating pod, rather than give up another.
 _PATIENCE: Final = 180.0  # as long as an overload must last by default
 _PATIENCE_FOR_MEMORY: Final = 60.0  # the kubelet may soon evict
@@ -60,14 +61,15 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
     found: list[Departure] = []
     origins: dict[str, EvictionRecord] = {}
     terminating: dict[str, EvictionRecord] = {}
+    since = -math.inf if policy is None else long_ago(cluster, policy)
     for record in records:
         if not record.counts:
             continue
         if not (record.surging and policy is not None and _relieves_nothing_yet(record, cluster, policy)):
             left_at = _left_at(record, cluster)
-            if left_at < math.inf:
+            if since < left_at < math.inf:
                 found.append(Departure(node=record.node, at=left_at, scores=record.pod_scores))
-            else:
+            elif left_at == math.inf:
                 found.extend(_expected_departure(record, cluster))
                 terminating[record.node] = max(
                     record, terminating.get(record.node, record), key=lambda one: one.gone_by
@@ -87,6 +89,12 @@ def read_ledger(records: Iterable[EvictionRecord], cluster: Cluster, *, policy: 
         origins=origins,
         terminating=terminating,
     )
+
+
+def long_ago(cluster: Cluster, policy: Policy) -> float:
+    """Return a time before which a pod's departure shows in none of the samples that the rules see."""
+    window = max((one.rate_window for one in policy.signals.resources.values()), default=0.0)
+    return cluster.now - policy.history_span - window - policy.signals.stale_after - _SPARE
 
 
 def _relieves_nothing_yet(record: EvictionRecord, cluster: Cluster, policy: Policy) -> bool:

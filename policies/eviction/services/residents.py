@@ -60,7 +60,7 @@ def _find_residents(forecast: "ClusterForecast") -> _Residents:
 
 def _present_residents(forecast: "ClusterForecast") -> _Residents:
     known, rows = forecast.context.tolerances, forecast.occupancy.rows.row
-    places = summarise(forecast.context.cluster.pods, live_workload, _nodes_by_uid)
+    places = summarise(forecast.context.cluster.pods, live_workload, _nodes_by_uid, only=known.services)
     names = [name for name in known.services if name in places and known.own_limit(name) < math.inf]
     counts, nodes = [len(places[name]) for name in names], chain.from_iterable(places[name].values() for name in names)
     at = np.fromiter(map(rows.get, nodes, repeat(-1)), np.intp)

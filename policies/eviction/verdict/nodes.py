@@ -104,11 +104,9 @@ def _congested(forecast: ClusterForecast) -> RejectedNodes:
 
 def _relieved(forecast: ClusterForecast) -> Iterator[str]:
     context = forecast.context
-    for rule, records in context.view.records_by_rule.items():
-        if context.policy.urgency_of(rule) is Urgency.MEMORY:
-            yield from (
-                one.node for one in records if one.at + _STILL_GROWING_FOR > context.now and context.counts(one)
-            )
+    for one in context.view.records_after(context.now - _STILL_GROWING_FOR):
+        if context.policy.urgency_of(one.rule) is Urgency.MEMORY and context.counts(one):
+            yield one.node
 
 
 def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
@@ -125,7 +123,7 @@ def nodes_that_cause_repairs(pod: Pod, forecast: ClusterForecast) -> Iterator[Re
 
 def _steered(pod: Pod, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     context = forecast.context
-    records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
+    records = context.view.workload_records(context.cluster.workload_of.get(pod.uid))
     if steered := steered_nodes(records, now=context.now, avoid_source=context.policy.steering.avoid_source):
         yield RejectedNodes("with a recent eviction of this workload", forecast.occupancy.rows.named(steered))
 

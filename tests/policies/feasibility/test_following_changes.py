@@ -67,17 +67,18 @@ def test_any_changes_give_the_answers_of_rebuilt_indexes(chance):
         name, field, node = f"p{chance.randrange(7)}", chance.choice([*FIELDS]), chance.choice(NODES)
         new = {one: chance.choice(FIELDS[one]) for one in ("node", "workload", "constraints")}
         specs[name] = specs.get(name, new) | {field: chance.choice(FIELDS[field])}
+        kept = [pods] if chance.random() < 0.5 else []  # a version that is still in use shares its work
         pods = pods.updated({f"uid-{name}": make_pod(name, **specs[name]) if chance.random() > 0.1 else None})
         if chance.random() < 0.1:
             nodes = nodes.updated({node: chance.choice([None, *(make_node(node, labels={ZONE: one}) for one in "ab")])})
         if chance.random() < 0.3:
             continue  # so that changes add up
-        cluster = Cluster(now=NOW, nodes=nodes, pods=pods)
+        cluster = Cluster(now=NOW, nodes=nodes, pods=chance.choice([pods, pods, *kept]))
         occupancy = Occupancy(ClusterIndex(cluster, ()))
         if node in nodes:
             occupancy.place(make_pod("planned", **new), node)
 
-        assert answers(cluster) == answers(Cluster(now=NOW, nodes=dict(nodes), pods=dict(pods)))
+        assert answers(cluster) == answers(Cluster(now=NOW, nodes=dict(nodes), pods=dict(cluster.pods)))
         assert lookups(occupancy.crowd) == lookups(
             PodIndex(cluster, [pod for one in nodes for pod in occupancy.on(one)])
         )

@@ -89,18 +89,21 @@ def policy(prometheus: str, preset: str = "recommended-v2") -> Object:
 class Fleet(StubCluster):
     """A cluster whose pods stay, and keep reporting their status."""
 
+    _restarts: ClassVar[dict[int, int]] = {}  # by pod, so that a list agrees with the watch
+
     def running(self, number: int) -> Object:
         """Return a pod."""
         pod = super().running(number)
         pod["metadata"]["name"] = pod_name(number, self.population)
         pod["spec"]["nodeName"] = population.node_name(node_of(number))
+        pod["status"]["containerStatuses"][0]["restartCount"] = self._restarts.get(number, 0)
         return with_traits(pod, number % self.population.workloads)
 
     def pod_event(self, number: int) -> Object:
         """Return a change that decisions can see: a pod's container has restarted."""
-        pod = self.running(number * 7 % self.population.pods)
-        pod["status"]["containerStatuses"][0]["restartCount"] = 1
-        return {"type": "MODIFIED", "object": pod}
+        pod = number * 7 % self.population.pods
+        self._restarts[pod] = self._restarts.get(pod, 0) + 1
+        return {"type": "MODIFIED", "object": self.running(pod)}
 
 
 class FleetHandler(KubeHandler):
