@@ -14,9 +14,10 @@ from operator import itemgetter
 from typing import Any, Final, NamedTuple, Protocol
 
 from extender.codec import Victims
+from extender.detours import DetourTracker
 from extender.holds import BuoyancyHolds
 from extender.node_scores import NodeScoreCache
-from extender.packed_calls import filter_packed, score_packed
+from extender.packed_calls import filter_packed, score_fullest, score_packed
 from extender.packed_names import IndexedNames, NodeTable, Scores
 from extender.pinning import PinTracker
 from extender.plans import PlanTracker
@@ -46,6 +47,8 @@ _TIMESTAMP_RESOLUTION: Final = 1.0
 # Seconds; if a preemption finds no victim or another extender refuses a pod's only node, kube-scheduler does not retry
 # the pod until something changes.
 _RETRY_AFTER: Final = 5.0
+_NEXT_SAMPLE_AFTER: Final = 1.0
+_ON_DETOUR: Final = "vetoed: the pod fits, and has only skipped a sample of the nodes"
 
 
 class NodeScoreSource(Protocol):
@@ -95,6 +98,7 @@ class HandlerState:
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
+    detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
     node_objects: Mapping[str, Node] = field(default_factory=dict)
 
@@ -102,7 +106,7 @@ class HandlerState:
 class Gathered(NamedTuple):
     """The scores for a pod that consolidation has a wish for, and the node that they favour, if any."""
 
-    scores: list[int]
+    scores: list[int] | Scores  # an array only for packed names
     node: str | None
 
 
@@ -116,19 +120,21 @@ class ExtenderHandler:
         """Decide which of the nodes pass the filter for a pod, and record whether the pod has to wait."""
         with self.lock:
             view = self.view(pod)
-            packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, self._state.nodes.table)
-            decision, part = packed or (decide_filter(pod, names, view), None)
+            decision, part = self._decide_filter(pod, names, view)
+            skips = Reason.SAMPLE in decision.refused
             self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
-            if view.reserved.own is not None and decision.passed:
-                self._state.reservations.claim(view.reserved.own, pod)
+            if view.reserved.own is not None and (decision.passed or skips):
+                self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
-        elif Reason.DESTINATION in decision.refused or (
-            not decision.passed and Reason.PLACEHOLDERS in decision.refused
+        elif (
+            skips
+            or Reason.DESTINATION in decision.refused
+            or (not decision.passed and Reason.PLACEHOLDERS in decision.refused)
         ):
             now = self._state.clock.monotonic()
-            again = now + _RETRY_AFTER
+            again = now + (_NEXT_SAMPLE_AFTER if skips else _RETRY_AFTER)
             self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
         elif decision.exempt is None:
             self._state.holding.awaken(_key(pod))
@@ -138,6 +144,17 @@ class ExtenderHandler:
                 "filter %s: %d of %d pass (%s)", pod, len(decision.passed), len(names), decision.exempt or refused
             )
         return decision
+
+    def _decide_filter(
+        self, pod: Pod, names: Collection[str], view: PlacementView
+    ) -> tuple[FilterDecision, FilterDecision | None]:
+        """Return the decision and, for packed names, its part about the nodes that were checked one by one."""
+        state = self._state
+        samples = state.compiled_policies.current.policy.steering.sample_nodes
+        if samples and (decision := state.detours.filter(pod, names, view, now=state.clock.monotonic())):
+            return decision, None
+        packed = isinstance(names, IndexedNames) and filter_packed(pod, names, view, state.nodes.table)
+        return packed or (decide_filter(pod, names, view), None)
 
     @property
     def decode_pod(self) -> PodDecoder:
@@ -169,12 +186,15 @@ class ExtenderHandler:
         packing: Packing | None = None,
     ) -> Gathered:
         with self.lock:
-            scores = decide_prioritize(pod, names, replace(self.view(pod), gathering=gathering, packing=packing))
-        if CHOSEN_SCORE not in scores:
-            return Gathered(scores, None)
-        node = [*names][scores.index(CHOSEN_SCORE)]
-        pins.chose(pod, node, now=self._state.clock.monotonic())
-        return Gathered(scores, node)
+            view = replace(self.view(pod), gathering=gathering, packing=packing)
+            if isinstance(names, IndexedNames) and (packed := score_fullest(pod, names, view, self._state.nodes.table)):
+                found = Gathered(*packed)
+            else:
+                scores = decide_prioritize(pod, names, view)
+                found = Gathered(scores, [*names][scores.index(CHOSEN_SCORE)] if CHOSEN_SCORE in scores else None)
+        if found.node is not None:
+            pins.chose(pod, found.node, now=self._state.clock.monotonic())
+        return found
 
     def gathering(self, pod: Pod) -> Gathering | None:
         """Return what is known about pinned nodes if the pod can never move, without recording anything."""
@@ -206,6 +226,8 @@ class ExtenderHandler:
 
     def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
         """Decide on which of the candidate nodes a pod may preempt."""
+        if self._state.detours.just_refused(pod):
+            return PreemptDecision(veto=_ON_DETOUR)
         options = [*starmap(self._state.nodes.option, candidates.items())]
         with self.lock:
             view = self.view(pod)
@@ -215,6 +237,8 @@ class ExtenderHandler:
             view = replace(view, plan_first=plan_first and view.preemption is None, passing=passing)
             decision = decide_preempt(pod, options, view)
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
+        if decision.kept:
+            self._state.detours.forget(pod.uid)
         if decision.held:
             self._hold(pod, view, asleep=view.emptied)
         return decision

@@ -4,6 +4,7 @@ import threading
 from dataclasses import dataclass, field
 from typing import Any, Final
 
+from extender.detours import DetourTracker
 from extender.holds import BuoyancyHolds
 from extender.metrics import RequestMetrics
 from extender.node_scores import NodeScoreCache
@@ -50,10 +51,12 @@ class ReplicaState:
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
     reservations: ReservationTracker = field(init=False)
+    detours: DetourTracker = field(init=False)
     pins: PinTracker = field(init=False)
 
     def __post_init__(self) -> None:
-        """Create the trackers of kept room, reservations and pinned nodes, which read this replica's caches."""
+        """Create the trackers that read this replica's caches."""
+        object.__setattr__(self, "detours", DetourTracker(self.cache))
         object.__setattr__(self, "reservations", ReservationTracker(self.cache))
         object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
         object.__setattr__(
@@ -118,6 +121,7 @@ class WatchDispatcher:
         settled = before if after is None else after if after.node is not None else None
         if settled is not None:
             self.memory.holding.forget(settled.uid)
+            self.memory.detours.forget(settled.uid)
             if before is None or before.node is None:
                 self.memory.reservations.pod_settled(settled)
 

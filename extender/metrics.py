@@ -58,6 +58,7 @@ class RequestMetrics:
             "immovable_pods", "Prioritize calls for pods that can never move, by whether a pinned node won.", "result"
         )
         self.packed = self._counter("packed_pods", "Prioritize calls while pods are packed, by result.", "result")
+        self.nominations = self._counter("nominations", "Nominations of pods outside a sample, by result.", "result")
         self.wakes = self._counter("wakes", "Attempts to make kube-scheduler retry waiting pods, by result.", "result")
 
     def _counter(self, name: str, text: str, *labels: str) -> Counter:

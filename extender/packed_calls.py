@@ -18,6 +18,8 @@ from policies.placement.filter import (
     most_refusals,
     special_nodes,
 )
+from policies.placement.gathering import CHOSEN_SCORE
+from policies.placement.packing import choose_fullest_row
 from policies.placement.prioritize import unrated_score
 from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
 from policies.scoring.ranking import Ratings
@@ -51,6 +53,23 @@ def filter_packed(
     congested[[position[name] for name in part.refused.get(Reason.BUOYANCY, ())]] = True
     refused = {**part.refused, Reason.BUOYANCY: names.where(congested)} if congested.any() else part.refused
     return replace(part, passed=names.where(passed), refused=refused), part
+
+
+def score_fullest(
+    pod: Pod, names: IndexedNames, view: PlacementView, table: NodeTable
+) -> tuple[Scores, str | None] | None:
+    """Return the scores under `pack` and the node that they favour, or None if the names must be decoded."""
+    ranking, claimed = view.ratings.ranking, special_nodes(pod, view)
+    known = table.ranked(names, ranking)
+    if ranking is None or known is None or claimed is None or view.packing is None or pod.nominated_node:
+        return None
+    rows, congested = known
+    if (node := choose_fullest_row(pod, rows, view.packing, view.ratings, avoid=claimed)) is None:
+        by_load = score_packed(names, table, view.ratings, pod)
+        return None if by_load is None else (by_load, None)
+    scores = (~congested).view(np.int8)
+    scores[rows == ranking.row[node]] = CHOSEN_SCORE
+    return scores, node
 
 
 def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings, pod: Pod | None = None) -> Scores | None:

@@ -164,6 +164,13 @@ class NodeTable:
         ranking, rows = known
         return ranking.scores(pod, rows.take(self._rows(names)))
 
+    def ranked(self, names: IndexedNames, ranking: RiskRanking | None) -> tuple[Indexes, Flags] | None:
+        """Return each name's row in a ranking and whether it is congested; None if the table has another ranking."""
+        if not self.usable or (known := self._ranking) is None or known[0] is not ranking:
+            return None
+        rows = self._rows(names)
+        return known[1].take(rows), self._congested.take(rows)
+
     def classify(self, names: IndexedNames, special: Iterable[str]) -> tuple[Flags, Flags]:
         """Return two boolean masks over the names.
 

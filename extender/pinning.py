@@ -88,7 +88,7 @@ class PinTracker:
             return None
         # The choices are read first, because `step` drops one only after the index has counted its pod.
         workload, choices = workload_of(pod), self._choices.copy().items()
-        expected_on = [one.node for uid, one in choices if workload_of(one.pod) == workload and uid != pod.uid]
+        expected_on = (one.node for uid, one in choices if workload_of(one.pod) == workload and uid != pod.uid)
         return index.gathering(pod, expected_on=expected_on)
 
     def packing(self, pod: Pod) -> Packing | None:

@@ -15,6 +15,7 @@ class _Entry:
 
     reservation: Reservation
     claimed_by: str | None = None
+    on_detour: bool = False
     filled: bool = False
 
 
@@ -70,17 +71,18 @@ class ReservationTracker:
             return NOTHING_RESERVED
         with self._lock:
             waiting = [entry for entry in self._entries.values() if not entry.filled and now < entry.reservation.until]
-            if any(entry.claimed_by == pod.uid for entry in waiting):
+            claimed = next((entry for entry in waiting if entry.claimed_by == pod.uid), None)
+            if claimed is not None and not claimed.on_detour:
                 return NOTHING_RESERVED
             free = (entry.reservation for entry in waiting if entry.claimed_by is None)
-            own = next((one for one in free if one.accepts(pod)), None)
+            own = claimed.reservation if claimed else next((one for one in free if one.accepts(pod)), None)
             return ReservedNodes.among((entry.reservation for entry in waiting), own=own)
 
-    def claim(self, reservation: Reservation, pod: Pod) -> None:
-        """Note that the filter has answered for a pod as the replacement that a reservation waits for."""
+    def claim(self, reservation: Reservation, pod: Pod, *, on_detour: bool = False) -> None:
+        """Note that a pod is the replacement that a reservation waits for. One `on_detour` has yet to be sent there."""
         with self._lock:
             if (entry := self._entries.get(reservation.record.name)) is not None:
-                entry.claimed_by = pod.uid
+                entry.claimed_by, entry.on_detour = pod.uid, on_detour
 
     def known(self, *, now: float) -> list[str]:
         """Drop the reservations that have lapsed, and return the record names of the others."""

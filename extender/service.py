@@ -431,6 +431,7 @@ class ExtenderService:
                 refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
                 reservations=memory.reservations,
+                detours=memory.detours,
                 pins=memory.pins,
             )
         )
@@ -489,4 +490,4 @@ class ExtenderService:
         for text in () if self._standby.outdated else of_signals:
             yield with_cause(text, cause_of(text) or RemarkCause.SIGNALS)
         troubles = (self._around.policy_file.trouble, self._waker.trouble, self._lease.trouble)
-        yield from (text for text in (*troubles, self._around.tls_trouble()) if text)
+        yield from (text for text in (*troubles, self._waker.nomination_trouble, self._around.tls_trouble()) if text)

@@ -1,7 +1,7 @@
 """Make kube-scheduler retry ("wake") pods that were refused every node, by annotating the extender's own pod.
 
 kube-scheduler does not retry pending pods when metrics or Bayplan's objects change, but it does when any bound pod is
-updated. The annotation is written at most once a second.
+updated. The annotation is written at most once a second. Pods on a detour are nominated to their node first.
 """
 
 import logging
@@ -11,7 +11,7 @@ from typing import Final
 
 from extender.idling import Idler
 from extender.memory import ReplicaState
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import ApiError, Forbidden, KubeApi
 from sources.runtime import Clock
 
 _LOG = logging.getLogger(__name__)
@@ -48,7 +48,7 @@ class Waker:
         self._woken: dict[str, float] = {}
         self._tried = -AT_MOST_EVERY
         self._strangers = False
-        self.trouble = ""
+        self.trouble = self.nomination_trouble = ""
 
     def run(self, stop: threading.Event, *, idler: Idler | None = None) -> None:
         """Wake pods as needed until `stop` is set."""
@@ -69,6 +69,7 @@ class Waker:
             return False
         now = self._clock.monotonic()
         self._memory.holding.sweep(now)
+        self._nominate(now)
         # Read the flag before the sleepers, so that a nudge for a pod added in between is kept.
         nudged = self._memory.nudged.is_set()
         if nudged:  # clearing unconditionally could lose a concurrent nudge
@@ -92,6 +93,25 @@ class Waker:
         self._strangers = False
         self._woken = {uid: at for uid, at in (self._woken | due).items() if uid in sleepers}
         return True
+
+    def _nominate(self, now: float) -> None:
+        memory = self._memory
+        for pod, node in memory.detours.due_nominations(now):
+            path = f"/api/v1/namespaces/{pod.namespace}/pods/{pod.name}/status"
+            body = {"metadata": {"uid": pod.uid}, "status": {"nominatedNodeName": node}}
+            try:
+                self._api.request("PATCH", path, body=body, content_type=_MERGE, timeout=2.0)
+            except ApiError as problem:
+                _LOG.warning("failed to set the nominated node of %s to %s: %s", pod, node or "none", problem)
+                memory.metrics.nominations.labels("failed").inc()
+                if not isinstance(problem, Forbidden):
+                    return  # further timeouts would delay the waking of other pods
+                self.nomination_trouble = "steering.sampleNodes needs the right to patch pods/status"
+                memory.detours.give_up(pod.uid)
+            else:
+                self.nomination_trouble = ""
+                memory.metrics.nominations.labels("nominated" if node else "cleared").inc()
+            memory.nudged.set()  # a change of its status alone does not make kube-scheduler retry a pod
 
     def _annotate(self, now: float) -> bool:
         self._tried = now

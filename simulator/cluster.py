@@ -171,6 +171,7 @@ class SimulatedCluster:
             seed=self.seed,
             other_names=(SECOND_SCHEDULER,) if running else (),
             packs=self.packs,
+            samples=self._policy.current.policy.samples_nodes,
         )
         self._renewal_due = self.clock.monotonic() if running else math.inf
 

@@ -235,6 +235,9 @@ def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
     plans = enabled_purposes(installation.policy) and not installation.policy.plan.nominate
     if not plans and not installation.policy.steering.reserve_destination:
         return
+    # Only as the second scheduler's sidecar has the extender the right to nominate.
+    sidecar = any(one.service == SCHEDULER for one in installation.containers)
+    nominates = sidecar and installation.policy.steering.sample_nodes
     nodes = len(installation.cluster(NODES).nodes)
     for configuration in configurations(installation):
         for profile in configuration.profiles:
@@ -244,7 +247,11 @@ def check_sampling(installation: InstallationReader) -> Iterator[Finding]:
             if searched < nodes and name in installation.policy.scope.scheduler_names:
                 change = "set `percentageOfNodesToScore: 100`" + ("" if own is None else f" in the profile {name}")
                 seen = f"percentageOfNodesToScore is {percentage or 'not set'}: {name} stops at {searched} of {nodes}"
-                if plans:
+                if nominates and searched == ALWAYS_SEARCHED:
+                    if installation.policy.consolidates:
+                        harm = "so new pods miss the nodes that consolidation draws them to"
+                        yield warning(f"{seen} nodes, {harm}", configuration.fix(change))
+                elif plans:
                     yield error(
                         f"{seen} nodes, so it may miss a plan's target nodes, causing the plan to time out",
                         f"{configuration.fix(change)}\n{_NOMINATE}",

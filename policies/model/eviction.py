@@ -485,7 +485,13 @@ class Steering(Section):
     reserve_destination: Flag = Field(
         default=False,
         description="Whether the extender sends a replacement to the node that was checked for it, and keeps other "
-        "pods off that node meanwhile. No pod waits for this. Default false: kube-scheduler chooses.",
+        "pods off that node meanwhile. No pod waits for room there. Default false: kube-scheduler chooses.",
+    )
+    sample_nodes: Flag = Field(
+        default=False,
+        description="Whether kube-scheduler may offer the extender only 100 nodes for each pod. A replacement or a "
+        "planned pod whose node is not among them is nominated to it, which takes about a second. The chart then sets "
+        "`percentageOfNodesToScore: 1` in the layout `base`, unless consolidation is enforced. Default false.",
     )
     require_extender: Flag = Field(
         default=True,

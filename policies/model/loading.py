@@ -88,6 +88,7 @@ _LATER_SETTINGS: Final = (
     ("steering", "gates"),
     ("steering", "require_extender"),
     ("steering", "reserve_destination"),
+    ("steering", "sample_nodes"),
 )
 HASH_DIGITS: Final = 12  # 48 bits: enough to tell a cluster's versions apart, short enough to read aloud
 

@@ -108,6 +108,11 @@ class Policy(Section):
         return self.eviction.mode == self.plan.consolidation.mode == "enforce"
 
     @property
+    def samples_nodes(self) -> bool:
+        """Whether the scheduler that calls the extender should sample. Consolidation draws pods to a few nodes."""
+        return self.steering.sample_nodes and not self.consolidates and not self.steers_by_webhook
+
+    @property
     def packs(self) -> bool:
         """Whether the extender packs new pods."""
         return self.consolidates and self.plan.consolidation.pack and not self.steers_by_webhook

@@ -21,7 +21,7 @@ from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
 from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
-from policies.values.pods import Pod
+from policies.values.pods import NOT_IN_SAMPLE, Pod
 
 # 0.29 * 100 is 28.999999999999996.
 TOLERANCE: Final = 1e-9
@@ -45,6 +45,7 @@ class Reason(StrEnum):
     AWAITING = "awaiting"
     CONDITION = "condition"
     PLATFORM = "platform"
+    SAMPLE = "sample"
 
 
 # The texts must be constant. kube-scheduler groups equal texts and writes `3 <text>` into the pod's event and
@@ -65,6 +66,7 @@ TEXTS: Final = {
     Reason.AWAITING: "node(s) were reserved by Bayplan for the replacement of another pod",
     Reason.PLATFORM: "node(s) had an architecture or system that Bayplan did not check for this replacement",
     Reason.CONDITION: "node(s) had a condition for which Bayplan evicts pods",
+    Reason.SAMPLE: NOT_IN_SAMPLE,
 }
 # The reasons that end with the plan.
 PLAN_REASONS: Final = frozenset({Reason.PLANNED, Reason.HELD, Reason.RESERVED, Reason.SHUTS_OUT})

@@ -4,16 +4,48 @@ As in `gathering.py`, the choice is only a score.
 """
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from itertools import compress
-from typing import Final
+from typing import Final, NamedTuple
 
-from policies.placement.gathering import emptiest_zones
-from policies.scoring.ranking import Ratings
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.scoring.ranking import Ratings, RiskRanking
+from policies.scoring.resource_scores import Flags
 from policies.values.pods import Pod
 
 # A node counts as so much emptier for each replica on it, or kube-scheduler's default spread would overrule the choice.
 _PER_REPLICA: Final = 0.3
+_FIRST_TESTED: Final = 16  # nodes
+
+
+class _Order(NamedTuple):
+    """Nodes from the fullest on, with their rows in a ranking. `zones` numbers the zone of every row; 0 is none."""
+
+    row: Mapping[str, int]
+    names: Sequence[str]
+    rows: NDArray[np.intp]
+    zones: NDArray[np.intp]
+
+
+class FullestFirst:
+    """Keeps the order of the nodes from one pod to the next. Replace it when their requests or zones change."""
+
+    def __init__(self) -> None:
+        self._known: _Order | None = None
+
+    def of(self, packing: "Packing", ranking: RiskRanking) -> _Order:
+        """Return the order, sorting anew if the ranking has other rows."""
+        if (known := self._known) is None or known.row is not ranking.row:
+            requested, zone_of = dict(packing.requested), dict(packing.zones)  # another thread changes them
+            names = sorted(sorted(requested), key=requested.__getitem__, reverse=True)
+            numbers = {zone: number for number, zone in enumerate({*zone_of.values()}, 1)}
+            zones = np.zeros(len(ranking.row) + 1, np.intp)
+            zones[ranking.rows_of(zone_of)] = [*map(numbers.__getitem__, zone_of.values())]
+            zones[-1] = 0
+            known = self._known = _Order(ranking.row, names, ranking.rows_of(names), zones)
+        return known
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -28,6 +60,7 @@ class Packing:
     zones: Mapping[str, str]
     replicas: Mapping[str, int]
     coming: Mapping[str, Sequence[Pod]]
+    order: FullestFirst = field(default_factory=FullestFirst, compare=False, repr=False)
 
 
 def choose_fullest_node(
@@ -39,12 +72,41 @@ def choose_fullest_node(
     """
     if ratings.ranking is None:
         return None
-    requested, replicas = packing.requested, packing.replicas
-    most = (sum(replicas.values()) + 1) // 2
-    shut = {*avoid, *ratings.below.copy(), *(name for name, count in replicas.items() if count >= most)}
-    offered = [name for name in names if name in requested and name not in shut]
-    if (zones := emptiest_zones(names, packing.zones, replicas)) is not None:
-        offered = [name for name in offered if packing.zones.get(name) in zones]
-    fitting = compress(offered, ratings.ranking.fits_at_peak(pod, offered, packing.coming).tolist())
+    return choose_fullest_row(pod, ratings.ranking.rows_of(names), packing, ratings, avoid=avoid)
+
+
+def choose_fullest_row(
+    pod: Pod, rows: NDArray[np.intp], packing: Packing, ratings: Ratings, *, avoid: Iterable[str]
+) -> str | None:
+    """Do as `choose_fullest_node` for rows of the ranking. The search stops at the fullest nodes that fit."""
+    if (ranking := ratings.ranking) is None:
+        return None
+    requested, replicas, order = packing.requested, packing.replicas, packing.order.of(packing, ranking)
+    allowed = np.zeros(len(order.zones), np.bool_)
+    allowed[rows] = True
+    most, hosts = (sum(replicas.values()) + 1) // 2, ranking.rows_of(replicas)
+    if replicas:
+        allowed &= _in_emptiest_zones(order.zones, rows, hosts.repeat([*replicas.values()]))
+    allowed &= ranking.may_fit_at_peak(pod)
+    allowed[ranking.rows_of([*avoid, *ratings.below.copy()])] = False
+    # The order does not hold for nodes with replicas, so all of these are tested.
+    shared = [name for name in compress(replicas, allowed[hosts]) if replicas[name] < most and name in requested]
+    allowed[hosts] = False
+    places, count, fitting = np.flatnonzero(allowed.take(order.rows)), _FIRST_TESTED, list[str]()
+    while names := [*shared, *map(order.names.__getitem__, places[:count].tolist())]:
+        fits = ranking.fits_at_peak(pod, names, packing.coming).tolist()
+        fitting += compress(names, fits)
+        if any(fits[len(shared) :]):
+            break
+        shared, places, count = [], places[count:], 8 * count
     ranked = ((_PER_REPLICA * replicas.get(name, 0) - requested.get(name, 0.0), name) for name in fitting)
     return min(ranked, default=(0.0, None))[1]
+
+
+def _in_emptiest_zones(zones: NDArray[np.intp], offered: NDArray[np.intp], replicas: NDArray[np.intp]) -> Flags:
+    """Return by row whether a node has no zone, or one with the fewest replicas among those of the offered nodes."""
+    present = np.bincount(zones.take(offered), minlength=zones.max() + 1) > 0
+    counts = np.bincount(zones.take(replicas), minlength=len(present))
+    emptiest: Flags = counts == counts[1:][present[1:]].min(initial=len(replicas))
+    emptiest[0] = True
+    return emptiest.take(zones)

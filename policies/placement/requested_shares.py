@@ -6,7 +6,7 @@ from typing import Final
 
 from policies.feasibility.preferences import ZONE
 from policies.model.policy import Policy
-from policies.placement.packing import Packing
+from policies.placement.packing import FullestFirst, Packing
 from policies.plans.consolidation.nodes import may_attract_pods
 from policies.values.cluster import Node
 from policies.values.node_sizes import accelerators_in, count_accelerators
@@ -28,6 +28,7 @@ class RequestedShares:
         self._pods: dict[str, Pod] = {}
         self._requests: Counter[tuple[str, str]] = Counter()  # by node and resource
         self._replicas: dict[str, dict[str, int]] = {}  # by controller and node
+        self._orders: dict[bool, FullestFirst] = {}  # by whether the nodes have accelerators
         for pod in pods:
             self.set_pod(pod.uid, pod)
         for node in nodes:
@@ -41,7 +42,7 @@ class RequestedShares:
             self._zones[name] = node.labels[ZONE]
         if node is not None and may_attract_pods(node, self._policy):
             self._open[name] = node.allocatable, self._accelerated if count_accelerators(node) else self._ordinary
-            self._update_share(name)
+        self._update_share(name)
 
     def set_pod(self, uid: str, pod: Pod | None) -> None:
         """Record a new or changed pod, or a deleted one if `pod` is None. Pods that are leaving do not count."""
@@ -59,8 +60,10 @@ class RequestedShares:
             by_node[node].append(other)
             if _controller(other) == _controller(pod):
                 replicas[node] = replicas.get(node, 0) + 1
-        requested = self._accelerated if accelerators_in(pod.requests) else self._ordinary
-        return Packing(requested=requested, zones=self._zones, replicas=replicas, coming=by_node)
+        accelerated = bool(accelerators_in(pod.requests))
+        requested = self._accelerated if accelerated else self._ordinary
+        order = self._orders.setdefault(accelerated, FullestFirst())
+        return Packing(requested=requested, zones=self._zones, replicas=replicas, coming=by_node, order=order)
 
     def _count(self, pod: Pod, step: int) -> None:
         node, replicas = pod.node or "", self._replicas.setdefault(_controller(pod), {})
@@ -80,6 +83,7 @@ class RequestedShares:
         if node in self._open:
             allocatable, shares = self._open[node]
             shares[node] = max(self._requests[node, name] / max(allocatable[name], 1) for name in _RESOURCES)
+        self._orders = {}
 
 
 def _controller(pod: Pod) -> str:

@@ -45,6 +45,8 @@ _NOTABLE_COST: Final = 0.4  # pods on an overloaded node; a service's pod that m
 _HARMLESS_SCORE: Final = 3  # 120 points, more than kube-scheduler gives a node for having no requests
 _RUNNERS_UP: Final = 5
 _SHORTLIST: Final = 128  # nodes; weighing every scenario of 5,000 would take 4 ms
+_MOST_PACKED: Final = 1000  # pods whose use is remembered
+_ROUNDING: Final = 1e-5  # of a node
 _BURST: Final = 4  # pods that kube-scheduler may place before the first is seen bound
 
 
@@ -105,6 +107,8 @@ class RiskRanking:
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
         self._unknown_pod_scores = self._ceilings.copy()
+        self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
+        self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
         self._cpu = next((one for one in self._resources if one.name == CPU), None)
         self._services: ServiceCosts | None = None
         if tolerances.services:
@@ -206,6 +210,14 @@ class RiskRanking:
                 found[CPU]["suspect"] = True
         return found
 
+    def may_fit_at_peak(self, pod: Pod) -> Flags:
+        """Return by row whether a node has room for the least that a pod uses, which `fits_at_peak` requires."""
+        use = self._use_when_packed(pod)
+        fits: Flags = (self._ceilings >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
+        for one, room in zip(self._resources, self._peak_room, strict=True):
+            fits &= room >= use[one.columns].min()
+        return fits
+
     def fits_at_peak(self, pod: Pod, nodes: Sequence[str], coming: Mapping[str, Sequence[Pod]]) -> Flags:
         """Return which nodes stay within the limit in every scenario, with a pod and those that are `coming` to each.
 
@@ -216,20 +228,29 @@ class RiskRanking:
         fits: Flags = (self._ceilings.take(rows) >= _UNCONTENDED_SCORE) & self._knows_peak(pod)
         if not fits.any():
             return fits
-        use = np.tile(self._use(pod), (len(rows), 1))
-        for node, pods in coming.items():
-            use[rows == self.row.get(node)] += sum(map(self._use, pods))
+        use = self._use_when_packed(pod)[None].repeat(len(rows), axis=0)
+        arrivals = [(at, coming[node]) for at, node in enumerate(nodes) if node in coming]
+        for at, pods in arrivals:
+            use[at] += sum(map(self._use_when_packed, pods))
         for one in self._resources:
             load = one.load.take(rows, axis=0) + use[:, one.columns] / one.capacity.take(rows)[:, None]
             fits &= load.max(axis=1) <= self._model.limit - 2 * self._model.error
             if self._services is not None and one is self._cpu:
                 limits = self._services.limits(workload_of(pod), rows)
-                for node, pods in coming.items():
-                    there = rows == self.row.get(node)
-                    limits[there] = np.minimum(limits[there], self._tolerances.node_limit(map(workload_of, pods)))
+                for at, pods in arrivals:
+                    limits[at] = min(limits[at], self._tolerances.node_limit(map(workload_of, pods)))
                 fits &= load.max(axis=1) <= limits - 2 * self._model.error
                 fits &= ~self._services.shuns(workload_of(pod), rows)
         return fits
+
+    def _use_when_packed(self, pod: Pod) -> NDArray[np.float32]:
+        """Remember a pod's use, since every call until it is seen bound counts it again."""
+        known = self._packed_use.get(pod.uid)
+        if known is None or known[0] is not pod:
+            if len(self._packed_use) >= _MOST_PACKED:
+                self._packed_use = {}
+            known = self._packed_use[pod.uid] = pod, self._use(pod)
+        return known[1]
 
     def _knows_peak(self, pod: Pod) -> bool:
         """Return whether a pod's workload has a history, and a request for each resource that has none."""
@@ -262,7 +283,7 @@ class RiskRanking:
         standings, newest = self._standings, self._standings.newest
         scores, known = with_load(newest.scores[:, rows], assumed), standings.full[rows]
         weights, raised = np.zeros((len(workloads), self._weights.shape[1])), scores.copy()
-        for one in self._resources:
+        for place, one in enumerate(self._resources):
             capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
             present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
             changes = self._estimator.node_deviations(one.name, workloads)
@@ -272,7 +293,9 @@ class RiskRanking:
             nodes = NodeLoads(use=expected_use(present, changes), capacity=capacity, model=self._model)
             one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
-            raised[one.index] += (nodes.load.max(axis=1) - nodes.load[:, 0]) / 2
+            peak = nodes.load.max(axis=1)
+            self._peak_room[place, rows] = (self._model.limit - 2 * self._model.error + _ROUNDING - peak) * capacity
+            raised[one.index] += (peak - nodes.load[:, 0]) / 2
             known = known & (capacity > 0)
         rest = score_buoyancy(headroom(scores[self._others]), newest.slack[rows], newest.include)
         ceilings = node_scores(np.fmin(rest, 1.0)) * (headroom(scores) > 0)

@@ -54,6 +54,8 @@ _NO_ANNOTATIONS: Final[Mapping[str, str]] = {}
 
 DEFAULT_SCHEDULER: Final = "default-scheduler"
 GATED: Final = "SchedulingGated"  # the reason that PodScheduled has while scheduling gates hold a pod
+# In PodScheduled's message if the extender has skipped a sample of nodes. The pod fits, so it is not unschedulable.
+NOT_IN_SAMPLE: Final = "node(s) were skipped by Bayplan to try a node outside this sample"
 _SAME_MOMENT: Final = 1.0  # object and condition timestamps are truncated to whole seconds
 
 

@@ -1,6 +1,7 @@
 """The extender and the rule `buoyancy` in the fast model, for CPU alone."""
 
 import math
+from collections import defaultdict
 
 import numpy as np
 
@@ -8,10 +9,11 @@ from policies.eviction.verdict.headroom import BatchMoveEffects, BatchMoveScores
 from policies.eviction.verdict.nodes import NO_RETURN_FOR
 from policies.model.policy import Policy
 from policies.placement.filter import most_refusals
+from policies.placement.sampling import draw_sample
 from policies.scoring.node_scores import EXTENDER_POINTS, node_scores
 from policies.scoring.resource_scores import Flags, below, gated
 from policies.values.signals import Floats
-from simulator.estimate.cluster import ModelCluster, Strategy
+from simulator.estimate.cluster import ModelCluster, Move, Strategy
 from simulator.estimate.rails import ModelRails
 from simulator.loads import CPU, cpu_pressure
 
@@ -21,6 +23,8 @@ class ExtenderStrategy(Strategy):
 
     def __init__(self, policy: Policy) -> None:
         self.policy = policy
+        self._next_sample = self._indexed = 0
+        self._moves_of: defaultdict[int, list[Move]] = defaultdict(list)  # by workload
         signal = policy.signals.resources.get(CPU)
         self._gate = signal.gate if signal is not None and signal.pressure is not None else None
 
@@ -30,6 +34,9 @@ class ExtenderStrategy(Strategy):
 
     def filter(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Flags:  # noqa: ARG002  # as the base class
         """Refuse the nodes below `buoyancy.filterBelow`, worst first, but never the last one."""
+        if self.policy.samples_nodes:
+            examined, self._next_sample = draw_sample(feasible, self._next_sample)
+            feasible &= examined
         buoyancy, headroom = self.policy.buoyancy, 1.0 - self.cpu_scores(cluster.load)
         low, count = np.flatnonzero(feasible & below(headroom, buoyancy.filter_below)), int(feasible.sum())
         most = min(most_refusals(count, share=buoyancy.max_refused_nodes), count - 1)
@@ -55,11 +62,14 @@ class ExtenderStrategy(Strategy):
     def open_nodes(self, cluster: ModelCluster, pod: int) -> Flags:
         """Return the nodes that neither a pod nor its workload was moved off too recently to go there."""
         found, workload = np.ones(len(cluster.cores), np.bool_), cluster.history.workload
-        for move in reversed(cluster.moves):
+        for move in cluster.moves[self._indexed :]:
+            self._moves_of[workload[move.pod]].append(move)
+        self._indexed = len(cluster.moves)
+        for move in reversed(self._moves_of[workload[pod]]):
             age = (cluster.now - move.slot) * cluster.history.step
             if age >= max(NO_RETURN_FOR, self.policy.steering.avoid_source):
                 break
-            steered = workload[move.pod] == workload[pod] and age < self.policy.steering.avoid_source
+            steered = age < self.policy.steering.avoid_source
             found[move.source] &= not (steered or (move.pod == pod and age < NO_RETURN_FOR))
         return found
 

@@ -8,6 +8,7 @@ from typing import Final
 import numpy as np
 
 from policies.feasibility.occupancy import Mask
+from policies.placement.sampling import SAMPLE_SIZE, draw_sample
 from simulator.kube.objects import KINDS, Failure, Raw
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange, key_of
@@ -27,7 +28,8 @@ _ERROR: Final = "SchedulerError"
 class KubeScheduler:
     """A simulated kube-scheduler that runs on the API server's clock.
 
-    It has one profile, `name`, and its `percentageOfNodesToScore` is 100. With `packs`, it scores by `MostAllocated`.
+    It has one profile, `name`, and its `percentageOfNodesToScore` is 100, or 1 with `samples`. With `packs`, it
+    scores by `MostAllocated`.
 
     It tracks changes by itself but schedules only in `step`: call that after any change, and when the clock reaches
     `next_at`. Only extender calls take virtual time. All randomness comes from `seed`.
@@ -43,11 +45,13 @@ class KubeScheduler:
         seed: int = 0,
         other_names: Sequence[str] = (),
         packs: bool = False,
+        samples: bool = False,
     ) -> None:
         self.name = name
         self.scheduler_names = {name, *other_names}  # a replay adds those of the recorded pods
         self._server = server
         self._preemption, self._packs = preemption, packs
+        self._samples, self._next_sample = samples, 0
         self._random = random.Random(seed)  # noqa: S311  # it breaks ties
         self._cache = Cache.empty()
         self._extenders = ExtenderChain(extenders, self._cache)
@@ -194,7 +198,9 @@ class KubeScheduler:
             found = self._filter(info, rows.named([nominated or ""]))
             if found.open.any():
                 return np.flatnonzero(found.open), found
-        found = self._filter(info, np.ones(len(rows.nodes), np.bool_))
+        examined = self._examined(info)
+        found = self._filter(info, examined)
+        found.unresolvable |= ~examined
         chosen = np.flatnonzero(found.open)
         if len(chosen) > 1:
             scores = score(info, self._cache.standing, chosen, self._cache.siblings(info), packs=self._packs)
@@ -202,8 +208,23 @@ class KubeScheduler:
             chosen = chosen[scores == scores.max()]
         return chosen, found
 
+    def _examined(self, info: PodInfo) -> Mask:
+        """Return the nodes that are examined until enough are feasible. Only these are candidates for a preemption."""
+        rows = self._cache.standing.rows
+        every = np.ones(len(rows.nodes), np.bool_)
+        if not self._samples or len(every) <= SAMPLE_SIZE:
+            return every
+        feasible = self._run_plugins(info, every).open
+        examined, self._next_sample = draw_sample(feasible, self._next_sample)
+        return examined | (rows.named([info.pod.nominated_node or ""]) & ~feasible)
+
     def _filter(self, info: PodInfo, among: Mask) -> Diagnosis:
-        """Run the filter plugins, counting nominated pods of equal or higher priority, then the extenders."""
+        found = self._run_plugins(info, among)
+        self._extenders.filter(info, found)
+        return found
+
+    def _run_plugins(self, info: PodInfo, among: Mask) -> Diagnosis:
+        """Run the filter plugins, counting nominated pods of equal or higher priority."""
         standing = self._cache.standing
         found = diagnose(info.pod, standing, among=among)
         for node in self._nominations.nodes():
@@ -214,7 +235,6 @@ class KubeScheduler:
             refused = node_trial(info, node, standing, before).refusal() if before else None
             if refused is not None:
                 found.refuse(row, refused.reasons, refused.plugins, lasting=refused.lasting)
-        self._extenders.filter(info, found)
         return found
 
     # ------------------------------------------------------------------ outcomes

@@ -16,7 +16,7 @@ from typing import Any, Final
 from policies.values.cluster import LISTS_OF
 from policies.values.data_stores import data_store_of
 from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
-from policies.values.pods import GATED, NodeVolume, Owner, Phase, Pod, relevant_annotations
+from policies.values.pods import GATED, NOT_IN_SAMPLE, NodeVolume, Owner, Phase, Pod, relevant_annotations
 from policies.values.resources import (
     CPU,
     MEMORY,
@@ -327,7 +327,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
     pod.ready_since = _not_before(earliest, _since(ready, "True"))
     if scheduled is not None and scheduled.get("status") != "True":
         pod.unscheduled = f"{scheduled.get('reason') or ''}: {scheduled.get('message') or ''}"
-        pod.unschedulable_since = None if scheduled.get("reason") == GATED else _since(scheduled, "False")
+        only_waits = scheduled.get("reason") == GATED or NOT_IN_SAMPLE in pod.unscheduled
+        pod.unschedulable_since = None if only_waits else _since(scheduled, "False")
     pod.terminating = metadata.get("deletionTimestamp") is not None
     pod.priority = int(spec.get("priority") or 0)
     pod.priority_class = intern_text(spec.get("priorityClassName") or "")

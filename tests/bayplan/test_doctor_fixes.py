@@ -12,6 +12,7 @@ import yaml
 
 from bayplan.doctor.command import CHECKS, diagnose
 from bayplan.doctor.installation import InstallationReader
+from bayplan.doctor.scheduler import check_sampling
 from policies.model.loading import load
 from simulator.kube.objects import merged
 from tests.bayplan.test_doctor import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
@@ -242,6 +243,21 @@ def test_both_fixes_for_sampled_nodes(alternative):
     operator.set_scheduler("percentageOfNodesToScore", "10")
 
     assert_one_round_mends(operator, "clocks", alternative=alternative)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("percentage", "mode", "harm"), [("1", "off", ""), ("95", "off", "may miss"), ("1", "enforce", "consolidation")]
+)
+def test_sample_nodes_covers_only_samples_of_100_without_consolidation(percentage, mode, harm):
+    steering = {"sampleNodes": True, "reserveDestination": True}
+    operator = Operator(steering=steering, eviction={"mode": "enforce"}, plan={"consolidation": {"mode": mode}})
+    operator.objects += [raw_node(f"more-{number}") for number in range(120)]
+    operator.set_scheduler("percentageOfNodesToScore", percentage)
+
+    found = check_sampling(InstallationReader(operator, NAMESPACE, get_page=None))
+
+    assert [harm in one.seen for one in found] == [True] * bool(harm)
 
 
 FAULTS = {

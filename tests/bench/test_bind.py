@@ -3,20 +3,31 @@
 import pytest
 
 from bench import results
-from bench.rows.bind import COMPARISONS
+from bench.rows.bind import COMPARISONS, Turn
 
 
-@pytest.mark.parametrize("comparison", COMPARISONS, ids=lambda one: f"{one.measured.label}, {one.reference.label}")
+@pytest.mark.parametrize("comparison", COMPARISONS[2:], ids=lambda one: f"{one.measured.label}, {one.reference.label}")
 def test_the_two_sides_differ_in_the_extender_or_in_one_setting(comparison):
     sides = comparison.measured, comparison.reference
     measured, reference = (side.configuration(f"http://{side.extender}") for side in sides)
 
     (differing,) = (key for key in measured | reference if measured.get(key) != reference.get(key))
 
-    assert differing == "extenders" or comparison.row == "tuning"
+    assert differing == "extenders"
 
 
-@pytest.mark.parametrize(("at", "cells"), [(0, "1.05 | **no**"), (2, "1.05 | ")])
+def test_the_reference_of_bind_has_no_setting():
+    assert COMPARISONS[0].reference.configuration("").keys() == {"apiVersion", "kind", "profiles"}
+
+
+@pytest.mark.parametrize(("seconds", "landed", "met"), [(1.2, 20, True), (1.3, 20, False), (1.2, 19, False)])
+def test_processor_time_counts_only_with_every_replacement_on_its_node(seconds, landed, met):
+    one, stock = COMPARISONS[0], Turn(rate=1, seconds=1, landed=0)
+
+    assert one.cost({one.measured: [Turn(rate=1, seconds=seconds, landed=landed)], one.reference: [stock]}).met is met
+
+
+@pytest.mark.parametrize(("at", "cells"), [(2, "1.05 | **no**"), (0, "1.05 | ")])
 def test_the_median_round_is_judged_only_where_there_is_a_target(at, cells):
     comparison = COMPARISONS[at]
 

@@ -1,6 +1,7 @@
 """The chart picks the presets that docs/concepts.md says it does, and reads one that builds on another."""
 
 import pytest
+import yaml
 
 from policies.model.loading import load
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS
@@ -38,15 +39,34 @@ def take_policy(objects, namespace=NAMESPACE):
 )
 def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(key, values):
     prefix = "preset: " if key == "policyText" else ""
-    added = {"rules": {"objectives"}, "objectives": True}
+    scheduler = ("ConfigMap", values.get("namespace", NAMESPACE), "bayplan-scheduler-configuration")
+    added = {"rules": {"objectives"}, "objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
 
     old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
 
     before, after = (take_policy(one, values.get("namespace", NAMESPACE)) for one in (old, new))
-    assert new == old
+    assert new | {scheduler: None} == old | {scheduler: None}
     assert after.policy.model_dump(exclude=added) == before.policy.model_dump(exclude=added)
     assert after.policy.protects_services == (values.get("layout") != "descheduler")
     assert not before.policy.protects_services
+
+
+@pytest.mark.parametrize(
+    ("preset", "policy", "percentage"),
+    [
+        ("recommended", {}, 100),
+        ("recommended-v2", {}, 1),
+        ("recommended-v2", {"steering": {"sampleNodes": False}}, 100),
+        ("recommended-v2", {"eviction": {"mode": "enforce"}}, 1),
+        ("recommended-v2", {"eviction": {"mode": "enforce"}, "plan": {"consolidation": {"mode": "enforce"}}}, 100),
+    ],
+)
+def test_second_scheduler_samples_where_the_policy_expects_it(preset, policy, percentage):
+    objects = render(preset=preset, policy=policy)
+
+    text = objects["ConfigMap", NAMESPACE, "bayplan-scheduler-configuration"]["data"]["config.yaml"]
+    assert yaml.safe_load(text)["percentageOfNodesToScore"] == percentage
+    assert take_policy(objects).policy.samples_nodes == (percentage == 1)
 
 
 def test_switch_of_layout_names_an_installed_preset_with_a_digit(tmp_path):

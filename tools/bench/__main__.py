@@ -22,6 +22,7 @@ from bench.rows import (
     extender,
     idle,
     metrics,
+    pack,
     page,
     queries,
     rules,
@@ -38,6 +39,7 @@ Measure = Callable[[BenchEnvironment, frozenset[str]], Iterator[BenchResult]]
 # Rows that share a set-up are measured in one go.
 GROUPS: Final[tuple[tuple[tuple[str, ...], Measure], ...]] = (
     (("filter", "preempt", "memory", "planned"), extender.measure),
+    (("pack",), pack.measure),
     (("bind", "tuning"), bind.measure),
     (("cycle",), cycle.measure),
     (("rules",), rules.measure),

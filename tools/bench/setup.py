@@ -118,9 +118,9 @@ class BenchEnvironment:
         bind = f"--bind=127.0.0.1:{self.run.port('flask')}"
         return self.program("flask", [_GUNICORN, *options, bind, "bench.echoing:create_app()"], ready="/healthz")
 
-    def extender(self, policy: str, kubeconfig: Path, *options: str) -> ServiceProcess:
-        """Return the extender; `url("bayplan")` is where kube-scheduler calls it."""
-        return ServiceProcess(self._launch("extender", policy, kubeconfig, *options, name="bayplan"))
+    def extender(self, policy: str, kubeconfig: Path, *options: str, name: str = "bayplan") -> ServiceProcess:
+        """Return the extender; `url(name)` is where kube-scheduler calls it."""
+        return ServiceProcess(self._launch("extender", policy, kubeconfig, *options, name=name))
 
     def descheduler(self, policy: str, kubeconfig: Path, *, interval: str, command: str = BAYPLAN) -> ServiceProcess:
         """Return the descheduler as a loop."""

@@ -16,9 +16,20 @@
   {{- .Values.scheduler.tag | default (printf "v%d.%d.%d" $version.Major $version.Minor $version.Patch) -}}
 {{- end -}}
 
+{{/* The second scheduler's configuration. Consolidation draws pods to a few nodes, which a sample would miss. */}}
+{{- define "bayplan.schedulerConfiguration" -}}
+  {{- $text := .Files.Get "files/kube-scheduler.yaml" -}}
+  {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
+  {{- $modes := list (dig "eviction" "mode" "" $policy) (dig "plan" "consolidation" "mode" "" $policy) -}}
+  {{- if and (dig "steering" "sampleNodes" false $policy) (without $modes "enforce") -}}
+    {{- $text = regexReplaceAll "(?m)^percentageOfNodesToScore:.*$" $text "percentageOfNodesToScore: 1  # 100 nodes, by steering.sampleNodes" -}}
+  {{- end -}}
+  {{- $text -}}
+{{- end -}}
+
 {{/* The name changes with the content, because kube-scheduler reads its configuration only at start. */}}
 {{- define "bayplan.schedulerConfigMap" -}}
-bayplan-scheduler-configuration-{{ .Files.Get "files/kube-scheduler.yaml" | sha256sum | trunc 10 }}
+bayplan-scheduler-configuration-{{ include "bayplan.schedulerConfiguration" . | sha256sum | trunc 10 }}
 {{- end -}}
 
 {{/* Applies the values to .object, a Deployment, DaemonSet or CronJob, in place. */}}

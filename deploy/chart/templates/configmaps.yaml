@@ -1,6 +1,6 @@
 {{- $files := dict "bayplan-policy" (dict "policy.yaml" (print (include "bayplan.policy" .) "\n")) -}}
 {{- if eq .Values.layout "base" -}}
-  {{- $configuration := .Files.Get "files/kube-scheduler.yaml" | replace "bayplan-system" .Release.Namespace -}}
+  {{- $configuration := include "bayplan.schedulerConfiguration" . | replace "bayplan-system" .Release.Namespace -}}
   {{- $_ := set $files (include "bayplan.schedulerConfigMap" .) (dict "config.yaml" $configuration) -}}
 {{- end -}}
 {{- range $name, $data := $files -}}

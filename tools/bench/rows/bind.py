@@ -1,7 +1,7 @@
-"""Row `bind`: pods bound per second by a real kube-scheduler without an extender, with two echoes and with Bayplan.
+"""Row `bind`: processor time and bind rate of a real kube-scheduler, as the chart configures it and as it comes.
 
-Row `tuning`: the same with Bayplan, with one setting of kube-scheduler changed at a time. The set-ups take turns on one
-control plane, every other round in reverse order to cancel out drift.
+Row `tuning`: the rate when every node is searched, with two echoes in Bayplan's place or one setting changed. The
+set-ups take turns on one control plane, every other round in reverse order to cancel out drift.
 """
 
 import statistics
@@ -13,28 +13,41 @@ from typing import Any, Final
 
 import yaml
 
-from bench import policies, population, setup
+from bench import placing, population, setup
+from bench.placing import CALM_EVERY
 from bench.population import BulkCreator, ClusterSize
 from bench.results import BenchResult
 from bench.setup import BenchEnvironment
 from controlplane import build, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
-from controlplane.objects import NodeShape, PodShape
+from controlplane.objects import NodeShape, Object, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import wait_until
 from launching import cluster_objects
+from launching.cluster_objects import OWN, RECORDS
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import EvictionRecord
+from sources.kube.custom_resources import encode_record
 
-SIZES: Final = ClusterSize(nodes=500, pods=0, workloads=0)
+SIZES: Final = ClusterSize(nodes=1_000, pods=600, workloads=100)
 _SHIPPED: Final = Path(__file__).parents[3] / "deploy" / "base" / "scheduler-configuration.yaml"
-_PODS: Final = 600
+_MOVED: Final = range(4, SIZES.workloads, 5)  # workloads; twice the moves that the preset allows in ten minutes
+_APART_EVERY: Final = 4  # workloads
+_MOST_OF_STOCK: Final = 1.25
 _ROUNDS: Final = 3
-_CLOSE_ROUNDS: Final = 11  # where single rounds differ by more than the margin to the target
-_NAMESPACE: Final = "bench"
-_PATH: Final = f"/api/v1/namespaces/{_NAMESPACE}/pods"
+_CLOSE_ROUNDS: Final = 5  # where single rounds differ by more than the margin to the target
 _BOUND_WITHIN: Final = 180.0
 _TIMEOUT: Final = "5s"  # a call that timed out on a busy machine would count as a fast one
-_EDGE: Final = _PODS // 10  # at each end: the scheduler starts, the queue runs empty
-_SHAPE: Final = PodShape(cpu="100m", scheduler=population.SCHEDULER)
+_EDGE: Final = SIZES.pods // 10  # at each end: the scheduler starts, the queue runs empty
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Turn:
+    """Pods bound per second, kube-scheduler's processor seconds per pod, and the replacements on their node."""
+
+    rate: float
+    seconds: float
+    landed: int
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -45,10 +58,14 @@ class SchedulerSetup:
     extender: str | None = "bayplan"
     settings: Mapping[str, object] = field(default_factory=dict)
     entry: Mapping[str, object] = field(default_factory=dict)
+    stock: bool = False  # nothing of the shipped configuration but the profile's name
 
     def configuration(self, url: str) -> dict[str, Any]:
         """Return the KubeSchedulerConfiguration for an extender that listens at `url`."""
         shipped = yaml.safe_load(_SHIPPED.read_text())
+        if self.stock:
+            head = {key: shipped[key] for key in ("apiVersion", "kind")}
+            return head | {"profiles": [{"schedulerName": population.SCHEDULER}]}
         entry = {**shipped["extenders"][0], "urlPrefix": f"{url}/v1", "httpTimeout": _TIMEOUT, **self.entry}
         return {**shipped, "extenders": [entry] if self.extender else [], **self.settings}
 
@@ -62,6 +79,25 @@ class RateComparison:
     reference: SchedulerSetup
     least: float | None = None
     rounds: int = _ROUNDS
+
+    def cost(self, turns: Mapping[SchedulerSetup, Sequence[Turn]]) -> BenchResult:
+        """Compare the processor time. The target is met only if every replacement is on its node."""
+        rounds = [*zip(turns[self.measured][: self.rounds], turns[self.reference][: self.rounds], strict=True)]
+        ratios = [ours.seconds / theirs.seconds for ours, theirs in rounds]
+        ratio, judged = statistics.median(ratios), self.measured is _BAYPLAN
+        landed, moved = sum(ours.landed for ours, _ in rounds), len(rounds) * len(_MOVED)
+        what = f"kube-scheduler's CPU time a pod, {SIZES.nodes:,} nodes: {self.measured.label} ÷ {self.reference.label}"
+        landings = f"{landed} of {moved} replacements on their node"
+        return BenchResult(
+            row=self.row,
+            what=what,
+            target=f"≤ {_MOST_OF_STOCK:g}" if judged else "",
+            seen=", ".join(f"{ours.seconds * 1e3:.1f} ÷ {theirs.seconds * 1e3:.1f} ms" for ours, theirs in rounds),
+            ratio=f"{ratio:.2f}",
+            met=(ratio <= _MOST_OF_STOCK and landed == moved) if judged else None,
+            remarks=landings,
+            cells=(what, f"{ratio:.2f} ({min(ratios):.2f} to {max(ratios):.2f}); {landings}"),
+        )
 
     def result(self, rates: Mapping[SchedulerSetup, Sequence[float]]) -> BenchResult:
         """Take the median of the ratios within each round, since a machine's speed drifts between rounds."""
@@ -83,70 +119,104 @@ class RateComparison:
         )
 
 
-_BAYPLAN: Final = SchedulerSetup("Bayplan")
+_BAYPLAN: Final = SchedulerSetup("Bayplan", settings={"percentageOfNodesToScore": 1})
+_STOCK: Final = SchedulerSetup("stock", None, stock=True)
+_ALL_NODES: Final = SchedulerSetup("Bayplan on all nodes")
 _GO: Final = SchedulerSetup("Go echo", "go")
-_NONE: Final = SchedulerSetup("no extender", None)
-_AS_SHIPPED: Final = SchedulerSetup("as shipped")
-_TUNED: Final = (
-    SchedulerSetup("`percentageOfNodesToScore: 20`", settings={"percentageOfNodesToScore": 20}),
-    SchedulerSetup("no `prioritizeVerb`", entry={"prioritizeVerb": ""}),
-)
 COMPARISONS: Final = (
-    RateComparison("bind", _BAYPLAN, _GO, least=1.1, rounds=_CLOSE_ROUNDS),
-    RateComparison("bind", _BAYPLAN, SchedulerSetup("Flask echo", "flask"), least=0.9),
-    RateComparison("bind", _BAYPLAN, _NONE),
-    RateComparison("bind", _GO, _NONE),
-    *(RateComparison("tuning", tuned, _AS_SHIPPED) for tuned in _TUNED),
+    RateComparison("bind", _BAYPLAN, _STOCK, rounds=_CLOSE_ROUNDS),
+    RateComparison("bind", _ALL_NODES, _STOCK, rounds=2),
+    RateComparison("tuning", _ALL_NODES, _GO, least=1.1, rounds=_CLOSE_ROUNDS),
+    RateComparison("tuning", _ALL_NODES, SchedulerSetup("Flask echo", "flask"), least=0.9),
+    RateComparison("tuning", _GO, SchedulerSetup("no extender", None)),
+    RateComparison("tuning", SchedulerSetup("no `prioritizeVerb`", entry={"prioritizeVerb": ""}), _ALL_NODES),
 )
 
 
 def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchResult]:
     """Start a control plane, give each set-up of the wanted rows its turns, and yield the ratios."""
     comparisons = [one for one in COMPARISONS if one.row in wanted]
-    rates: dict[SchedulerSetup, list[float]] = {
-        side: [] for one in comparisons for side in (one.measured, one.reference)
-    }
-    policy = policies.policy(stage.url("prometheus"))
-    answers = policies.stub_answers(policy, policies.stub_series(SIZES), policies.draw_busy_value, seed=stage.seed)
+    seen: dict[SchedulerSetup, list[Turn]] = {side: [] for one in comparisons for side in (one.measured, one.reference)}
+    policy = placing.policy(stage.url("prometheus"))
     with (
         ControlPlane(build.ensure(), ControlPlaneOptions(controllers=False, kwok=False)) as plane,
         population.bulk_creator(plane) as crowd,
-        stage.prometheus(answers),
+        stage.prometheus(placing.answers(policy, SIZES, seed=stage.seed)),
     ):
         cluster_objects.install(plane)
-        plane.admin.create("/api/v1/namespaces", {"metadata": {"name": _NAMESPACE}})
+        plane.admin.create(cluster_objects.REPORTS, placing.report(SIZES))
         crowd.nodes(range(SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
-        turns = _Turns(stage, plane, crowd, policy)
+        own = objects.pod("bayplan", PodShape(spec={"nodeName": population.node_name(0)}))
+        plane.admin.create(cluster_objects.PODS, own)
+        owners = crowd.workloads(range(SIZES.workloads), replicas=SIZES.pods // SIZES.workloads)
+        turns = _Turns(stage, plane, crowd, policy, owners)
         for number in range(max(one.rounds for one in comparisons)):
             due = {side for one in comparisons if number < one.rounds for side in (one.measured, one.reference)}
-            for side in reversed(rates) if number % 2 else rates:
+            for side in reversed(seen) if number % 2 else seen:
                 if side in due:
-                    rates[side].append(turns.rate(side))
+                    seen[side].append(turns.take(side))
     for one in comparisons:
-        yield one.result(rates)
+        if one.reference.stock:
+            yield one.cost(seen)
+        yield one.result({side: [turn.rate for turn in taken] for side, taken in seen.items()})
+
+
+def _move(workload: int) -> EvictionRecord:
+    """Return a move whose destination is reserved."""
+    namespace, name = population.namespace(workload), f"move-{workload}"
+    return EvictionRecord(
+        name=name,
+        pod_uid=name,
+        pod=name,
+        namespace=namespace,
+        node=population.node_name(0),
+        rule="buoyancy",
+        reason="a benchmark",
+        at=0,
+        controller=WorkloadRef("ReplicaSet", namespace, population.replica_set_name(workload)),
+        destination=population.node_name(workload * SIZES.nodes // SIZES.workloads // CALM_EVERY * CALM_EVERY),
+    ).noting(reserved_for=2 * _BOUND_WITHIN)
 
 
 @dataclass(frozen=True, slots=True)
 class _Turns:
-    """Measures one set-up at a time on the same nodes."""
+    """Measures one set-up at a time on the same nodes. `owners` has the UID of each workload's ReplicaSet."""
 
     stage: BenchEnvironment
     plane: ControlPlane
     crowd: BulkCreator
     policy: str
+    owners: Mapping[int, str]
 
-    def rate(self, side: SchedulerSetup) -> float:
-        """Return pods bound per second."""
-        self.crowd.each(range(_PODS), lambda api, number: api.create(_PATH, objects.pod(f"pod-{number}", _SHAPE)))
-        with self._extender(side.extender) as url, Observer(self.plane.admin, _PATH) as observer:
-            self.plane.start_scheduler(population.SCHEDULER, side.configuration(url))
-            wait_until(
-                lambda: len(observer.bound()) == _PODS, "all pods to be bound", timeout=_BOUND_WITHIN, interval=1
-            )
-            self.plane.stop_scheduler(population.SCHEDULER)
-        self.plane.admin.delete(_PATH, gracePeriodSeconds="0")
-        moments = sorted(at for _, at in observer.bound().values())[_EDGE:-_EDGE]
-        return (len(moments) - 1) / (moments[-1] - moments[0])
+    def take(self, side: SchedulerSetup) -> Turn:
+        """Let a new scheduler bind all pods, and delete them again."""
+        plane, moves = self.plane, [*map(_move, _MOVED)]
+        # What a start costs without pods is subtracted.
+        start = setup.processor_time(plane.start_scheduler(population.SCHEDULER, _STOCK.configuration("")).pid)
+        plane.stop_scheduler(population.SCHEDULER)
+        self.crowd.each(moves, lambda api, move: api.create(RECORDS, encode_record(move, OWN)))
+        self.crowd.pods(map(self._pod, range(SIZES.pods)))
+        with self._extender(side.extender) as url, Observer(plane.admin, "/api/v1/pods") as observer:
+            scheduler = plane.start_scheduler(population.SCHEDULER, side.configuration(url))
+            wait_until(lambda: len(_bound(observer)) == SIZES.pods, "all binds", timeout=_BOUND_WITHIN, interval=0.5)
+            seconds = setup.processor_time(scheduler.pid) - start
+            plane.stop_scheduler(population.SCHEDULER)
+        paths = {RECORDS, *(f"/api/v1/namespaces/{population.namespace(one)}/pods" for one in self.owners)}
+        self.crowd.each(paths, lambda api, path: api.delete(path, gracePeriodSeconds="0"))
+        moments = sorted(at for _, at in _bound(observer).values())[_EDGE:-_EDGE]
+        places = {(name.rpartition("-")[0], node) for name, (node, _) in _bound(observer).items()}
+        landed = sum((move.controller.name, move.destination) in places for move in moves if move.controller)
+        return Turn(rate=(len(moments) - 1) / (moments[-1] - moments[0]), seconds=seconds / SIZES.pods, landed=landed)
+
+    def _pod(self, number: int) -> Object:
+        workload = number % SIZES.workloads
+        pod = population.prebound_pod(number, SIZES, owner_uid=self.owners[workload], now=0.0)
+        del pod["spec"]["nodeName"]
+        if workload % _APART_EVERY == 0:
+            siblings = {"matchLabels": {"app": population.workload_name(workload)}}
+            term = {"topologyKey": "kubernetes.io/hostname", "labelSelector": siblings}
+            pod["spec"]["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+        return pod
 
     @contextmanager
     def _extender(self, name: str | None) -> Iterator[str]:
@@ -159,8 +229,12 @@ class _Turns:
                 wait_until(lambda: setup.scrape(extender).value("bayplan_extender_refusable_nodes"), "node scores")
                 yield self.stage.url(name)
                 calls = setup.scrape(extender).value("bayplan_extender_request_seconds_count", verb="filter")
-                if calls < _PODS:  # kube-scheduler skips an extender that fails, which would look fast
-                    raise RuntimeError(f"the extender answered only {calls:.0f} filter calls for {_PODS} pods")
+                if calls < SIZES.pods:  # kube-scheduler skips an extender that fails, which would look fast
+                    raise RuntimeError(f"the extender answered only {calls:.0f} filter calls for {SIZES.pods} pods")
         else:
             with self.stage.flask_echo() if name == "flask" else self.stage.go_echo():
                 yield self.stage.url(name)
+
+
+def _bound(observer: Observer) -> dict[str, tuple[str, float]]:
+    return {name: binding for name, binding in observer.bound().items() if name != "bayplan"}

@@ -12,7 +12,7 @@ from typing import Any, Final
 
 import orjson
 
-from bench import caller, policies, setup
+from bench import caller, placing, policies, setup
 from bench.caller import CallSeries, PreemptSize
 from bench.population import ClusterSize
 from bench.results import BenchResult, DurationSample
@@ -62,15 +62,23 @@ def loaded_extender(
     stage: BenchEnvironment, plan: dict[str, Any] | None = None, *, options: tuple[str, ...] = ()
 ) -> Iterator[tuple[ServiceProcess, float]]:
     """Run an extender against the stub servers; yield it with the seconds that it took to become ready."""
-    policy = policies.policy(stage.url("prometheus"))
-    answers = policies.stub_answers(policy, policies.stub_series(SIZES), policies.draw_busy_value, seed=stage.seed)
-    sizes = f"--nodes={SIZES.nodes}", f"--pods={SIZES.pods}", f"--workloads={SIZES.workloads}", f"--rate={EVENTS}"
-    active = () if plan is None else (f"--plan={stage.run.write('active.json', orjson.dumps(plan).decode())}",)
-    with stage.module("kube", *sizes, *active, ready="/api/v1/nodes?limit=1"), stage.prometheus(answers):
+    with stub_servers(stage, SIZES, objects={"deschedulerreports": placing.report(SIZES), **(plan or {})}):
+        policy = placing.policy(stage.url("prometheus"))
         extender = stage.extender(policy, stage.plain_kubeconfig(stage.url("kube")), *options)
         began = time.monotonic()
         with extender:
             yield extender, time.monotonic() - began
+
+
+@contextmanager
+def stub_servers(stage: BenchEnvironment, sizes: ClusterSize, *, objects: dict[str, Any]) -> Iterator[None]:
+    """Run the stub Prometheus and the stub API server, which also serves Bayplan's `objects`, by resource name."""
+    answers = placing.answers(placing.policy(stage.url("prometheus")), sizes, seed=stage.seed)
+    counts = f"--nodes={sizes.nodes}", f"--pods={sizes.pods}", f"--workloads={sizes.workloads}"
+    own = stage.run.write("active.json", orjson.dumps(objects).decode())
+    options = f"--rate={EVENTS * sizes.pods / SIZES.pods}", f"--plan={own}"
+    with stage.module("kube", *counts, *options, ready="/api/v1/nodes?limit=1"), stage.prometheus(answers):
+        yield
 
 
 def _stall_row(stage: BenchEnvironment, extender: ServiceProcess) -> BenchResult:
@@ -82,7 +90,7 @@ def _stall_row(stage: BenchEnvironment, extender: ServiceProcess) -> BenchResult
     bodies = caller.filter_bodies(SIZES, names=SIZES.nodes, count=_BODIES, seed=stage.seed)
     rate, targets = _FILTERS[0], {"bayplan": stage.url("bayplan")}
     series = CallSeries(bodies=bodies, verbs=("filter",), targets=targets, rate=rate, rounds=int(rate * SETTLED_AFTER))
-    extender.use(policies.policy(stage.url("prometheus"), steering={"avoidSource": "11m"}))
+    extender.use(placing.policy(stage.url("prometheus"), steering={"avoidSource": "11m"}))
     seen = caller.call(stage, series)["bayplan", "filter"].client
     return BenchResult(
         row="filter",

@@ -1,0 +1,125 @@
+"""Tracks detours: a pod is refused kube-scheduler's sample of the nodes, is nominated to its node, and tries again.
+
+A detour is bounded in time and in tries, after which the pod takes what it is offered. Times are monotonic seconds.
+"""
+
+import threading
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from extender.state import PodAndNodeCache
+from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter
+from policies.placement.sampling import SAMPLE_SIZE, intended_nodes, is_poor_sample, missed_node, nodes_judged
+from policies.values.pods import NOT_IN_SAMPLE, Pod
+
+_LONGEST: Final = 15.0  # outlasts kube-scheduler's longest back-off
+_MOST_TRIES: Final = 3
+_SEEN_WITHIN: Final = 1.0  # until the watch shows a nomination
+
+
+@dataclass(slots=True, kw_only=True)
+class _Detour:
+    """`node` is the node to try next, if any. `refused` is the pod as it was in the last call, if that was refused."""
+
+    until: float
+    node: str | None = None
+    refused: Pod | None = None
+    tries: int = 0
+    nominated: set[str] = field(default_factory=set)
+    rejected: set[str] = field(default_factory=set)
+    writes_from: float = 0.0
+
+
+class DetourTracker:
+    """The detours of pending pods, by UID. Thread-safe."""
+
+    def __init__(self, cache: PodAndNodeCache) -> None:
+        self._cache = cache
+        self._detours: dict[str, _Detour] = {}
+        self._lock = threading.Lock()
+
+    def filter(self, pod: Pod, names: Collection[str], view: PlacementView, *, now: float) -> FilterDecision | None:
+        """Answer a filter call that concerns a sample or a detour. Return None for any other."""
+        is_sample = len(names) == SAMPLE_SIZE < len(view.nodes)
+        if not (is_sample or pod.uid in self._detours) or view.scope.exemption(pod) is not None:
+            return None
+        with self._lock:
+            detour, nominated = self._detours.get(pod.uid) or _Detour(until=now + _LONGEST), pod.nominated_node
+            awaited, detour.node, detour.refused = detour.node, None, None
+            if nominated is not None and nominated not in detour.nominated:
+                return None  # the pod has preempted
+            # Nothing was preempted for our own nomination, so that node gets every check.
+            plain = pod if nominated is None else replace(pod, nominated_node=None)
+            if nominated is not None and [*names] != [nominated]:
+                detour.rejected.add(nominated)  # kube-scheduler tries it before any other
+            elif nominated is not None and nominated not in intended_nodes(pod, view):
+                return FilterDecision(passed=[], refused={Reason.DESTINATION: [nominated]})
+            if is_sample and now < detour.until and self._skips(plain, names, view, detour=detour, awaited=awaited):
+                self._detours[pod.uid], detour.refused = detour, pod
+                return FilterDecision(passed=[], refused={Reason.SAMPLE: [*names]})
+        return decide_filter(plain, names, view, asked=nodes_judged(view) if is_sample else None)
+
+    def _skips(
+        self, pod: Pod, sample: Collection[str], view: PlacementView, *, detour: _Detour, awaited: str | None
+    ) -> bool:
+        """Return whether the pod skips this sample, and note the node that it tries next."""
+        if view.plan is not None and view.plan.held:
+            return False
+        if view.preemption is not None and detour.rejected:
+            return False  # kube-scheduler has now examined the placeholders' node, so it can preempt there
+        node = missed_node(pod, sample, view, skip=detour.rejected | self._taken(pod, view))
+        if node is None and (view.planned or not is_poor_sample(sample, view)):
+            return False
+        detour.tries += node is None or node != awaited
+        if detour.tries > _MOST_TRIES:
+            return False
+        detour.node = node
+        return True
+
+    def _taken(self, pod: Pod, view: PlacementView) -> set[str]:
+        """Return the planned nodes whose open places the pod's siblings are already on their way to."""
+        if view.plan is None or view.plan.kind is None:
+            return set()
+        coming = Counter(one.node for one in self._detours.values() if one.refused and one.refused.owner == pod.owner)
+        return {name for name, places in view.plan.open.items() if coming[name] >= places}
+
+    def just_refused(self, pod: Pod) -> bool:
+        """Return whether a preempt call belongs to the attempt in which the pod skipped a sample."""
+        detour = self._detours.get(pod.uid)
+        last = None if detour is None else detour.refused
+        return last is not None and (last.unscheduled, last.nominated_node) == (pod.unscheduled, pod.nominated_node)
+
+    def give_up(self, uid: str) -> None:
+        """Let a pod take the next sample."""
+        with self._lock:
+            if (detour := self._detours.get(uid)) is not None:
+                detour.until = 0.0
+
+    def forget(self, uid: str) -> None:
+        """Drop a pod that is bound, gone or about to preempt."""
+        if uid in self._detours:
+            with self._lock:
+                self._detours.pop(uid, None)
+
+    def due_nominations(self, now: float) -> list[tuple[Pod, str | None]]:
+        """Return the pods to nominate now, each with its node, or with None to take its nomination back.
+
+        kube-scheduler may clear a nomination when it reports a failed attempt. So one is written only after that
+        report, and again if it disappears. Autoscalers ignore a nominated pod, so one that fits nowhere loses it.
+        """
+        due: list[tuple[Pod, str | None]] = []
+        with self._lock:
+            for uid, detour in [*self._detours.items()]:
+                if (pod := self._cache.waiter(uid)) is None:
+                    if now > detour.until + _LONGEST:
+                        del self._detours[uid]
+                    continue
+                node = detour.node if now < detour.until and NOT_IN_SAMPLE in pod.unscheduled else None
+                stranded = pod.unschedulable_since is not None and pod.nominated_node in detour.nominated
+                if now >= detour.writes_from and (stranded or node not in {None, pod.nominated_node}):
+                    detour.writes_from = now + _SEEN_WITHIN
+                    detour.nominated.update(filter(None, [node]))
+                    due.append((pod, node))
+        return due

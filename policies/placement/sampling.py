@@ -1,0 +1,58 @@
+"""Decides when a pod should skip kube-scheduler's sample of the nodes, and which node it should try instead."""
+
+from collections.abc import Collection, Container
+from typing import Final
+
+import numpy as np
+
+from policies.placement.filter import PlacementView, decide_filter, most_refusals
+from policies.scoring.resource_scores import Flags
+from policies.values.pods import Pod
+
+SAMPLE_SIZE: Final = 100  # nodes; kube-scheduler's smallest sample, which `percentageOfNodesToScore: 1` selects
+
+
+def draw_sample(feasible: Flags, start: int) -> tuple[Flags, int]:
+    """Return the nodes that kube-scheduler examines to fill a sample from `start` on, and where the next one starts."""
+    ordered = np.roll(feasible, -start)
+    examined = ordered.cumsum() - ordered < SAMPLE_SIZE
+    return np.roll(examined, start), (start + int(examined.sum())) % len(feasible)
+
+
+def intended_nodes(pod: Pod, view: PlacementView) -> list[str]:
+    """Return the nodes that a plan or a move has chosen for a pod and that can take it now, the best first."""
+    if (plan := view.plan) is not None and plan.planned:
+        ready = (name for name in plan.open if plan.force.takes(pod, name))
+        return sorted(ready, key=lambda name: (-plan.open[name], name))
+    for_preemption = sorted(view.preemption.nodes) if view.preemption else []
+    chosen = dict.fromkeys((*view.reserved.choices(), *sorted(view.confined_to), *for_preemption))
+    return [name for name in chosen if name in view.nodes and name not in view.ratings.below]
+
+
+def missed_node(pod: Pod, sample: Collection[str], view: PlacementView, *, skip: Container[str]) -> str | None:
+    """Return the node that the filter would send a pod to in place of the whole sample, had it been offered."""
+    missing = [name for name in intended_nodes(pod, view) if name not in sample and name not in skip]
+    if not missing or (view.plan is not None and view.plan.destination(sample) is not None):
+        return None
+    passed = decide_filter(pod, [*sample, *missing], view).passed
+    return passed[0] if passed and passed[0] in missing else None
+
+
+def nodes_judged(view: PlacementView) -> int:
+    """Return the number of nodes that `maxRefusedNodes` is a share of, for a sample.
+
+    Nodes of one pool are neighbours in kube-scheduler's list, so a sample may be far more congested than the cluster.
+    """
+    within = len(view.ratings.below) <= most_refusals(len(view.nodes), share=view.buoyancy.max_refused_nodes)
+    return len(view.nodes) if within else SAMPLE_SIZE
+
+
+def is_poor_sample(sample: Collection[str], view: PlacementView) -> bool:
+    """Return whether a sample has only nodes of last resort, although the cluster has others."""
+    ratings = view.ratings
+    shunned = (ratings.below, ratings.sick, {*view.kept_room}, view.steered, ratings.left_out if view.steered else ())
+
+    def is_poor(name: str) -> bool:
+        return any(name in nodes for nodes in shunned)
+
+    return all(map(is_poor, sample)) and nodes_judged(view) > SAMPLE_SIZE and not all(map(is_poor, [*view.nodes]))

@@ -1,0 +1,39 @@
+"""A real kube-scheduler offers 100 nodes, and the extender nominates a replacement to one that is not among them."""
+
+import pytest
+
+from controlplane.waiting import wait_until
+from launching.cluster_objects import OWN, RECORDS
+from policies.values.cluster import WorkloadRef
+from sources.kube.custom_resources import encode_record
+from tests.descheduler.builders import make_record
+from tests.e2e.placing import Placing, fill, patient_configuration, priority
+from tests.e2e.scenes import node_of
+
+pytestmark = pytest.mark.alone
+
+
+def test_replacement_reaches_a_node_outside_the_sample_and_preempts_nothing(placing: Placing) -> None:
+    scene, steering = placing.scene, {"reserveDestination": True, "sampleNodes": True}
+    (full,) = scene.nodes(1)
+    fill(placing, full, "victim", "low")
+    extender = placing.extend(placing.services.extender(placing.policy() | {"steering": steering}, on=placing.host()))
+    # One worker examines the nodes in the order in which they became known: `full` first, and the checked one last.
+    placing.schedule(patient_configuration(extender.url) | {"percentageOfNodesToScore": 1, "parallelism": 1})
+    scene.nodes(305)  # any event retries the pod with the next sample, which must lack its node too
+    (checked,) = scene.nodes(1)
+    scene.deployment("web", 0, placing.shape("1", priorityClassName=priority(placing, "high")))
+    apps = f"/apis/apps/v1/namespaces/{scene.namespace}"
+    (owner,) = wait_until(lambda: scene.api.items(f"{apps}/replicasets"), "the ReplicaSet")
+    controller = WorkloadRef("ReplicaSet", scene.namespace, owner["metadata"]["name"])
+    move = make_record(namespace=scene.namespace, controller=controller, destination=checked)
+    scene.api.create(RECORDS, encode_record(move.noting(reserved_for=600), OWN))
+    wait_until(lambda: extender.samples("bayplan_eviction_records"), "the record to be known")
+
+    scene.api.patch(f"{apps}/deployments/web", {"spec": {"replicas": 1}})
+
+    assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
+    assert extender.metric("bayplan_extender_nominations_total", result="nominated") >= 1
+    assert not extender.metric("bayplan_extender_refused_nodes_total", reason="destination")  # it was offered alone
+    assert extender.metric("bayplan_extender_preemptions_total", outcome="vetoed") >= 1
+    assert ["deletionTimestamp" in pod["metadata"] for pod in scene.pods("victim")] == [False]

@@ -1,0 +1,114 @@
+"""A pod skips a sample only for a reason, for a bounded time, and without looking unschedulable."""
+
+from dataclasses import replace
+
+import pytest
+
+from extender.detours import DetourTracker
+from extender.state import PodAndNodeCache
+from policies.placement.filter import Reason
+from policies.scoring.ranking import Ratings
+from policies.values.cluster import Node
+from policies.values.pods import NOT_IN_SAMPLE
+from sources.kube.decode_pods import decode_lean_pod
+from tests.builders import make_pod
+from tests.extender.planned import Scene
+from tests.policies.placement.cases import make_view
+from tests.policies.plans.making import make_plan, make_quota, pending
+from tests.raw import raw_pod
+
+NODES = {f"n{at}": Node(name=f"n{at}") for at in range(300)}
+SAMPLE = [*NODES][:100]
+NEW = make_pod(node=None)
+REFUSED = replace(NEW, unscheduled=f"Unschedulable: 100 {NOT_IN_SAMPLE}")
+
+
+class Replica:
+    """Knows 300 nodes, of which the first are congested, and confines a surge's replacement to some."""
+
+    def __init__(self, *confined_to, congested=0, **view):
+        self.cache = PodAndNodeCache()
+        self.tracker = DetourTracker(self.cache)
+        ratings = Ratings(below=dict.fromkeys([*NODES][:congested], 0.0))
+        self.view = replace(make_view(), nodes=NODES, confined_to=frozenset(confined_to), ratings=ratings, **view)
+
+    def ask(self, pod=NEW, names=SAMPLE, now=0):
+        """Answer a filter call."""
+        return self.tracker.filter(pod, names, self.view, now=now)
+
+    def due(self, pod, now=0):
+        """Show the pod as the watch would, and return the nominations to write."""
+        self.cache.put(pod, now=now)
+        return [node for _, node in self.tracker.due_nominations(now)]
+
+
+def test_nomination_follows_the_report_of_the_failure_and_is_repeated_if_cleared():
+    replica = Replica("n200")
+    replica.ask()
+
+    assert [replica.due(NEW), replica.due(REFUSED), replica.due(REFUSED)] == [[], ["n200"], []]
+    assert replica.due(replace(REFUSED, nominated_node="n200"), now=2) == []
+    assert replica.due(REFUSED, now=2) == ["n200"]
+
+
+def test_pod_that_then_fits_nowhere_may_preempt_and_loses_its_nomination():
+    replica, nominated = Replica("n200"), replace(REFUSED, nominated_node="n200")
+    replica.ask()
+    replica.due(REFUSED)
+
+    assert (replica.tracker.just_refused(NEW), replica.tracker.just_refused(nominated)) == (True, False)
+    assert replica.due(replace(nominated, unscheduled="full", unschedulable_since=1.0), now=2) == [None]
+
+
+def test_nominated_node_is_refused_once_it_is_congested():
+    replica = Replica("n200")
+    replica.ask()
+    replica.due(REFUSED)
+    replica.view.ratings.below["n200"] = 0.0
+
+    assert replica.ask(replace(REFUSED, nominated_node="n200"), ["n200"]).passed == []
+
+
+def test_planned_siblings_are_nominated_to_a_place_each_and_get_it():
+    scene, replica, found = Scene(), Replica(), []
+    scene.begin(make_plan(make_quota(), make_quota(node="n2")))
+    for pod in (pending("a"), pending("b")):
+        replica.view = replace(replica.view, plan=scene.plans.plan_view(pod, most_held=0, now=0))
+        replica.ask(pod, [*NODES][100:200])
+        found += replica.due(replace(pod, unscheduled=REFUSED.unscheduled))
+
+    assert found == ["n1", "n2"]
+    assert replica.ask(replace(pod, nominated_node="n2"), ["n2"]).passed == ["n2"]
+
+
+def test_detour_ends_after_fifteen_seconds():
+    replica = Replica("n200")
+
+    assert [len(replica.ask(now=now).passed) for now in (0, 1, 2, 3, 14, 15)] == [0, 0, 0, 0, 0, 100]
+
+
+@pytest.mark.parametrize("poor", [{"congested": 100}, {"kept_room": SAMPLE}])
+def test_three_poor_samples_are_skipped(poor):
+    replica = Replica(**poor)
+
+    assert [Reason.SAMPLE in replica.ask().refused for _ in range(4)] == [True, True, True, False]
+
+
+@pytest.mark.parametrize(("congested", "passed"), [(90, 10), (151, 50)])
+def test_max_refused_nodes_is_a_share_of_the_cluster(congested, passed):
+    assert len(Replica(congested=congested).ask().passed) == passed
+
+
+def test_no_detour_without_a_sample_or_a_need_or_after_a_preemption():
+    assert Replica("n200").ask(names=SAMPLE[1:]) is None
+    assert Replica("n200").ask(names=[*NODES][:101]) is None
+    assert Replica("n200").ask(replace(NEW, nominated_node="n250")) is None
+    assert Replica("n200", "n7").ask().passed == ["n7"]
+
+
+@pytest.mark.parametrize(("message", "unschedulable"), [(NOT_IN_SAMPLE, False), ("Insufficient cpu", True)])
+def test_pod_on_a_detour_is_not_unschedulable(message, unschedulable):
+    said = {"reason": "Unschedulable", "message": f"100 {message}.", "lastTransitionTime": "2026-01-01T00:00:00Z"}
+    raw = raw_pod() | {"status": {"conditions": [{"type": "PodScheduled", "status": "False", **said}]}}
+
+    assert (decode_lean_pod(raw).unschedulable_since is not None) == unschedulable

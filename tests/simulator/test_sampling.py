@@ -1,0 +1,70 @@
+"""Under `recommended-v2`, pods reach their node although kube-scheduler offers 100 at a time, from n000 on."""
+
+import math
+
+import pytest
+
+from policies.values.cluster import WorkloadRef
+from simulator.cluster import node
+from simulator.kube.faults import Fail
+from simulator.kube.objects import Failure
+from simulator.services import OWN, policy_file
+from sources.kube.custom_resources import encode_record
+from tests.descheduler.builders import make_record
+from tests.simulator.shop import Shop
+
+pytestmark = pytest.mark.slow
+POLICY = "preset: recommended-v2\nscope: {schedulerNames: [default-scheduler], enrolment: false}\n"
+SPARE = {"priorityClassName": "spare", "terminationGracePeriodSeconds": 0}
+
+
+@pytest.fixture
+def shop():
+    with Shop(nodes=0) as shop:
+        meta = {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "spare"}}
+        shop.server.put(meta | {"value": -10}, *(node(f"n{at:03}", cores=8) for at in range(450)))
+        shop.deploy("spare", "n005", "n440", uses=0, requests=8, spec=SPARE)
+        shop.cluster.install_extender(policy_file(POLICY))
+        shop.run(2)
+        yield shop
+
+
+def replace_pod(shop, *checked, replicas=1, **facts):
+    """Create pods of `web`, and the record of a move that waits for one."""
+    shop.deploy("web", *[None] * replicas, uses=1, requests=1)
+    owner = WorkloadRef("ReplicaSet", "shop", shop.pods("web")[0]["metadata"]["ownerReferences"][0]["name"])
+    record = make_record("move", namespace="shop", controller=owner, destination=checked[0], alternatives=checked)
+    shop.server.put(encode_record(record.noting(**facts or {"reserved_for": 60}), OWN))
+
+
+@pytest.mark.parametrize("replicas", [1, 3])
+def test_one_replacement_reaches_its_destination_and_preempts_nothing(shop, replicas):
+    replace_pod(shop, "n449", "n010", replicas=replicas)
+    shop.run(2)
+
+    assert (shop.places("web")["n449"], shop.places("web")[None]) == (1, 0)
+    assert shop.places("spare") == {"n005": 1, "n440": 1}
+    assert len(shop.server.calls.of("patch", "pods/status")) <= 1  # with siblings, a later sample may have the node
+
+
+def test_replacement_whose_destination_is_full_gets_the_next_checked_node(shop):
+    replace_pod(shop, "n440", "n449")
+    shop.run(5)
+
+    assert (shop.places("web"), shop.places("spare")) == ({"n449": 1}, {"n005": 1, "n440": 1})
+
+
+def test_replacement_preempts_the_placeholder_outside_the_sample(shop):
+    replace_pod(shop, "n440", preempts_up_to=-10)
+    shop.run(8)
+
+    assert (shop.places("web"), shop.places("spare")["n005"]) == ({"n440": 1}, 1)
+
+
+def test_replacement_takes_any_node_if_it_may_not_be_nominated(shop):
+    shop.server.faults.add(Fail(Failure(403, "Forbidden", "no")), path="*/status", times=math.inf)
+    replace_pod(shop, "n449")
+    shop.run(2)
+
+    assert shop.places("web").keys().isdisjoint({None, "n449"})
+    assert any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
