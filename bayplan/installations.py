@@ -19,7 +19,7 @@ from sources.runtime import Clock, SystemClock
 
 _Raw: TypeAlias = Mapping[str, Any]
 _SECONDS: Final = 3.0
-_RENEWAL_POLLS, _POLL_SECONDS = 8, 0.5  # a leader renews its Lease each 2 s
+_RENEWAL_POLLS, _POLL_SECONDS = 16, 0.5  # an idle leader renews its Lease every 5 s, and retries after 2 s
 _DESCHEDULER: Final = "bayplan-descheduler"
 
 

@@ -19,7 +19,7 @@ from policies.values.resources import Resources, total
 # The extender does not watch namespace labels, so a term that selects by them may match any pod.
 _UNKNOWN: Final = Cluster(now=0.0, unreadable={cluster.NAMESPACES: "not watched"})
 
-# A leader renews its Lease every 2 s; another replica takes over after 15 s without a renewal.
+# A leader renews its Lease every 2 to 5 s; another replica takes over after 15 s without a renewal.
 LEADER_SILENT_FOR: Final = 15.0
 
 # kube-scheduler may stop searching once it has this many feasible nodes, but never sooner.

@@ -284,6 +284,20 @@ def test_a_plan_is_acknowledged_in_the_lease_and_obeyed(replica: Replica) -> Non
     assert b'bayplan_extender_plan{phase="Evicting",plan="p",revision="1"} 1.0' in replica.admin.get("/metrics").data
 
 
+def test_an_idle_replica_acknowledges_a_plan_without_waiting_for_its_next_look(replica, clock, monkeypatch) -> None:
+    monkeypatch.setattr("extender.idling._LONGEST_SLEEP", 600)
+    monkeypatch.setattr("sources.kube.heartbeats._IDLE_EVERY", 600)
+    eventually(lambda: replica.service._lease.idle)
+    replica.service._stir()
+    clock.advance(3)
+    time.sleep(0.1)  # for the loops to fall asleep
+
+    begin_plan(replica.api)
+
+    eventually(lambda: PLAN in says(replica))
+    assert replica.filter("n1", "n2") == ["n1"]
+
+
 def test_a_plan_whose_leader_died_is_dropped_and_the_lease_says_so(replica: Replica, clock: ManualClock) -> None:
     begin_plan(replica.api)
     eventually(lambda: PLAN in says(replica))

@@ -1,11 +1,13 @@
 """What the shipped services write to the API while nothing happens."""
 
 from collections import Counter
+from types import SimpleNamespace
 
 import pytest
 import yaml
 
-from tests.manifests import DEPLOY
+from bayplan import installations
+from tests.manifests import DEPLOY, NAMESPACE
 from tests.simulator.shop import Shop
 
 
@@ -26,3 +28,16 @@ def test_two_replicas_of_each_service_write_at_most_70_times_a_minute(preset):
     (second_extender,) = (count for path, count in writes.items() if "/leases/bayplan-extender-" in path)
     scheduler = 60 / float(election.get("retryPeriod", "2s").removesuffix("s"))
     assert writes.total() + second_extender + scheduler <= 70, writes  # the standbys of the other two only read
+
+
+@pytest.mark.slow
+def test_commands_wait_long_enough_to_see_an_idle_leader_renew(monkeypatch):
+    with Shop() as shop:
+        shop.install()
+        shop.run(10)
+        monkeypatch.setattr(installations, "time", SimpleNamespace(sleep=shop.run))
+
+        # The second call begins just after a renewal.
+        seen = [installations.has_leader(shop.server, NAMESPACE, shop.server.clock) for _ in range(2)]
+
+    assert seen == [True, True]
