@@ -16,7 +16,6 @@ from typing import Any, Final, cast
 import click
 
 from bayplan.interrupts import INTERRUPTED, interruptible
-from bayplan.lazy_methods import lazy_dataclass_methods
 from bayplan.terminal import writing
 from policies.values.formatting import printable
 from sources.runtime import COLLECTOR
@@ -169,7 +168,7 @@ def run() -> None:
     if "--once" in sys.argv:  # a single run keeps most of what it makes until it exits
         gc.set_threshold(300_000)
     atexit.register(gc.freeze)  # otherwise the interpreter scans every object several times as it exits
-    with lazy_dataclass_methods(), interruptible():  # a service installs handlers of its own
+    with interruptible():  # a service installs handlers of its own
         main(prog_name="kubectl bayplan" if sys.argv[0].endswith("kubectl-bayplan") else None)
 
 
