@@ -201,7 +201,7 @@ class SampleTable:
         for part, moments in parts:
             columns = _time_columns(moments, times)
             inside = (columns >= 0) & (columns < len(times) - 1)
-            cells = np.ix_([row[name] for name in part.objects], columns[inside])
+            cells = np.ix_(np.array([row[name] for name in part.objects], np.int64), columns[inside])
             values[cells], present[cells] = part.values[:, inside], part.present[:, inside]
         values[: len(self.objects), -1:], present[: len(self.objects), -1:] = self.values, self.present
         return replace(self, objects=names, values=values, present=present)

@@ -249,6 +249,6 @@ class KeptUsageReader:
 
     def _grid(self, names: Iterable[str], values: Floats, ages: Floats) -> Grid:
         """Build a grid. An object that was never measured gets no row, as it would have no series."""
-        known = np.isfinite(ages).any(axis=1)
+        known = np.asarray(np.isfinite(ages).any(axis=1))
         kept = tuple(name for name, has in zip(names, known.tolist(), strict=True) if has)
         return timed_grid(kept, np.dstack([values, ages])[known], stale_after=self._signals.stale_after)

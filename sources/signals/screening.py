@@ -17,7 +17,7 @@ from policies.scoring.goals import Goals
 from policies.scoring.resource_scores import compute_saturation
 from policies.values.resources import CPU
 from policies.values.signals import Floats, Freshness
-from sources.prometheus.responses import Series
+from sources.prometheus.responses import QueryRefused, Series
 from sources.signals import queries
 from sources.signals.grids import SampleTable
 from sources.signals.latency_pacing import PacedGoalReader
@@ -176,10 +176,13 @@ class ScreeningReader(PrometheusReader):
 
         def run(text: str) -> Sequence[Series]:
             if text in of_screens.values():
-                with suppress_refusal():
+                try:
                     return ask(text)
-                refused.add(text)
-                return []
+                except QueryRefused as refusal:
+                    if queries.is_overloaded(refusal):
+                        raise
+                    refused.add(text)
+                    return []
             if lighter.get(text, text) != text:
                 with suppress_refusal():
                     return ask(lighter[text])
