@@ -49,7 +49,7 @@ def check_sizes(installation: InstallationReader) -> Iterator[Finding]:
         row = _TABLE[container.service or ""]
         if short := [*_short_resources(container, row.cells[size]), *_short_deadline(container, _DEADLINES[size])]:
             head = (
-                f"the container {container.spec['name']} of {container} is too small for "
+                f"the container {container.spec['name']} of {container} may be too small for "
                 f"{format_count(nodes, 'node')} and {format_count(pods, 'pod')}:"
             )
             lines = (f"{path}: expected at least {wanted}, got {found}" for path, wanted, found in short)

@@ -26,7 +26,7 @@ policy: {}
 #  eviction: {mode: enforce}
 #  scope: {namespaces: {include: [shop]}}  # the descheduler may then evict only there
 
-# Each `resources` is merged over the shipped requests and limits, which suit up to 500 nodes (docs/large-clusters.md).
+# Each `resources` is merged over the shipped requests and limits, which suit up to 100 nodes (docs/large-clusters.md).
 scheduler:  # layout base
   repository: registry.k8s.io/kube-scheduler
   tag: ""  # default: the cluster's version, which `helm template` needs as --kube-version

@@ -28,7 +28,7 @@ NAME: Final = "enrolment"
 PROBE: Final = "bayplan-enrolment-probe"
 PROBED_NAMESPACES: Final = 3  # one that is being deleted refuses the probe
 _CALL_SECONDS: Final = 2.0
-_TAKEOVER_SECONDS: Final = 5.0  # a standby scheduler tries for an expired Lease about this often
+_TAKEOVER_SECONDS: Final = 5.0  # a standby scheduler tries every 3 to 7 s; pods do not wait for one that is late
 _CACHE_SECONDS: Final = 5.0
 
 

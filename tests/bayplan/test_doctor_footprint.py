@@ -1,5 +1,7 @@
 """`doctor` states the load on Prometheus, and compares requests and limits with the manual's table."""
 
+import re
+
 import pytest
 
 from bayplan.doctor import sizes
@@ -92,8 +94,21 @@ def sized(monkeypatch, column, layout="base"):
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_what_is_shipped_is_enough_for_the_second_column(monkeypatch, layout):
-    assert sized(monkeypatch, 1, layout).report("size").startswith("No problems found.")
+def test_what_is_shipped_is_enough_for_the_first_column(monkeypatch, layout):
+    assert sized(monkeypatch, 0, layout).report("size").startswith("No problems found.")
+
+
+@pytest.mark.parametrize(
+    "file",
+    [
+        "base/scheduler.yaml",
+        "common/descheduler-cronjob.yaml",
+        "components/descheduler-deployment/deployment.yaml",
+        "components/page-deployment/deployment.yaml",
+    ],
+)
+def test_shipped_requests_stay_within_the_limits_and_quotas_of_existing_installations(file):
+    assert re.search(r"requests: {cpu: \w+, memory: (\w+)}", (DEPLOY / file).read_text())[1] == "128Mi"
 
 
 @pytest.mark.parametrize(("column", "pods"), [(3, 0), (9, 0), (0, 90)])

@@ -501,12 +501,8 @@ def test_the_preset_recommended_brings_its_components(values, components):
     assert {name for name in ("surge", "enrolment") if f"bayplan-{name}" in roles} == components
 
 
-@pytest.mark.parametrize(
-    ("limit", "asked"), [("200Mi", "200Mi"), ("0.2Gi", "0.2Gi"), ("260M", "260M"), ("1G", "256Mi")]
-)
-def test_deadline_can_be_set_and_the_shipped_request_never_exceeds_a_limit(limit, asked):
-    found = with_flags(f"--set=descheduler.resources.limits.memory={limit},descheduler.activeDeadlineSeconds=480")
+def test_deadline_can_be_set():
+    found = with_flags("--set=descheduler.activeDeadlineSeconds=480")
 
     job = found["CronJob", NAMESPACE, "bayplan-descheduler"]["spec"]["jobTemplate"]["spec"]
-    assert job["template"]["spec"]["containers"][0]["resources"]["requests"]["memory"] == asked
     assert job["activeDeadlineSeconds"] == 480

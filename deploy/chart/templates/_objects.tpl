@@ -74,11 +74,11 @@ bayplan-scheduler-configuration-{{ include "bayplan.schedulerConfiguration" . | 
   {{- range $pod.containers -}}
     {{- if eq .name "kube-scheduler" -}}
       {{- $_ := set . "image" (printf "%s:%s" $values.scheduler.repository (include "bayplan.schedulerTag" $.root)) -}}
-      {{- include "bayplan.resources" (dict "into" .resources "patch" $values.scheduler.resources) -}}
+      {{- include "bayplan.merge" (dict "into" .resources "patch" $values.scheduler.resources) -}}
     {{- else -}}
       {{- $name := list (trimSuffix "/" $values.image.registry) .image | compact | join "/" -}}
       {{- $_ := set . "image" (printf "%s:%s" $name ($values.image.tag | default $.root.Chart.AppVersion)) -}}
-      {{- include "bayplan.resources" (dict "into" .resources "patch" $own.resources) -}}
+      {{- include "bayplan.merge" (dict "into" .resources "patch" $own.resources) -}}
       {{- $_ := set . "volumeMounts" (concat .volumeMounts (default list $values.extraVolumeMounts)) -}}
       {{- range .env -}}
         {{- if and $values.diagnosticsAccess (eq .name "BAYPLAN_DIAGNOSTICS_ACCESS") -}}
@@ -172,19 +172,4 @@ Managed API servers, whose addresses change, listen on 443. Renderers without a 
     {{- end -}}
   {{- end -}}
   {{- if $ports }}{{ $_ := set .object.spec "egress" (append .object.spec.egress $rule) }}{{ end -}}
-{{- end -}}
-
-{{- /* Merges `patch` over a container's resources. A shipped memory request yields to a lower limit, or the pod would be invalid. */ -}}
-{{- define "bayplan.resources" -}}
-  {{- $patch := default dict .patch -}}
-  {{- with get (default dict $patch.limits) "memory" -}}
-    {{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 -}}
-    {{- $bytes := list -}}
-    {{- range list (toString .) $.into.requests.memory -}}
-      {{- $unit := regexFind "[A-Za-z]*$" . -}}
-      {{- $bytes = append $bytes (mulf (trimSuffix $unit . | float64) (get $units $unit | default 1e12)) -}}
-    {{- end -}}
-    {{- if lt (first $bytes) (last $bytes) }}{{ $_ := set $.into.requests "memory" . }}{{ end -}}
-  {{- end -}}
-  {{- include "bayplan.merge" . -}}
 {{- end -}}

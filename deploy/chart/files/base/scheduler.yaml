@@ -56,7 +56,7 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 100m, memory: 384Mi}
+          requests: {cpu: 100m, memory: 128Mi}
         securityContext: &unprivileged
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

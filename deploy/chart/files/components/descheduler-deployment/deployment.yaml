@@ -56,8 +56,8 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 100m, memory: 256Mi}
-          limits: {memory: 1Gi}  # with room for the solver; above 500 nodes, see docs/large-clusters.md
+          requests: {cpu: 100m, memory: 128Mi}
+          limits: {memory: 1Gi}  # with room for the solver; above 100 nodes, see docs/large-clusters.md
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

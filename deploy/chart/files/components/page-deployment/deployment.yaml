@@ -50,8 +50,8 @@ spec:
           periodSeconds: 5
           timeoutSeconds: 5
         resources:
-          requests: {cpu: 50m, memory: 256Mi}
-          limits: {memory: 1536Mi}  # above 500 nodes, see docs/large-clusters.md
+          requests: {cpu: 50m, memory: 128Mi}
+          limits: {memory: 1536Mi}  # above 100 nodes, see docs/large-clusters.md
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
