@@ -12,6 +12,7 @@ from statistics import median_low
 from typing import Final
 
 import numpy as np
+from numpy.typing import NDArray
 
 from policies.model.policy import Policy, memory_rules
 from policies.scoring.assumed_load import full_capacity
@@ -162,11 +163,17 @@ def bytes_at_limit(node: str, cluster: Cluster, policy: Policy) -> float:
 def _growing(past: Traces | None) -> frozenset[str]:
     if past is None or not past.use.objects:
         return frozenset()
-    recent = fresh_values(past.use)[:, past.times >= past.times[-1] - GROWTH_SPAN]
+    rises = grows_steadily(fresh_values(past.use), past.times)
+    return frozenset(past.use.objects[row] for row in np.flatnonzero(rises))
+
+
+def grows_steadily(values: Floats, times: Floats) -> NDArray[np.bool_]:
+    """Return whether each row of working sets has risen throughout the last `GROWTH_SPAN`."""
+    recent = values[:, times >= times[-1] - GROWTH_SPAN]
     if recent.shape[1] < _GROWTH_PARTS:
-        return frozenset()
+        return np.zeros(len(values), np.bool_)
     # Each part's minimum, so that a garbage collector's sawtooth neither hides growth nor looks like it.
     parts = np.array_split(recent, _GROWTH_PARTS, axis=1)
     lows: Floats = np.stack([np.fmin.reduce(part, axis=1) for part in parts], axis=1)
     rises = (np.diff(lows, axis=1) > 0).all(axis=1) & (lows[:, -1] - lows[:, 0] >= _MIN_GROWTH * lows[:, -1])
-    return frozenset(past.use.objects[row] for row in np.flatnonzero(rises))
+    return np.asarray(rises, np.bool_)

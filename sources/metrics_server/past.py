@@ -38,6 +38,7 @@ class UsagePast:
         self.totals: dict[str, float] = {}
         self.replicas: dict[str, int] = {}
         self.system_memory: dict[str, float] = {}
+        self._certain_system_memory: dict[str, float] = {}  # when each of the node's pods last had a sample
         self.bound: dict[str, Pod] = {}
         self.left: dict[tuple[str, str], tuple[Pod, float]] = {}
         self.listed_at = self._tried_at = self._recorded_at = -math.inf
@@ -58,7 +59,7 @@ class UsagePast:
         self._tried_at = at
         cells = self.pods.read_all(api, pods, at)
         self.listed_at = at
-        self._find_system_memory(pods, np.nan_to_num(cells[:, BYTES]), at)
+        self._find_system_memory(pods, cells[:, BYTES], at)
         self._add_up(pods, np.where(cells[:, TAKEN] >= at - stale_after, cells[:, CORES], np.nan))
         moment = at // HISTORY_STEP * HISTORY_STEP
         if self.totals and moment != self._recorded_at:
@@ -78,8 +79,13 @@ class UsagePast:
     def _find_system_memory(self, pods: list[Pod], sizes: Floats, at: float) -> None:
         nodes = self.nodes
         rows = np.fromiter((nodes.row[pod.node or ""] for pod in pods), np.intp)
-        rest = nodes.at(np.array([at])).memory[:, 0] - np.bincount(rows, sizes, len(nodes.names))
-        self.system_memory = dict(zip(nodes.names, np.maximum(rest, 0.0).tolist(), strict=True))
+        used = np.bincount(rows, np.nan_to_num(sizes), len(nodes.names))
+        rest = np.maximum(nodes.at(np.array([at])).memory[:, 0] - used, 0.0)
+        # metrics-server leaves out a whole pod while one of its containers is new. Its memory is not the system's.
+        unsure = np.isnan(rest + np.bincount(rows, sizes, len(nodes.names)))
+        certain = np.where(unsure, [self._certain_system_memory.get(name, np.nan) for name in nodes.names], rest)
+        self._certain_system_memory = dict(zip(nodes.names, certain.tolist(), strict=True))
+        self.system_memory = dict(zip(nodes.names, np.fmin(rest, certain).tolist(), strict=True))
 
     def follow(self, bound: Iterable[Pod], *, at: float, keep_from: float) -> None:
         """Note which pods have left. metrics-server forgets a pod at once, while its node's sample still has it."""

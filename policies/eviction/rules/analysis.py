@@ -50,6 +50,7 @@ from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import traits_of
 
 _FALLEN_TO: Final = 0.9  # of a rate's peak; well outside the jitter of late scrapes
+_SERVED_WITHIN: Final = 30.0  # seconds from a sample until metrics-server has it
 _FEWEST_FOR_GROWTH: Final = 4  # evaluations that tell growth from a jump
 _JUMP: Final = 2.0  # times all other rises together; arbitrary
 
@@ -455,10 +456,11 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     if len(saturation.times) < needed or not saturation.verified[layer]:
         return {}
     span = max(needed, evaluations_over(signal.rate_window, saturation.step), _FEWEST_FOR_GROWTH)
-    past = np.where(saturation.whole[layer, :, -span:], saturation.scores[layer, :, -span:], np.nan)
-    scores = past[:, -needed:]
-    steady = (np.diff(scores, axis=1) >= 0).all(axis=1)
-    rate = np.where(steady, scores[:, -1] - scores[:, 0], 0.0) / (max(1, needed - 1) * saturation.step)
+    late = int(_SERVED_WITHIN // saturation.step) if policy.signals.keeps_usage else 0
+    past = np.where(saturation.whole[layer, :, -span - late :], saturation.scores[layer, :, -span - late :], np.nan)
+    scores, past = past[:, -needed:], _without_last_repeats(past, most=late)[:, -span:]
+    steady = (np.diff(past[:, -needed:], axis=1) >= 0).all(axis=1)
+    rate = np.where(steady, past[:, -1] - past[:, -needed], 0.0) / (max(1, needed - 1) * saturation.step)
     expected = scores[:, -1] + np.minimum(rate, _rise_beside_jump(past) / saturation.step) * MOVE_TAKES
     over = below(1.0 - scores, policy.buoyancy.deschedule_below).all(axis=1)
     # The past of a node with more headroom than `clearAbove` is not read.
@@ -466,6 +468,14 @@ def short_of_memory(contention: NodeContention, policy: Policy, *, after: float 
     exhausted = normalise(np.ones(1), Anchors(signal.zero, signal.full))
     short = over | (close & (expected > scores[:, -1]) & (expected >= exhausted))
     return {saturation.nodes[row]: expected.item(row) for row in np.flatnonzero(short)}
+
+
+def _without_last_repeats(scores: Floats, *, most: int) -> Floats:
+    """Shift each row so that it ends with its newest sample. The wait for the next one is no pause in its growth."""
+    for _ in range(min(most, scores.shape[1] - 1)):
+        shifted = np.hstack([scores[:, :1], scores[:, :-1]])
+        scores = np.where(scores[:, -1:] == shifted[:, -1:], shifted, scores)
+    return scores
 
 
 def _rise_beside_jump(scores: Floats) -> Floats:

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit
+from policies.eviction.memory import GROWTH_SPAN, MOVE_TAKES, PodMemory, bytes_at_limit, grows_steadily
 from policies.eviction.rules import buoyancy
 from policies.eviction.rules.analysis import SignalAnalysis, short_of_memory
 from policies.eviction.rules.departures import has_left
@@ -27,6 +27,8 @@ LEAK: Final = "memory-leak"
 PAGE_CACHE: Final = "page-cache"
 _NOTABLE_RISE: Final = 0.001
 _REFILLS_WITHIN: Final = 86_400.0  # seconds for which a move in vain stops the next
+_SAME_LEVEL: Final = 0.01  # of a node's score; arbitrary, and small so that a doubt ends in a move
+_MAY_BE_CACHE: Final = "that looks like page cache, which metrics-server counts as used"
 
 
 def build(settings: MemoryRule) -> Rule:
@@ -56,17 +58,23 @@ def _of_node(analysis: SignalAnalysis, node: str, *, expected: float, after: flo
     score = analysis.contention.scores_on(node)[MEMORY]
     if leaking and not below(1.0 - expected + leaked, analysis.policy.buoyancy.deschedule_below):
         return  # moving its neighbours would only make room for the leak
-    if analysis.policy.signals.keeps_usage and (sign := _sign_of_cache(analysis, node)):
-        refusal = Refusal(PAGE_CACHE, f"{sign}, as page cache does; metrics-server cannot tell if it is", Scope.NODE)
-        yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=refusal)
-        return
+    caching: list[Pod] = []
+    if analysis.policy.signals.keeps_usage and _is_level(analysis, node, rise=expected - score):
+        if (refilled := _refilled(analysis, node)) is not None:
+            yield Proposal(rule="", trouble=f"memory of {node}", node=node, refusal=refilled)
+            return
+        caching = [*_filled_next_node(analysis, node)]
+    for pod in caching:
+        refusal = Refusal(PAGE_CACHE, f"{pod} was moved for memory and has grown to fill {node} too; {_MAY_BE_CACHE}")
+        workload = analysis.bound_pods.workload(pod)
+        yield Proposal(rule="", trouble=f"memory of {pod}", node=node, workload=workload, refusal=refusal)
     signal = analysis.policy.signals.resources[MEMORY]
     rise = (expected - score) * signal.full * 60 / MOVE_TAKES
     exhausted = (1.0 - signal.zero) / (signal.full - signal.zero)
     lasts = max(0.0, exhausted - score) * MOVE_TAKES / (expected - score) if rise >= _NOTABLE_RISE else None
     since = f"and rising by {format_share(rise)} a minute" if rise >= _NOTABLE_RISE else f"for {format_duration(after)}"
     proposal = buoyancy.relieve(analysis, node, MEMORY, since=since, rise=expected - score)
-    uids = {pod.uid for pod in leaking}
+    uids = {pod.uid for pod in (*leaking, *caching)}
     candidates = (replace(one, memory_lasts=lasts) for one in proposal.candidates if one.pod.uid not in uids)
     yield from buoyancy.without_slow_followers(analysis, replace(proposal, candidates=tuple(candidates)), MEMORY)
 
@@ -89,22 +97,42 @@ def _page_cache(analysis: SignalAnalysis, node: str) -> Refusal | None:
     return Refusal(PAGE_CACHE, message, Scope.NODE)
 
 
-def _sign_of_cache(analysis: SignalAnalysis, node: str) -> str | None:
-    """Say how a move for memory has shown that some pod takes whatever is free; None if none has."""
-    policy, known = analysis.policy, analysis.memory.pods
-    limit, score = bytes_at_limit(node, analysis.cluster, policy), analysis.contention.scores_on(node)[MEMORY]
-    pods = [(pod, known[pod.uid]) for pod in analysis.bound_pods.on(node) if pod.uid in known]
-    for pod, memory in pods:
+def _is_level(analysis: SignalAnalysis, node: str, *, rise: float) -> bool:
+    """Return whether a node's memory has stopped rising. Until then, page cache cannot be told from a shortage."""
+    saturation = analysis.contention.saturation
+    past = saturation.scores[saturation.resources.index(MEMORY), [saturation.row[node]]]
+    return rise <= _SAME_LEVEL and not grows_steadily(past, saturation.times).any()
+
+
+def _measured(analysis: SignalAnalysis, node: str) -> list[tuple[Pod, PodMemory]]:
+    known = analysis.memory.pods
+    return [(pod, known[pod.uid]) for pod in analysis.bound_pods.on(node) if pod.uid in known]
+
+
+def _refilled(analysis: SignalAnalysis, node: str) -> Refusal | None:
+    """Refuse if a node's own pods have brought it back to where it was before its last move, as page cache would."""
+    since, rules = analysis.cluster.now - _REFILLS_WITHIN, memory_rules(analysis.policy)
+    moves = (one for one in analysis.evictions.origins.values() if one.node == node and one.rule in rules)
+    last = max(moves, key=lambda one: one.at, default=None)
+    if last is None or last.at <= since or not has_left(last, analysis.cluster):
+        return None
+    arrived = sum(memory.size for pod, memory in _measured(analysis, node) if (pod.bound_at or 0.0) > last.at)
+    change = analysis.contention.scores_on(node)[MEMORY] - last.node_scores.get(MEMORY, math.inf)
+    still_free = arrived / bytes_at_limit(node, analysis.cluster, analysis.policy) - change
+    if abs(change) > _SAME_LEVEL or still_free >= last.pod_scores.get(MEMORY, 0.0) / 2:
+        return None
+    message = f"the pods of {node} have filled the memory that {last.namespace}/{last.pod} freed, and no more"
+    return Refusal(PAGE_CACHE, f"{message}; {_MAY_BE_CACHE}", Scope.NODE)
+
+
+def _filled_next_node(analysis: SignalAnalysis, node: str) -> Iterator[Pod]:
+    """Yield the pods that were moved here for memory, and without whose growth the node would take new pods."""
+    headroom = 1.0 - analysis.contention.scores_on(node)[MEMORY]
+    limit = bytes_at_limit(node, analysis.cluster, analysis.policy)
+    for pod, memory in _measured(analysis, node):
         grown = memory.size - memory.replaced if memory.moved_for_memory and memory.replaced else 0.0
-        if grown > 0 and above(1.0 - score + grown / limit, policy.buoyancy.filter_below):
-            return f"{pod} was moved for memory and has grown to fill {node} too"
-    since, rules = analysis.cluster.now - _REFILLS_WITHIN, memory_rules(policy)
-    for record in analysis.evictions.origins.values():
-        if record.node == node and record.rule in rules and record.at > since and has_left(record, analysis.cluster):
-            arrived = sum(memory.size for pod, memory in pods if (pod.bound_at or 0.0) > record.at) / limit
-            if score - arrived > record.node_scores.get(MEMORY, math.inf) - record.pod_scores.get(MEMORY, 0.0) / 2:
-                return f"the pods of {node} have filled the memory that {record.namespace}/{record.pod} freed"
-    return None
+        if grown > 0 and not memory.leaked and above(headroom + grown / limit, analysis.policy.buoyancy.filter_below):
+            yield pod
 
 
 def _describe_leak(pod: Pod, memory: PodMemory) -> str:

@@ -128,6 +128,21 @@ def test_the_systems_memory_counts_only_beyond_its_reservation(system, share):
     assert shares == pytest.approx({"cpu": 0.4, "memory": share}, abs=0.001)
 
 
+def test_a_pod_without_a_sample_is_not_taken_for_the_system(monkeypatch):
+    metrics = Metrics(web=1, db=1)
+    metrics.node, metrics.system = replace(metrics.node, reserved=Resources({"memory": 3 * GIB})), 1
+    metrics.run(15)
+    answer = metrics.request
+
+    def without_db(*args, **more):  # as after a restart of one of its containers
+        items = answer(*args, **more).body["items"]
+        return ApiResponse(200, {"items": [one for one in items if one["metadata"]["name"] != "db"]})
+
+    monkeypatch.setattr(metrics, "request", without_db)
+
+    assert metrics.run(90).resources["memory"].node.newest("n1") == 2 / 8
+
+
 def test_history_survives_another_policy_but_not_another_machine():
     metrics = Metrics(web=2)
     metrics.run(900)
