@@ -34,6 +34,7 @@ class ConstantIstio(ConstantPrometheus):
     """Has each pod's latency in milliseconds. `asked` holds the title, text and steps of each query for them."""
 
     dated = error = None
+    late = 0
 
     def __init__(self, latencies, values=None):
         super().__init__(values or {})
@@ -48,7 +49,7 @@ class ConstantIstio(ConstantPrometheus):
         if (title := title_of(query)) is None:
             return super()._series(query, times)
         self.asked.append((title, query, len(times)))
-        fixed = {"istio bounds": 1e4, "istio times": times}
+        fixed = {"istio bounds": 1e4, "istio times": times - self.late}
         return [
             Series({"namespace": "default", "pod": pod, "range": "60"}, times, times * 0 + fixed.get(title, value))
             for pod, value in self.latencies.items()

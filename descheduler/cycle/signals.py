@@ -362,9 +362,10 @@ class CycleSignals:
 
     def _detect_mixed_clusters(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
         """Check whether the signals behind a possible eviction include series of other clusters."""
-        if not state.compared:
+        if state.analysis is None or not state.compared:
             return state
-        few = Inventory(nodes=state.cluster.nodes, pods=state.compared)
+        sources = TraceScope(nodes=troubled_source_nodes(state.analysis), pods=())
+        few = Inventory(nodes=state.cluster.nodes, pods=state.compared, traces=sources)
         resources = state.wanted or state.policy.signals.resources
         return replace(state, mixed=self._open_reader(loaded, few).clusters(resources, state.cluster.now))
 

@@ -63,16 +63,19 @@ class PacedGoalReader:
         return {name: readings[name] for name in goals if name in readings}
 
     def _continued(self, known: Mapping[str, _Known], goals: Goals, times: Floats) -> dict[str, _Known]:
-        """Add the new moments to whole readings. One that now goes by another histogram is left out."""
+        """Add the new moments to whole readings. One with another histogram, or a gap that ends, is left out."""
         if not known:
             return {}
         now, step, found = times.item(-1), self._signals.step, {}
-        new = max(1, round((now - min(one.at for one in known.values())) / step))
+        settled = min(_settled_until(one, step) for one in known.values())
+        new = min(len(times), max(1, round((now - settled) / step)))
         for name, reading in self._reader.read({name: goals[name] for name in known}, times[-new:], whole=True).items():
             old, cells = known[name], _cells_of(known[name], goals[name])
             if reading.cells is None:
                 found[name] = _Known(goals[name], reading, now, whole=True)
             elif cells is not None and cells.shape[1] == len(times) and reading.histogram == old.reading.histogram:
+                if (np.isnan(cells[:, -1:, VALUE]) & ~np.isnan(reading.cells[..., VALUE])).any():
+                    continue  # late samples may have filled the gap
                 cells = np.roll(cells, -round((now - old.at) / step), axis=1)
                 cells[:, -new:] = reading.cells
                 found[name] = _Known(goals[name], replace(reading, cells=cells), now, whole=True)
@@ -92,6 +95,13 @@ class PacedGoalReader:
         if (cells := known.reading.cells) is None:
             return np.zeros(0, np.bool_)
         return np.asarray((cells[:, -columns:, VALUE] > goal_of(known.workload).limit).any(axis=1))
+
+
+def _settled_until(known: _Known, step: float) -> float:
+    """Return the last moment of a reading that no late sample will change."""
+    cells = known.reading.cells
+    age = 0.0 if cells is None else float(np.fmax.reduce(cells[:, -1, AGE], initial=0.0))
+    return known.at - age // step * step
 
 
 def _cells_of(known: _Known, workload: WorkloadGoal) -> Floats | None:

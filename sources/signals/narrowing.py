@@ -31,6 +31,7 @@ from sources.signals.queries import (
     is_age,
     is_optional,
     is_overloaded,
+    selectors,
     slo_name,
     suppress_refusal,
     with_matcher,
@@ -52,6 +53,7 @@ _LONGEST_QUERY: Final = 7_000  # URL-encoded; common proxies refuse a request li
 _FROM_START: Final = re.compile(
     r"(?i)\b(?:start|range|range_\w+|running_\w+|keep_last_value|interpolate|smooth_exponential|remove_resets)\s*\("
 )
+_EVERY_CPU: Final = re.compile(r"node_(?:cpu|schedstat)_(?!.*\bcpu\b)", re.DOTALL)
 _KEEP: Final = "bayplan_keep"
 
 
@@ -112,6 +114,14 @@ class NarrowingReader(ScreeningReader):
     Without `signals.calmStep` it keeps no samples, so late or corrected ones are used as soon as Prometheus has them.
     """
 
+    def _read_span(self, texts: dict[str, str], at: float, span: float) -> QueryRound:
+        if any(_FROM_START.search(text) for name, text in texts.items() if not name.startswith("slo/")):
+            return self._range(texts, at, span)
+        return super()._read_span(texts, at, span)
+
+    def _are_many(self, nodes: Collection[str]) -> bool:
+        return len(nodes) > MOST_OBJECTS or super()._are_many(nodes)
+
     def _read_history(self, query_texts: dict[str, str], at: float, span: float) -> QueryRound:
         scope, times = self._inventory().history, self._times(at, span)
         if (
@@ -162,12 +172,22 @@ class NarrowingReader(ScreeningReader):
             self._add_optional(found, name, query_texts[name], undecided.resources)
         return found
 
-    def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:
+    def _check_series(self, name: str, selector: str, ask: RunQuery) -> Sequence[Series]:
         inventory = self._inventory()
-        of_pods = NameResolvers(self._policy, inventory).of(name).what == "pod"
-        if not (of_pods and self._many and isinstance(inventory.pods, Collection)):
-            return ask
-        return self._only(name, inventory.pods, ask)
+        if not self._many:
+            return ask(selector)
+        if name.endswith(".pod"):
+            pods = inventory.pods
+            return self._only(name, pods, ask)(selector) if isinstance(pods, Collection) else ask(selector)
+        if _EVERY_CPU.match(selector):
+            return ask(with_matcher(selector, 'cpu=~"0|"'))
+        if not selector.startswith("container_") or inventory.traces is None:
+            return ask(selector)
+        # Pods' rows are read on the nodes that may give a pod. Elsewhere the kubelet's own row stands for them.
+        age = self._policy.signals.queries(name.rpartition(".")[0]).get("age", "")
+        if (kubelets := next((one for one in selectors(age) if one.startswith("machine_")), None)) is None:
+            return ask(selector)
+        return [*self._only(name, inventory.traces.nodes, ask)(selector), *ask(kubelets)]
 
     def _for_traced_pods(self, ask: RunQuery) -> RunQuery:
         scope = self._inventory().traces

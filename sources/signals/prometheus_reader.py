@@ -229,9 +229,9 @@ class PrometheusReader:
     def _sample(self, selector: str) -> Sequence[str]:
         return on_sampled_nodes(selector, self._policy, self._inventory().nodes)
 
-    def _for_known_pods(self, name: str, ask: RunQuery) -> RunQuery:  # noqa: ARG002  # for subclasses
-        """Return a function that runs the named query for at least the inventory's pods."""
-        return ask
+    def _check_series(self, name: str, selector: str, ask: RunQuery) -> Sequence[Series]:  # noqa: ARG002  # for subclasses
+        """Ask about enough of the series of the named query's selector to find those of other clusters."""
+        return ask(selector)
 
     def _for_traced_pods(self, ask: RunQuery) -> RunQuery:
         """Return a function that runs a query for at least the pods in the inventory's `TraceScope`."""
@@ -298,7 +298,7 @@ class PrometheusReader:
 
         def run(text: str) -> Sequence[Series]:
             name, selector = by_text[text]
-            return self._for_known_pods(name, lambda some: self._source.instant(query_of(name, some), at))(selector)
+            return self._check_series(name, selector, lambda some: self._source.instant(query_of(name, some), at))
 
         answers = self._asker.ask(texts, run)
         for name, answer in answers.items():

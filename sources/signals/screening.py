@@ -29,6 +29,7 @@ from sources.signals.screening_queries import Screen, lighter_form, screens_of
 
 _NEAR: Final = 0.2  # of a score, below the lowest threshold
 _MOST_WATCHED: Final = 1 / 3  # of the nodes; naming more costs as much as asking for all
+_LATE: Final = 1 / 3  # of a rate window, which spans four scrapes
 
 
 @dataclass(slots=True, kw_only=True)
@@ -53,10 +54,11 @@ class _Survey:
 
 @dataclass(frozen=True, slots=True)
 class _Past:
-    """One query's answers for `nodes`, at each of `times`."""
+    """One query's answers for `nodes`, at each of `times`. Samples of those that were `late` may still come."""
 
     text: str
     nodes: frozenset[str]
+    late: frozenset[str]
     times: Floats
     table: SampleTable
 
@@ -142,7 +144,7 @@ class ScreeningReader(PrometheusReader):
                 survey.flag([name for name, _ in uids.items() - survey.uids.items()])
         due = [one for one in own if own[one] != surveys[one].texts or signals.is_survey_due(at, last=surveys[one].at)]
         paced = {one: some for one, some in own.items() if not self._are_many(surveys[one].watched)}
-        screens = {screen: one for one in own if one not in due for screen in screens_of(signals, one)}
+        screens = {screen: one for one in paced if one not in due for screen in screens_of(signals, one)}
         found = self._ask_widely(texts, at, paced=paced, screens=screens)
         for resource in due:
             if failed := own[resource].keys() - found.tables.keys():
@@ -157,7 +159,12 @@ class ScreeningReader(PrometheusReader):
                     flagged=flagged,
                     watched=flagged.union(surveys[resource].flagged, (also or {}).get(resource, ())),
                 )
-        self._add_watched(found, [name for some in paced.values() for name in some if name in found.tables])
+        for resource in own.keys() - {*paced, *due}:  # read exactly, so no screen was needed
+            if own[resource].keys() <= found.tables.keys():
+                surveys[resource].flag(self._not_calm(found, resource))
+        exact = {name for one in due for name, text in own[one].items() if lighter_form(text) == text}
+        inexact = (name for some in paced.values() for name in some if name not in exact)
+        self._add_watched(found, [name for name in inexact if name in found.tables])
         return found
 
     def _ask_widely(
@@ -165,7 +172,7 @@ class ScreeningReader(PrometheusReader):
     ) -> QueryRound:
         """Ask what concerns all nodes. A `paced` resource gets its last survey if it is screened, or else a new one."""
         nodes, surveys, ask = self._inventory().nodes, self._kept.surveys, self._at(at)
-        skipped = {name for resource in screens.values() for name in paced.get(resource, ())}
+        skipped = {name for resource in screens.values() for name in paced[resource]}
         lighter = {
             age_as_timestamp(name, texts[name]): age_as_timestamp(name, lighter_form(texts[name]))
             for names in paced.values()
@@ -194,7 +201,7 @@ class ScreeningReader(PrometheusReader):
         for (name, text), (screen, resource) in zip(of_screens.items(), screens.items(), strict=True):
             table, error = found.tables.pop(name, None), found.errors.pop(name, "")
             if table is None:
-                found.fail(paced.get(resource, ()), error)
+                found.fail(paced[resource], error)
             elif text in refused:
                 surveys[resource].flag(nodes)
             else:
@@ -231,21 +238,25 @@ class ScreeningReader(PrometheusReader):
                 found.errors[name] = NO_SERIES
 
     def _with_past(self, newest: QueryRound, undecided: Mapping[str, frozenset[str]], times: Floats) -> QueryRound:
-        """Add the past of the undecided nodes. It is asked once, and continued for as long as a node is watched."""
+        """Add the past of the undecided nodes. It is continued while a node is watched and its samples are on time."""
+        signals = self._policy.signals
         pasts, known, fresh = self._kept.pasts, dict[str, frozenset[str]](), dict[str, frozenset[str]]()
-        for name in newest.tables:
+        for name, last in newest.tables.items():
             past, survey = pasts.get(name), self._kept.surveys[_resource(name)]
             needed, known[name] = undecided.get(_resource(name), frozenset()), frozenset()
             if past and past.text == newest.texts[name] and past.times[0] <= times[0] <= past.times[-1] <= times[-1]:
                 exact = newest.carried[name][1] if name in newest.carried else needed | survey.watched
-                known[name] = past.nodes.intersection(exact)
+                back = past.late.intersection(last.objects) - _older_than(signals.stale_after, newest, _resource(name))
+                known[name] = past.nodes.intersection(exact) - back
             fresh[name] = needed - known[name]
             survey.watched.update(needed if survey.texts else ())
         read_until = min((pasts[name].times[-1] for name, nodes in known.items() if nodes), default=math.inf)
         skipped = times[:-1][times[:-1] > read_until]
         between = self._ask_for(newest.texts, known if len(skipped) else {}, skipped)
         whole = self._ask_for(newest.texts, fresh, times)
-        found = replace(newest, tables={}, times=times)
+        found, behind = replace(newest, tables={}, times=times), set[str]()
+        for resource, signal in signals.resources.items():  # `available` comes from another exporter than its age
+            behind |= _older_than(_LATE * signal.rate_window, newest, resource)
         for name, last in newest.tables.items():
             if error := between.errors.get(name) or whole.errors.get(name):
                 found.fail([name], error)
@@ -254,7 +265,8 @@ class ScreeningReader(PrometheusReader):
             parts += [(one.tables[name], one.times) for one in (between, whole) if name in one.tables]
             table = found.tables[name] = last.with_past(parts, times)
             nodes = known[name] | fresh[name]
-            pasts[name] = _Past(newest.texts[name], nodes, times, table.only(nodes))
+            late = nodes.difference(last.objects) | (nodes & behind)
+            pasts[name] = _Past(newest.texts[name], nodes, late, times, table.only(nodes))
         return found
 
     def _add_optional(self, found: QueryRound, name: str, query: str, undecided: Mapping[str, frozenset[str]]) -> None:
@@ -287,6 +299,11 @@ class ScreeningReader(PrometheusReader):
 
     def _are_many(self, nodes: Collection[str]) -> bool:
         return len(nodes) > _MOST_WATCHED * len(self._inventory().nodes)
+
+
+def _older_than(seconds: float, newest: QueryRound, resource: str) -> set[str]:
+    ages = newest.tables.get(f"{resource}.age")
+    return set() if ages is None else set(compress(ages.objects, (ages.values[:, -1] > seconds).tolist()))
 
 
 def _resource(query_name: str) -> str:

@@ -58,8 +58,9 @@ class Screen:
         if self.resource is None:
             return f"{_TITLE}{self.signal}\n{now} - {before} > {self.change:g}"
         least = min((one for one in map(self.limit, nodes.values()) if one > 0), default=0.0)
-        # Without an earlier value, any change is possible.
-        return f"{_TITLE}{self.signal}\n{before} - {now} > {least:g} or ({now} unless {before}) + Inf"
+        # With only one value, any change is possible. Memory's two screens read one exporter, so each takes one case.
+        alone = f"{before} unless {now}" if self.signal.endswith(".free") else f"{now} unless {before}"
+        return f"{_TITLE}{self.signal}\n{before} - {now} > {least:g} or ({alone}) + Inf"
 
 
 def screens_of(signals: Signals, resource: str) -> tuple[Screen, ...]:

@@ -72,3 +72,21 @@ def test_a_new_pod_of_the_same_name_inherits_no_value(read):
     read(0)
 
     assert np.isnan(read(15, uid="new")[0]).all()
+
+
+def test_a_gap_in_a_miss_is_read_again_when_the_samples_have_come(read, source):
+    source.latencies["web"] = 400
+    read(0)
+    source.latencies["web"] = np.nan
+    read(15)
+    source.latencies["web"] = 400
+
+    assert read(30)[0][:, VALUE].tolist() == [0.4] * 8
+
+
+def test_no_miss_is_kept_for_moments_whose_samples_were_late(read, source):
+    source.latencies["web"], source.late = 400, 45
+    read(0)
+    source.latencies["web"], source.late = 100, 0
+
+    assert read(15)[0][:, VALUE].tolist() == [0.4] * 4 + [0.1] * 4

@@ -14,6 +14,7 @@ from sources.signals.narrowing import NarrowedQueryRunner, NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.queries import resource_queries, selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
+from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy
 
@@ -168,6 +169,18 @@ def test_mixed_clusters_are_found_behind_a_server_that_refuses_long_queries(stat
         assert 'pod default/web-1 has series with cluster="a"' in signals.clusters(["cpu"], NOW)
 
 
+def test_the_check_for_mixed_clusters_reads_neither_every_cpu_nor_every_pod():
+    source, pods = Source(), {"default/web-1"}
+
+    with reader(source, pods=pods, traces=TraceScope(nodes={"n777"}, pods=pods)) as signals:
+        assert signals.clusters(["cpu", "memory"], NOW) is None
+
+    read = {one for query in source.asked for one in selectors(query)}
+    assert {'cpu=~"0|"' in one for one in read if one.startswith("node_cpu")} == {True}
+    assert {"n777" in one or "web-1" in one for one in read if one.startswith("container_")} == {True}
+    assert [one for one in read if one.startswith("machine_") and "=~" not in one]  # stands for the other nodes
+
+
 def test_a_job_that_scrapes_none_of_the_sampled_nodes_sets_the_window():
     class TwoJobs(Source):
         def instant(self, query, at):
@@ -309,3 +322,23 @@ def test_the_newest_samples_are_read_for_the_named_nodes_alone():
 
     assert len(source.asked) == 4
     assert all("(n7)" in one for query in source.asked for one in selectors(query))
+
+
+@pytest.mark.promtool
+@pytest.mark.slow
+def test_a_real_server_shows_a_mixed_node_to_the_narrowed_check(tmp_path):
+    cases = [
+        ("cpu", 'node_cpu_seconds_total{cpu="0",mode="idle"', "n5"),
+        ("memory", 'machine_memory_bytes{job="kubelet"', "n6"),
+        ("memory", 'container_memory_working_set_bytes{pod="other"', "n777"),
+    ]
+    lines = [
+        f'{series},node="{node}",cluster="{cluster}"}} 1 {NOW + 600 * turn}'
+        for turn, (_, series, node) in enumerate(cases)
+        for cluster in "ab"
+    ]
+    with prometheus_with(lines, tmp_path) as url:
+        source = Undated(POLICY.signals.prometheus.model_copy(update={"url": url}))
+        with reader(source, pods={"default/web-1"}, traces=TraceScope(nodes={"n777"}, pods=())) as signals:
+            for turn, (resource, _, node) in enumerate(cases):
+                assert f"node {node} has series" in signals.clusters([resource], NOW + 600 * turn)

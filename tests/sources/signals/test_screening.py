@@ -69,7 +69,9 @@ def series_of(node, case):
     values = {name: [*accumulate(15 * rate(at) for at in SCRAPES)] for name, rate in counters.items()}
     values |= {name: [GIB * size(at) for at in SCRAPES] for name, size in gauges.items()}
     for name, some in values.items():
-        yield from (f"{name} {one} {NOW + at}" for at, one in zip(SCRAPES, some, strict=True) if scraped(at))
+        end = -225 if node == "calm-21" and name.startswith("node_memory") else 999  # gone 5 minutes later
+        samples = zip(SCRAPES, some, strict=True)
+        yield from (f"{name} {one} {NOW + at}" for at, one in samples if scraped(at) and at < end)
 
 
 @pytest.fixture(scope="module")
@@ -80,17 +82,19 @@ def policy(tmp_path_factory):
 
 
 class Source(Undated):
-    """Notes what it returns, and answers screens with `status` if that is set."""
+    """Notes what it returns, and answers screens with `status` if that is set. The newest samples can be `late`."""
 
     def __init__(self, policy):
         super().__init__(policy.signals.prometheus)
         self.returned, self.ranges, self.status = [], [], None
+        self.asked, self.late, self.lacking = [], 0, "nothing"
 
     def instant(self, query, at):
         """Note the series."""
         if self.status and screened_signal(query):
             raise QueryRefused(self.status, "no")
-        self.returned += (found := super().instant(query, at))
+        self.asked.append(query)
+        self.returned += (found := [] if self.lacking in query else super().instant(query, at - self.late))
         return found
 
     def range(self, query, span):
@@ -182,6 +186,44 @@ def test_nothing_is_kept_while_the_screens_fail(screening, source):
     assert [one.node.objects for one in latest.resources.values()] == [(), (), ()]
     assert "cpu.node" in latest.failures
     assert not [one for one in source.returned if "instance" in one.labels]
+
+
+@pytest.mark.parametrize("fault", [{"late": 45}, {"late": 90}, {"lacking": ""}, {"lacking": "MemTotal"}])
+def test_samples_that_arrive_late_correct_the_kept_past(policy, screening, source, exact, fault):
+    for at in range(90, 180, 15):
+        vars(source).update(fault if at in {120, 135} else {"late": 0, "lacking": "nothing"})
+        history = screening.history(NOW + at, span=policy.history_span)
+
+    ours, theirs = (one.resources["memory"].node for one in (history, exact[165]))
+    for node in ("memory-comes-back", "memory-jumps-60"):
+        np.testing.assert_allclose(ours.values[ours.row[node]], theirs.values[theirs.row[node]])
+
+
+def test_a_node_whose_exporter_ends_is_unmeasured_in_the_same_step(screening, exact):
+    for at, expected in ((60, pytest.approx(0.3)), (75, None)):
+        both = screening.latest(NOW + at), exact[at]
+        assert [one.resources["memory"].node.newest("calm-21") for one in both] == [expected] * 2
+
+
+def test_a_packed_cluster_is_asked_once_a_step_and_not_screened(screening, source, nodes):
+    for name in [name for name in nodes if name.startswith("calm")]:
+        del nodes[name]
+    for at in (300, 315):
+        source.asked = []
+        screening.latest(NOW + at)
+
+        assert [sum(part in one for one in source.asked) for part in ("working_set", "node_memory")] == [1, 1]
+
+
+def test_a_query_that_depends_on_its_start_is_asked_over_the_whole_span(policy, source):
+    io = {"node": "vector(0) + 0 * scalar(up @ start())"}
+    own = policy_with(signals={"resources": {"io": io}, "pinned": ["rateWindow"]})
+    scope = HistoryScope(slo_evaluations=1, undecided=partial(undecided, cluster=CLUSTER, records=(), policy=policy))
+    with closing(NarrowingReader(own, source, lambda: Inventory(nodes=CLUSTER.nodes, history=scope))) as reader:
+        reader.history(NOW, span=own.history_span)
+
+    assert source.ranges
+    assert not [one for one in source.asked if "start()" in one]
 
 
 def test_a_node_that_joins_is_measured_at_once(screening, nodes):
