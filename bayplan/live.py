@@ -32,6 +32,7 @@ from sources.runtime import SystemClock
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.opening import open_load
 from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.sparing import SparingSource
 from sources.signals.unmeasured import EmptyReader
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
@@ -148,7 +149,7 @@ def _open_reader(
         source = connect_prometheus(api, signals.prometheus, namespace=namespace, installed=True)
     else:
         source, _ = open_prometheus(signals.prometheus, api, at=SystemClock().now(), namespace=namespace, direct=False)
-    return NarrowingReader(policy, source, inventory)
+    return NarrowingReader(policy, SparingSource(source, signals, inventory), inventory)
 
 
 def _as_the_services_measure(snapshot: Snapshot, api: KubeClient, policy: Policy, *, namespace: str) -> Snapshot:

@@ -12,12 +12,14 @@ from policies.values.formatting import format_duration
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.prometheus_reader import QuerySource
 from sources.signals.reader import Inventory
+from sources.signals.sparing import SparingSource
 
 _HOUR: Final = 3600
 
 
 def check_history(policy: Policy, source: QuerySource, inventory: Inventory, *, at: float) -> Iterator[Finding]:
     """Read each resource's history as the services do, and report a failure or a short one. Closes `source`."""
+    source = SparingSource(source, policy.signals, lambda: inventory)
     with closing(NarrowingReader(policy, source, lambda: inventory)) as reader:
         for resource in policy.signals.with_history:
             name, history = f"{resource}.history", reader.use_history(resource, at)

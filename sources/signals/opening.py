@@ -16,6 +16,7 @@ from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.sparing import SparingSource
 from sources.signals.unmeasured import EmptyReader
 
 _OUTSIDE: Final = "the kubelets are read only from a pod, with its ServiceAccount; no kubeconfig is used for them"
@@ -55,7 +56,7 @@ def open_load(
     """
     if policy.signals.source == "prometheus":
         source = PrometheusSource(policy.signals.prometheus, clock=clock)
-        return NarrowingReader(policy, source, inventory, clock=clock)
+        return NarrowingReader(policy, SparingSource(source, policy.signals, inventory), inventory, clock=clock)
     if policy.signals.source == "none":
         return EmptyReader(policy.signals.step)
     if api is None:

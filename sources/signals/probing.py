@@ -37,6 +37,7 @@ from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
 from sources.signals.scrape_intervals import RESOLUTION, ScrapeIntervals
+from sources.signals.sparing import SparingSource
 
 _LOG = logging.getLogger(__name__)
 _WARM_UP: Final = 300.0  # with one scrape a minute, a younger pod may have no rate yet
@@ -44,7 +45,7 @@ NO_NODE_PRESSURE: Final = "kubelets without PSI report no pressure, so Bayplan j
 _NO_POD_PRESSURE: Final = "the kubelets export no pressure of pods, so pods are chosen only by their use"
 _ROUTINE_PODS: Final = 50
 _NEED_RULES: Final = 1_000  # nodes
-_USE_RULES: Final = "; a cluster of this size needs recording rules (docs/large-clusters.md)"
+_USE_RULES: Final = "; a cluster of this size may need recording rules (docs/large-clusters.md)"
 _UNUSABLE: Final = {Freshness.MISSING: "no series", Freshness.STALE: "no fresh sample", Freshness.NAN: "no number"}
 _CAUSES: Final = {Freshness.STALE: RemarkCause.STALE, Freshness.MISSING: RemarkCause.GAPS}
 
@@ -229,6 +230,8 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
     sample = partial(on_sampled_nodes, policy=policy, nodes=targets.inventory.nodes)
     sampling = ScrapeIntervals(policy, source, clock, also=written.values(), sample=sample)
     policy = with_rate_windows(policy, sampling.windows(targets.at))
+    whole = targets.inventory
+    source = SparingSource(source, policy.signals, lambda: whole)
     probes, targets = _Probing(policy, source, targets.sampled(), sampling).run()
     with closing(ThreadedQueryRunner(timeout=policy.signals.prometheus.timeout, clock=clock)) as asker:
         inventory = replace(targets.inventory, pods=targets.sample or targets.inventory.pods)

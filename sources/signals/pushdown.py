@@ -67,11 +67,18 @@ def _operands(expr: promql.Expr, labels: frozenset[str]) -> list[promql.Expr]:
             return [expr.expr]
         case promql.AggregateExpr() if str(expr.op) in _AGGREGATIONS:
             return [expr.expr] if expr.param is None else [expr.param, expr.expr]
-        case promql.BinaryExpr() if expr.modifier is None or expr.modifier.matching is None:
+        case promql.BinaryExpr() if _pairs_by(expr, labels):
             return [expr.lhs, expr.rhs]
         case promql.Call() if _keeps_objects_apart(expr, labels):
             return expr.args
     raise _MixesObjectsError
+
+
+def _pairs_by(operation: promql.BinaryExpr, labels: frozenset[str]) -> bool:
+    """Return whether an operator pairs only series that agree in all the labels."""
+    if operation.modifier is None or (matching := operation.modifier.matching) is None:
+        return True
+    return matching.type == promql.LabelModifierType.Include and labels.issubset(matching.labels)
 
 
 def _keeps_objects_apart(call: promql.Call, labels: frozenset[str]) -> bool:

@@ -3,7 +3,6 @@
 import shutil
 import time
 from collections.abc import Mapping, Sequence
-from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
 
@@ -40,14 +39,11 @@ def scrape(
     }
 
 
-def configuration(
-    jobs: Sequence[Mapping[str, Any]], *, interval: str, query_log: Path | None = None, rules: Path | None = None
-) -> str:
-    """Return a configuration that scrapes these jobs at this interval, and evaluates a file of rules."""
+def configuration(jobs: Sequence[Mapping[str, Any]], *, interval: str) -> str:
+    """Return a configuration that scrapes these jobs at this interval."""
     pace = {"scrape_interval": interval, "scrape_timeout": interval, "evaluation_interval": interval}
-    pace |= {"query_log_file": str(query_log)} if query_log else {}
     content = {"global": pace, "scrape_configs": [dict(job) for job in jobs]}
-    return yaml.safe_dump(content | ({"rule_files": [str(rules)]} if rules else {}), sort_keys=False)
+    return yaml.safe_dump(content, sort_keys=False)
 
 
 class PrometheusProcess:
@@ -60,16 +56,15 @@ class PrometheusProcess:
         *,
         interval: str = "1s",
         name: str = "prometheus",
-        query_log: Path | None = None,
+        flags: Sequence[str] = (),
     ) -> None:
         self._run = run
         self._name = name
         self._interval = interval
-        self._jobs, self._query_log = jobs, query_log
         self.url = f"http://127.0.0.1:{run.port(name)}"
         self._session = requests.Session()
         self._session.trust_env = False
-        self.program = self._program(jobs, query_log)
+        self.program = self._program(jobs, flags)
 
     def __enter__(self) -> Self:
         self.program.__enter__()
@@ -86,13 +81,6 @@ class PrometheusProcess:
         self._interval = interval or self._interval
         self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval))
         self._session.post(f"{self.url}/-/reload", timeout=10).raise_for_status()
-
-    def evaluate(self, groups: Sequence[Mapping[str, Any]]) -> None:
-        """Start to evaluate groups of rules, beside the jobs that it was started with."""
-        rules = self._run.write(f"{self._name}-rules.yaml", yaml.safe_dump({"groups": [*groups]}))
-        content = configuration(self._jobs, interval=self._interval, query_log=self._query_log, rules=rules)
-        self._run.write(f"{self._name}.yaml", content)
-        self._session.post(f"{self.url}/-/reload", timeout=180).raise_for_status()  # it waits for running rules
 
     def query(self, expression: str, *, at: float | None = None) -> list[tuple[dict[str, str], float]]:
         """Return the labels and value of every series that an instant query gives."""
@@ -126,8 +114,8 @@ class PrometheusProcess:
         found: list[dict[str, Any]] = answer.json()["data"]["result"]
         return found
 
-    def _program(self, jobs: Sequence[Mapping[str, Any]], query_log: Path | None) -> Program:
-        file = self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval, query_log=query_log))
+    def _program(self, jobs: Sequence[Mapping[str, Any]], flags: Sequence[str]) -> Program:
+        file = self._run.write(f"{self._name}.yaml", configuration(jobs, interval=self._interval))
         arguments = [
             find_installed("prometheus"),
             f"--config.file={file}",
@@ -135,6 +123,7 @@ class PrometheusProcess:
             f"--web.listen-address={self.url.removeprefix('http://')}",
             "--web.enable-lifecycle",
             "--log.level=warn",
+            *flags,
         ]
         return self._run.program(Command(name=self._name, arguments=arguments, ready=http_ok(f"{self.url}/-/ready")))
 
