@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 import yaml
 
+from policies.model.fields import seconds
 from policies.model.loading import load
 from sources.signals.queries import all_queries
 from tests.policies.test_presets import policy, run_promtool
@@ -16,9 +17,9 @@ FOLDER = Path(__file__).parents[2] / "deploy" / "large-cluster"
 RULES = yaml.safe_load((FOLDER / "recording-rules.yaml").read_text())["spec"]
 
 
-def patched_queries():
+def patched_queries(file="policy.yaml"):
     preset = all_queries(policy("recommended"))
-    patched = all_queries(load((FOLDER / "policy.yaml").read_text(), file="policy").policy)
+    patched = all_queries(load((FOLDER / file).read_text(), file="policy").policy)
     return {name: (preset[name], query) for name, query in patched.items() if query != preset[name]}
 
 
@@ -33,6 +34,15 @@ def test_each_rule_is_a_query_of_the_preset():
         *before, name = words(patched)
         assert [*before, *words(rules.pop(name).partition(" and on () ")[0])] == words(preset)
     assert not rules
+
+
+def test_the_rules_for_workloads_alone_serve_their_policy_and_suit_azure():
+    groups = yaml.safe_load((FOLDER / "workload-rules.yaml").read_text())["spec"]["groups"]
+    patched = patched_queries("workload-policy.yaml")
+
+    assert all(one in RULES["groups"] and seconds(one["interval"]) >= 60 for one in groups)
+    assert patched.items() <= patched_queries().items()
+    assert [[one["record"]] for group in groups for one in group["rules"]] == [words(q) for _, q in patched.values()]
 
 
 @pytest.mark.promtool

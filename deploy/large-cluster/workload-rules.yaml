@@ -1,0 +1,33 @@
+# For workload-policy.yaml: the use of workloads, computed once for all replicas. See docs/large-clusters.md.
+# Apply either this or recording-rules.yaml, which includes it. No interval is under a minute, as Azure requires.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: bayplan-signals
+  namespace: bayplan-system
+spec:
+  groups:
+  - name: bayplan-workloads
+    interval: 1m
+    rules:
+    - record: bayplan:workload_cpu:sum
+      expr: >-
+        sum by (namespace, workload) (label_replace(label_replace(
+        max by (namespace, pod) (
+        rate(container_cpu_usage_seconds_total{container="",pod!=""}[1m])
+        or sum by (namespace, pod) (max by (namespace, pod, container) (
+        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!=""}[1m])))),
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
+  - name: bayplan-history
+    interval: 4m  # read every five minutes, which is also how far Prometheus looks back for a sample
+    rules:
+    - record: bayplan:workload_cpu:avg
+      expr: >-
+        avg by (namespace, workload) (label_replace(label_replace(
+        max by (namespace, pod) (
+        rate(container_cpu_usage_seconds_total{container="",pod!=""}[1m])
+        or sum by (namespace, pod) (max by (namespace, pod, container) (
+        rate(container_cpu_usage_seconds_total{container!="",container!="POD",pod!=""}[1m])))),
+        "workload", "$1", "pod", "(.+)"), "workload", "$1$2", "pod",
+        "(.+?)(?:-[bcdfghjklmnpqrstvwxz2456789]{6,10})?-(?:[bcdfghjklmnpqrstvwxz2456789]{5}|[0-9]{1,5})|(.{47,58}?)(?:-[bcdfghjklmnpqrstvwxz2456789]{1,10})?[bcdfghjklmnpqrstvwxz2456789]{5}"))
