@@ -1,152 +1,159 @@
-"""Row `queries`: what the descheduler and one extender ask of a real Prometheus with its default limits.
+"""Row `queries`: what the services that the chart installs ask of a real Prometheus, without recording rules.
 
-The smaller cluster has the preset unchanged. The larger has the rules and the policy of `deploy/large-cluster/`.
+`python -m bench.rows.queries --nodes N [--checkout FOLDER]` measures one size and publishes nothing.
 """
 
-import re
+import argparse
 import time
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
 import orjson
 import requests
-import yaml
 
-from bench import setup
-from bench.loads import fleet
-from bench.loads.exporters import NODES_PER_TARGET
+from bench import results, setup
+from bench.loads import exporters, fleet, traits
+from bench.loads.counting import CountedQuery, counting_proxy
+from bench.loads.remote_write import receiving_prometheus
 from bench.results import BenchResult
 from bench.rows.cycle import moving_cycles
 from bench.rows.scale import NODES
-from bench.setup import BenchEnvironment
-from controlplane.programs.prometheus import PrometheusProcess, scrape
+from bench.setup import BenchEnvironment, GoPrograms
+from controlplane.processes import RunSandbox
+from launching.cluster_objects import OWN
+from launching.services import BAYPLAN, Kind, Launch, ServiceProcess, run_single_cycle
+from sources.kube.leases import leases_path
 
-_FILLING: Final = 300  # seconds until the longest range of a query is full
-_SETTLING: Final = 60
-_MEASURED: Final = 240  # the longest interval of the rules
+MOST_SAMPLES: Final = 2_000  # a node and minute, for one extender and the loop
+MOST_SERIES: Final = 25
 _TIMEOUT: Final = 5  # the preset's
-_LARGE_CLUSTER: Final = Path(__file__).parents[3] / "deploy" / "large-cluster"
+_SCHEDULE: Final = 120  # the CronJob's
+_DEADLINE: Final = 300  # also the CronJob's
+_SETTLING: Final = 120  # seconds until a standby rests
+_LEASE: Final = "scheduler"
+_MOST_WITH_HISTORY: Final = 1_000  # nodes
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class LoggedQuery:
-    """An entry of Prometheus' query log. `samples` were read, and `peak` were in memory at once."""
+@dataclass(slots=True, kw_only=True)
+class _Load:
+    """All queries of a run. Prometheus took `cores` in the `seconds` from `began`, and `once` seconds for a Job."""
 
-    text: str
+    nodes: int
     seconds: float
-    samples: int
-    peak: int
-    failed: bool
+    queries: list[CountedQuery] = field(default_factory=list)
+    began: float = 0.0
+    cores: float = 0.0
+    once: float = 0.0
+    series: int = 0
+    moves: int = 0
+    failed_runs: int = 0
 
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class QueryLoad:
-    """All queries, those after the first minute, and the cores that these took beyond the scrapes."""
-
-    every: Sequence[LoggedQuery]
-    queries: Sequence[LoggedQuery]
-    cores: float
-    series: int
-    skipped: int = 0  # evaluations of rules, because the last one had not ended
-    moves: int = 0  # that the descheduler found meanwhile
+    def steady(self, *who: str) -> list[CountedQuery]:
+        return [one for one in self.queries if one.who in who and 0 <= one.began - self.began < self.seconds]
 
 
 def measure(stage: BenchEnvironment, _wanted: frozenset[str]) -> Iterator[BenchResult]:
-    """Yield the slowest query and the load, at two sizes."""
-    for nodes, recorded in ((NODES // 10, False), (NODES, True)):
-        rules, services = loads_at(stage, nodes, recorded=recorded)
-        if rules is not None:
-            yield from _results(rules, f"recording rules, {nodes:,} nodes", limit=None)
-        yield from _results(services, f"queries, {nodes:,} nodes" + " with the rules" * recorded, limit=_TIMEOUT)
-        what, seen = f"moves found meanwhile, {nodes:,} nodes", str(services.moves)
-        yield BenchResult(row="queries", what=what, target="> 0", seen=seen, met=services.moves > 0, cells=(what, seen))
+    """Yield the load and the failures, at two sizes."""
+    for nodes, seconds in ((NODES // 10, 300), (NODES, 120)):
+        yield from _results(_load_at(stage, nodes, seconds=seconds))
 
 
-def _results(load: QueryLoad, subject: str, *, limit: float | None) -> Iterator[BenchResult]:
-    slowest, failed = max(one.seconds for one in load.every), sum(one.failed for one in load.every) + load.skipped
-    what, seen = f"slowest of the {subject}", f"{slowest:.1f} s; {failed} of {len(load.every) + load.skipped} failed"
-    yield BenchResult(
-        row="queries",
-        what=what,
-        target="none fails" if limit is None else f"≤ {limit} s, none fails",
-        seen=seen,
-        met=not failed and (limit is None or slowest <= limit),
-        remarks=f"at most {max(one.peak for one in load.every):,} samples in memory; {load.series:,} series",
-        cells=(what, seen),
-    )
-    count, samples = (total / _MEASURED * 60 for total in (len(load.queries), sum(q.samples for q in load.queries)))
-    what = f"load of the {subject}"
-    seen = f"{load.cores:.2f} cores; {count:.0f} queries and {samples / 1e6:.1f} million samples a minute"
-    yield BenchResult(row="queries", what=what, target="", seen=seen, met=None, cells=(what, seen))
+def _results(load: _Load) -> Iterator[BenchResult]:
+    def result(subject: str, seen: str, *, target: str = "", met: bool | None = None) -> BenchResult:
+        what = f"{subject}, {load.nodes:,} nodes"
+        return BenchResult(row="queries", what=what, target=target, seen=seen, met=met, cells=(what, seen))
+
+    def asked(who: str, queries: Sequence[CountedQuery], seconds: float, *, limited: bool = False) -> BenchResult:
+        share = 60 / seconds / load.nodes
+        samples, series = share * sum(one.samples for one in queries), share * sum(one.series for one in queries)
+        return result(
+            f"samples and series a node and minute, {who}",
+            f"{samples:,.0f} and {series:.1f}",
+            target=f"≤ {MOST_SAMPLES:,} and {MOST_SERIES}" if limited else "",
+            met=0 < samples <= MOST_SAMPLES and series <= MOST_SERIES if limited else None,
+        )
+
+    yield asked("one extender and the loop", load.steady("extender", "loop"), load.seconds, limited=True)
+    yield asked("the standby extender", load.steady("standby"), load.seconds)
+    yield asked("the CronJob", [one for one in load.queries if one.who == "job"], _SCHEDULE)
+    yield result("Prometheus' cores for both extenders and the loop", f"{load.cores:.3f}, with {load.series:,} series")
+    yield result("Prometheus' cores for the CronJob", f"{load.once / _SCHEDULE:.3f}")
+    failed = sum(one.refused or one.seconds > _TIMEOUT for one in load.queries)
+    seen = f"{max(one.seconds for one in load.queries):.1f} s; {failed} of {len(load.queries):,} failed"
+    seen += f", and {load.failed_runs} of the CronJob's runs" if load.failed_runs else ""
+    yield result("slowest of the queries", seen, target="none fails", met=not failed and not load.failed_runs)
+    yield result("moves found meanwhile", str(load.moves), target="> 0", met=load.moves > 0)
 
 
-def loads_at(stage: BenchEnvironment, nodes: int, *, recorded: bool) -> tuple[QueryLoad | None, QueryLoad]:
-    """Let a Prometheus scrape a cluster of this size. Return the load of the rules, if any, and that of the services.
-
-    Two cores cannot carry both at once, so the rules only repeat their last values while the services run.
-    """
-    address, log = stage.url("exporters").removeprefix("http://"), stage.run.folder / f"queries-{nodes}.log"
-    jobs = [scrape(f"nodes-{one}", address, path=f"/metrics/{one}") for one in range(nodes // NODES_PER_TARGET)]
+def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: str = BAYPLAN) -> _Load:
+    """Run both extenders and the loop, and then the CronJob twice. Its first run has to read the history."""
+    load, until = _Load(nodes=nodes, seconds=seconds), time.time() + seconds + 420 + nodes / 5
     with (
-        stage.module("exporters", f"--nodes={nodes}", ready="/metrics/0"),
-        stage.module("fleet", f"--nodes={nodes}", ready="/api/v1/nodes?limit=1"),
-        PrometheusProcess(stage.run, jobs, interval="15s", name=f"prometheus-{nodes}", query_log=log) as prometheus,
+        stage.module("fleet", f"--nodes={nodes}", f"--records={traits.FULL_LEDGER}", ready="/api/v1/nodes?limit=1"),
+        receiving_prometheus(stage.run, f"prometheus-{nodes}") as prometheus,
+        counting_proxy(prometheus.url, load.queries) as proxy,
     ):
-        time.sleep(_FILLING - _SETTLING)
-        scraping = _cores_used(prometheus, _SETTLING)
-        series = int(prometheus.value("sum(scrape_samples_scraped)") or 0)
-
-        def observe(*, of_rules: bool) -> QueryLoad:
-            time.sleep(_SETTLING)
-            skipped = len(_read_log(log, of_rules=of_rules))
-            cores, every = _cores_used(prometheus, _MEASURED) - scraping, _read_log(log, of_rules=of_rules)
-            return QueryLoad(every=every, queries=every[skipped:], cores=cores, series=series)
-
-        policy, rules = yaml.safe_dump(fleet.policy(prometheus.url), sort_keys=False), None
-        if recorded:
-            groups = yaml.safe_load((_LARGE_CLUSTER / "recording-rules.yaml").read_text())["spec"]["groups"]
-            prometheus.evaluate(groups)
-            rules = replace(observe(of_rules=True), skipped=_skipped_evaluations(prometheus))
-            prometheus.evaluate([group | {"rules": [*map(_repeating, group["rules"])]} for group in groups])
-            content = yaml.safe_load((_LARGE_CLUSTER / "policy.yaml").read_text())
-            policy = yaml.safe_dump(content | {"signals": content["signals"] | {"prometheus": {"url": prometheus.url}}})
+        day, pid = nodes <= _MOST_WITH_HISTORY, prometheus.program.pid
+        load.series = exporters.fill(prometheus.url, nodes, now=time.time(), until=until, day=day)
+        _elect(stage.url("fleet"), f"extender-{nodes}")
         kubeconfig = stage.plain_kubeconfig(stage.url("fleet"))
-        with stage.descheduler(policy, kubeconfig, interval="15s") as service, stage.extender(policy, kubeconfig):
-            services = observe(of_rules=False)
-            cycles = moving_cycles(service.program.log.read_text())
-            return rules, replace(services, moves=sum(moves for moves, _ in cycles))
+
+        def launch(kind: Kind, who: str) -> Launch:
+            return Launch(
+                run=stage.run,
+                kind=kind,
+                name=f"{who}-{nodes}",
+                policy=fleet.policy(f"{proxy}/{who}"),
+                kubeconfig=kubeconfig,
+                launcher=(bayplan,),
+                environment=setup.AS_IN_IMAGES | {"BAYPLAN_SCHEDULER_LEASE": _LEASE},  # older code refuses the flag
+                within=_DEADLINE,
+            )
+
+        with (
+            ServiceProcess(launch("extender", "standby")),
+            ServiceProcess(launch("extender", "extender")),
+            ServiceProcess(launch("descheduler", "loop")) as loop,
+        ):
+            time.sleep(_SETTLING)
+            load.began, before = time.time(), setup.processor_time(pid)
+            time.sleep(seconds)
+            load.cores = (setup.processor_time(pid) - before) / seconds
+            load.moves = sum(moves for moves, _ in moving_cycles(loop.program.log.read_text()))
+        for who in ("first-job", "job"):
+            before = setup.processor_time(pid)
+            load.failed_runs += run_single_cycle(launch("descheduler", who), patience=_DEADLINE).code != 0
+            load.once = setup.processor_time(pid) - before
+    stage.run.write(f"queries-{nodes}.json", orjson.dumps(load.queries).decode())
+    if (late := max(one.about for one in load.queries) - until) > 0:
+        raise RuntimeError(f"expected the run to end before the samples do, got {late:.0f} s more")
+    return load
 
 
-def _skipped_evaluations(prometheus: PrometheusProcess) -> int:
+def _elect(api: str, pod: str) -> None:
+    """Let the kube-scheduler of this pod lead for the whole run."""
+    lease = {"metadata": {"name": _LEASE}, "spec": {"holderIdentity": f"{pod}_0", "leaseDurationSeconds": 86_400}}
     with requests.Session() as session:
         session.trust_env = False
-        text = session.get(f"{prometheus.url}/metrics", timeout=30).text
-    return sum(map(int, re.findall(r"(?m)^prometheus_rule_group_iterations_missed_total\S* (\d+)", text)))
+        session.post(api + leases_path(OWN), json=lease, timeout=30).raise_for_status()
 
 
-def _repeating(rule: dict[str, str]) -> dict[str, str]:
-    last = f"last_over_time({rule['record']}[1h])"
-    return rule | {"expr": f"0 * {last} + time()" if rule["record"].endswith(":timestamp") else last}
+def _main() -> None:
+    parser = argparse.ArgumentParser(prog="python -m bench.rows.queries", description=__doc__)
+    parser.add_argument("--nodes", type=int, required=True)
+    parser.add_argument("--seconds", type=int, default=300, help="how long to count; whole minutes")
+    parser.add_argument("--checkout", type=Path, help="run the services of this checkout's .venv")
+    parser.add_argument("--keep", action="store_true", help="keep the logs, and the list of queries")
+    given = parser.parse_args()
+    bayplan = str(given.checkout.resolve() / ".venv/bin/bayplan") if given.checkout else BAYPLAN
+    with RunSandbox(keep=given.keep) as run:
+        if given.keep:
+            print(f"logs in {run.folder}", flush=True)
+        stage = BenchEnvironment(run, GoPrograms(run.folder), seed=1)  # this row runs none of them
+        print(results.table([*_results(_load_at(stage, given.nodes, seconds=given.seconds, bayplan=bayplan))]))
 
 
-def _cores_used(prometheus: PrometheusProcess, seconds: float) -> float:
-    before = setup.processor_time(prometheus.program.pid)
-    time.sleep(seconds)
-    return (setup.processor_time(prometheus.program.pid) - before) / seconds
-
-
-def _read_log(file: Path, *, of_rules: bool) -> list[LoggedQuery]:
-    *lines, _unfinished = file.read_bytes().split(b"\n")
-    return [
-        LoggedQuery(
-            text=entry["params"]["query"],
-            seconds=entry["stats"]["timings"]["execTotalTime"],
-            samples=entry["stats"]["samples"]["totalQueryableSamples"],
-            peak=entry["stats"]["samples"]["peakSamples"],
-            failed="error" in entry,
-        )
-        for entry in map(orjson.loads, lines)
-        if ("ruleGroup" in entry) == of_rules
-    ]
+if __name__ == "__main__":
+    _main()
