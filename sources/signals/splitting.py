@@ -49,9 +49,9 @@ class Splitter:
 
     def __init__(self, signals: Signals, ask_now: RunQuery) -> None:
         self._selector, self._ask_now = signals.prometheus.selector or "", ask_now
-        labels = "|".join(map(re.escape, {"instance", *signals.node_label, *signals.pod_label}))
+        self._pod_labels = (*signals.pod_label, "container_label_io_kubernetes_pod_name")
+        labels = "|".join(map(re.escape, {"instance", *signals.node_label, *self._pod_labels}))
         self._narrowed = re.compile(rf'[{{,]"?({labels})"?=~?"([^"]+)"')
-        self._pod_labels = signals.pod_label
         self._lock, self._open = threading.Lock(), threading.Semaphore(_OPEN_PARTS)
         self._known: dict[str, Sequence[Mapping[str, str]]] = {}
         self._part, self._until = _PART, -math.inf

@@ -36,18 +36,20 @@ class Loop(Process):
 def site_of_the_fleet(url):
     site = Site(policy=policy_with(signals={"prometheus": {"url": url, "timeout": "14s"}}))
     world, leases = fleet.Fleet(fleet.sizes_of(NODES), rate=0), site.server.all("leases")
+    world.began = site.clock.now()
     site.server = ApiServer(site.clock, controllers=())
     site.server.put(*leases)
     for number in range(NODES):
-        deployment, replica_set = population.stored_controllers(number, fleet.PODS_PER_NODE)
-        site.server.put(deployment | {"kind": "Deployment"}, replica_set | {"kind": "ReplicaSet"})
-        site.server.put(population.node(number) | {"kind": "Node"})
-        site.server.put(*(world.running(pod) | {"kind": "Pod"} for pod in fleet.pods_on(number)))
+        for one in population.stored_controllers(number, fleet.PODS_PER_NODE):
+            site.server.put(one | {"status": one["status"] | {"observedGeneration": 1}})
+        site.server.put(population.node(number) | {"apiVersion": "v1", "kind": "Node"})
+        site.server.put(*(world.running(pod) | {"apiVersion": "v1", "kind": "Pod"} for pod in fleet.pods_on(number)))
     return site
 
 
 def test_one_extender_and_the_loop_ask_for_little(monkeypatch):
     monkeypatch.setattr("sources.signals.opening.PrometheusSource", Undated)
+    monkeypatch.setattr("descheduler.moves.rereading.catch_up", lambda *_: None)  # it waits for the clock
     log = []
     with RunSandbox() as run, receiving_prometheus(run) as server, counting_proxy(server.url, log) as proxy:
         site = site_of_the_fleet(f"{proxy}/both")
