@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from policies.model.fields import seconds
-from sources.prometheus.responses import Series
+from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
 from sources.signals.matchers import MATCHERS, PODS_CGROUP, one_of
 from sources.signals.queries import RunQuery, with_matcher
 
@@ -52,17 +52,21 @@ class Fallbacks:
     """Answers queries for one moment. Any but the presets' whole-cluster sums are passed on."""
 
     def __init__(self) -> None:
-        self._first_asked: dict[str, float] = {}
+        self._short_from: dict[str, float] = {}
         self._surveys: dict[str, _Survey] = {}
 
     def answer(self, query: str, ask: RunQuery, *, at: float, nodes: int) -> Sequence[Series]:
         """Return the query's answer. `ask` evaluates at `at`."""
         shape = _OF_NODES.fullmatch(query) or _OF_WORKLOADS.fullmatch(query)
-        if shape is None or at < self._first_asked.setdefault(query, at) + _SURVEY_AFTER:
+        if shape is None or at < self._short_from.setdefault(query, at + _SURVEY_AFTER):
             return ask(query)
         survey = self._surveys.get(shape["own"])
         if survey is None or at >= survey.at + _SURVEY_EVERY:
-            survey = self._surveys[shape["own"]] = _survey(shape, ask, at=at, nodes=nodes)
+            try:
+                survey = self._surveys[shape["own"]] = _survey(shape, ask, at=at, nodes=nodes)
+            except (SourceTimedOut, QueryRefused):  # it is only a saving, and must not cost the reading
+                self._short_from[query] = at + _SURVEY_EVERY
+                return ask(query)
         if at < survey.at or len(survey.gaps) > _MOST_NAMED * nodes:
             return ask(query)
         if shape.re is _OF_NODES:

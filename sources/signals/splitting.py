@@ -63,8 +63,11 @@ class Splitter:
         work = sum(query.count(one) * self._work(one, nodes) for one in selectors(query))
         work *= (_SUBQUERY if re.search(r"\[\w+:\w*\]", query) else 1) * (1 + _FURTHER_STEP * (steps - 1))
         count = min(_MOST_PARTS, math.ceil(work / self._part))
-        if count <= 1 or len(parts := self._parts(query, count)) <= 1:
+        if work < _SMALLEST_PART:
             return ask(query)
+        if count <= 1 or len(parts := self._parts(query, count)) <= 1:
+            with self._open:
+                return ask(query)
         try:
             answer = _joined(self._run(parts, ask))
         except (SourceTimedOut, QueryRefused) as problem:

@@ -66,7 +66,7 @@ def test_one_extender_and_the_loop_ask_for_little(monkeypatch):
                     loop.run(after=15)
                     latest = extender.latest(clock.now())
 
-    assert len(site.records()) == 1
+    assert fleet.pod_name(0, fleet.sizes_of(NODES)) in site.records()  # the hot node's largest
     assert [(one.node.states == Freshness.FRESH).sum() for one in latest.resources.values()] == [NODES] * 3
     assert any("istio" in one.text and one.series for one in log)
     assert not any(one.refused for one in log)

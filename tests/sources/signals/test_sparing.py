@@ -296,9 +296,9 @@ def test_few_parts_are_open_at_a_time(large):
     assert 1 < max(seen) <= 3
 
 
-def failing(error):
+def failing(error, *, at="instance=~"):
     def check(query):
-        if "instance=~" in query:
+        if at in query:
             raise error
 
     return check
@@ -317,6 +317,15 @@ def test_a_late_part_fails_the_query_and_makes_parts_smaller(large, error):
 
     assert tried <= 3
     assert len(site.compare(source, query, 62)) > before
+
+
+def test_a_late_survey_costs_no_reading_and_is_not_repeated_soon(site):
+    site.node(0)
+    source, site.before = site.sparing(20), failing(SourceTimedOut("late"), at="machine_memory_bytes")
+
+    asked = [len(site.compare(source, site.queries["cpu.workload"], at)) for at in (62, 122, 182)]
+
+    assert asked[1:] == [2, 1]
 
 
 def test_a_server_that_refuses_parts_gets_the_query_as_written(large):

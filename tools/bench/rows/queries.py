@@ -32,6 +32,8 @@ _TIMEOUT: Final = 5  # the preset's
 _SCHEDULE: Final = 120  # the CronJob's
 _DEADLINE: Final = 300  # also the CronJob's
 _SETTLING: Final = 120  # seconds until a standby rests
+_LONG_AGO: Final = 600
+_RETRY: Final = 65  # a failed query for the history is repeated after a minute
 _LEASE: Final = "scheduler"
 _MOST_WITH_HISTORY: Final = 1_000  # nodes
 
@@ -89,7 +91,7 @@ def _results(load: _Load) -> Iterator[BenchResult]:
 
 def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: str = BAYPLAN) -> _Load:
     """Run both extenders and the loop, and then the CronJob twice. Its first run has to read the history."""
-    load, until = _Load(nodes=nodes, seconds=seconds), time.time() + seconds + 420 + nodes / 5
+    load, until = _Load(nodes=nodes, seconds=seconds), time.time() + seconds + 540 + nodes / 6
     with (
         stage.module("fleet", f"--nodes={nodes}", f"--records={traits.FULL_LEDGER}", ready="/api/v1/nodes?limit=1"),
         receiving_prometheus(stage.run, f"prometheus-{nodes}") as prometheus,
@@ -117,7 +119,7 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
             ServiceProcess(launch("extender", "extender")),
             ServiceProcess(launch("descheduler", "loop")) as loop,
         ):
-            time.sleep(_SETTLING)
+            _settle(load.queries if day else ())
             load.began, before = time.time(), setup.processor_time(pid)
             time.sleep(seconds)
             load.cores = (setup.processor_time(pid) - before) / seconds
@@ -130,6 +132,15 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
     if (late := max(one.about for one in load.queries) - until) > 0:
         raise RuntimeError(f"expected the run to end before the samples do, got {late:.0f} s more")
     return load
+
+
+def _settle(queries: Sequence[CountedQuery]) -> None:
+    """Wait until the standby rests, and at most as long again until the day's history has been read."""
+    time.sleep(_SETTLING)
+    for _ in range(_SETTLING):
+        if not any(one.about < one.began - _LONG_AGO and one.began > time.time() - _RETRY for one in queries):
+            return
+        time.sleep(1)
 
 
 def _elect(api: str, pod: str) -> None:
