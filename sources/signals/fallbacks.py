@@ -72,8 +72,9 @@ class Fallbacks:
         if shape.re is _OF_NODES:
             return self._of_nodes(shape, survey, ask, nodes=nodes)
         if at > survey.at:  # a sum by workload does not show that a node is missing from it
-            own = _recent(shape, with_matcher(shape["own"], 'image=""'))  # a sandbox's row has an image
-            survey.gaps |= _instances(ask(f"{_kubelets(shape)} unless count by (node, instance) ({own})"))
+            own = with_matcher(shape["own"], 'image=""')  # a sandbox's row has an image
+            recent = f"max by (node, instance) (timestamp({own})) >= time() - {_half_window(shape)}"
+            survey.gaps |= _instances(ask(f"{_kubelets(shape)} unless {recent}"))
         return ask(query if len(survey.gaps) > _MOST_NAMED * nodes else _only_for_gaps(shape, survey))
 
     def _of_nodes(self, shape: re.Match[str], survey: _Survey, ask: RunQuery, *, nodes: int) -> Sequence[Series]:
@@ -123,7 +124,11 @@ def _kubelets(shape: re.Match[str]) -> str:
 
 def _recent(shape: re.Match[str], selector: str) -> str:
     """Select the rows with a sample in the window's second half. Without a range, an ended row would last 5 minutes."""
-    return f"last_over_time({selector}[{max(1, round(seconds(shape['window']) / 2))}s])"
+    return f"last_over_time({selector}[{_half_window(shape)}s])"
+
+
+def _half_window(shape: re.Match[str]) -> int:
+    return max(1, round(seconds(shape["window"]) / 2))
 
 
 def _instances(answer: Sequence[Series]) -> set[str]:

@@ -20,7 +20,8 @@ from tests.descheduler.site import Process, Site
 from tests.goals import policy_with
 
 pytestmark = [pytest.mark.promtool, pytest.mark.slow]
-NODES, MINUTES = 50, 3
+NODES = 50
+MINUTES = 10  # so that the rarest queries count once
 
 
 class Loop(Process):
@@ -49,12 +50,13 @@ def site_of_the_fleet(url):
 
 def test_one_extender_and_the_loop_ask_for_little(monkeypatch):
     monkeypatch.setattr("sources.signals.opening.PrometheusSource", Undated)
-    monkeypatch.setattr("descheduler.moves.rereading.catch_up", lambda *_: None)  # it waits for the clock
+    # No pod changes, and a watch would wait for the clock.
+    monkeypatch.setattr("descheduler.moves.rereading.catch_up", lambda _api, _kind, known: known)
     log = []
     with RunSandbox() as run, receiving_prometheus(run) as server, counting_proxy(server.url, log) as proxy:
         site = site_of_the_fleet(f"{proxy}/both")
         loop, clock = Loop(site, "a"), site.clock
-        exporters.fill(server.url, NODES, now=clock.now(), until=clock.now() + 400, day=False)
+        exporters.fill(server.url, NODES, now=clock.now(), until=clock.now() + 60 * (MINUTES + 2), day=False)
         nodes = Inventory(nodes=list_cluster(site.server.connect("b", site.rights)).nodes)
         with (
             closing(open_signals(site.policy, lambda: nodes, clock=clock)) as extender,
