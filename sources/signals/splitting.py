@@ -100,7 +100,7 @@ class Splitter:
             nodes = min(nodes, named / (_PODS if label in self._pod_labels else 2))
         if selector.startswith("container_") and "kubepods" not in selector:
             return nodes * _PODS * _POD_ROW * (1 if re.search(r"[{,]container!?=", selector) else 2)
-        if selector.startswith(("node_cpu_", "node_schedstat_")) and 'cpu="' not in selector:
+        if selector.startswith(("node_cpu_", "node_schedstat_")) and not re.search(r'cpu=(?:"|~"0\|")', selector):
             return nodes * _CPUS * (2 if "mode=~" in selector else 1)
         return nodes if selector.startswith(("node_", "machine_")) else 0
 

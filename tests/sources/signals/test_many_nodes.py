@@ -14,6 +14,7 @@ from sources.signals.narrowing import NarrowedQueryRunner, NarrowingReader
 from sources.signals.probing import Targets, probe_prometheus
 from sources.signals.queries import resource_queries, selectors, without_any_value
 from sources.signals.reader import HistoryScope, Inventory, TraceScope
+from sources.signals.sparing import SparingSource
 from tests.backfilled import Undated, prometheus_with
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.test_presets import policy
@@ -338,7 +339,16 @@ def test_a_real_server_shows_a_mixed_node_to_the_narrowed_check(tmp_path):
         for cluster in "ab"
     ]
     with prometheus_with(lines, tmp_path) as url:
-        source = Undated(POLICY.signals.prometheus.model_copy(update={"url": url}))
+        server = Undated(POLICY.signals.prometheus.model_copy(update={"url": url}))
+        source = SparingSource(server, POLICY.signals, lambda: Inventory(nodes=NODES))
         with reader(source, pods={"default/web-1"}, traces=TraceScope(nodes={"n777"}, pods=())) as signals:
             for turn, (resource, _, node) in enumerate(cases):
                 assert f"node {node} has series" in signals.clusters([resource], NOW + 600 * turn)
+
+
+def test_a_query_for_one_cpu_of_each_node_is_not_split():
+    source, query = Source(), 'count by (instance) (node_cpu_seconds_total{cpu=~"0|",mode=~"idle|iowait"})'
+
+    SparingSource(source, POLICY.signals, lambda: Inventory(nodes=NODES)).instant(query, NOW)
+
+    assert source.asked == [query]
