@@ -28,7 +28,7 @@ def verify(
     records = sorted(records, key=lambda record: (record.at, record.name))
     if PODS in cluster.unreadable:
         return ()
-    search = _ReplacementFinder(cluster, records)
+    search: _ReplacementFinder | None = None
     view = ClusterIndex(cluster, tuple(records))
     found = []
     for record in records:
@@ -36,6 +36,7 @@ def verify(
             continue
         seen = record.verification
         if keeper.is_open(record):
+            search = search or _ReplacementFinder(cluster, records)
             seen = _verify_record(record, search, patience)
         elif never_ready(record) and (ready_at := recovered_at(record, view, patience)) is not None:
             # Recorded, because the pod that shows the recovery may be scaled away.
