@@ -3,6 +3,7 @@
 import math
 
 import pytest
+import yaml
 
 from policies.values.cluster import WorkloadRef
 from simulator.cluster import node
@@ -68,3 +69,21 @@ def test_replacement_takes_any_node_if_it_may_not_be_nominated(shop):
 
     assert shop.places("web").keys().isdisjoint({None, "n449"})
     assert any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
+
+
+def test_planned_pod_is_nominated_to_its_node():
+    leaving = {"spec": {"taints": [{"key": "karpenter.sh/disrupted", "effect": "PreferNoSchedule"}]}}
+    with Shop(nodes=1) as shop:
+        shop.deploy("web", "n1", uses=0.1, requests=2)
+        plan = {"trigger": "stable-queue", "mode": "enforce", "eviction": {"minReadyReplicas": 0, "minPodAge": "0s"}}
+        eviction = {"mode": "enforce", "maxUnusableNodes": "100%", "surge": {"enabled": False}}
+        shop.run(5)
+        shop.cluster.install(
+            POLICY + yaml.safe_dump({"signals": {"source": "none"}, "plan": plan, "eviction": eviction})
+        )
+        shop.server.put(*(node(f"o{at}", cores=4) | leaving for at in range(350)), node("z", cores=4))
+        shop.deploy("large", None, uses=1, requests=7)
+        shop.run(60)
+
+        assert (shop.places("large"), shop.places("web")) == ({"n1": 1}, {"z": 1})
+        assert len(shop.server.calls.of("patch", "pods/status")) == 1

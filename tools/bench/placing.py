@@ -32,9 +32,9 @@ def _draw(name: str, number: int, chance: random.Random, *, replicas: float) -> 
     if name == "cpu.node" and number % CALM_EVERY == 0:
         return chance.uniform(0.1, 0.5)
     if name == "memory.node":
-        return chance.uniform(4, 12) * 2**30
+        return chance.uniform(20, 40) * 2**30
     if name == "memory.available":
-        return chance.uniform(16, 24) * 2**30
+        return chance.uniform(85, 105) * 2**30
     if name in {"cpu.workload", "cpu.history"}:  # of all replicas, and of one
         return (0.2 + number % 5 / 10) * (replicas if name == "cpu.workload" else 1)
     return policies.draw_busy_value(name, number, chance)

@@ -145,7 +145,9 @@ def measure(stage: BenchEnvironment, wanted: frozenset[str]) -> Iterator[BenchRe
     ):
         cluster_objects.install(plane)
         plane.admin.create(cluster_objects.REPORTS, placing.report(SIZES))
-        crowd.nodes(range(SIZES.nodes), lambda number: NodeShape(cpu="32", address=population.address(number)))
+        crowd.nodes(
+            range(SIZES.nodes), lambda number: NodeShape(cpu="32", memory="128Gi", address=population.address(number))
+        )
         own = objects.pod("bayplan", PodShape(spec={"nodeName": population.node_name(0)}))
         plane.admin.create(cluster_objects.PODS, own)
         owners = crowd.workloads(range(SIZES.workloads), replicas=SIZES.pods // SIZES.workloads)
