@@ -152,7 +152,8 @@ class Splitter:
 def _keeps(query: str, label: str) -> bool:
     from sources.signals.pushdown import preserved_labels  # noqa: PLC0415  # 4 MB, needed only in a large cluster
 
-    return bool(preserved_labels(query, frozenset({label})))
+    # The parser compiles regular expressions, which is slow for a list of names, and fails for a long one.
+    return bool(preserved_labels(re.sub(r'=~"[^"]{200,}(?<!\\)"', '=~"names"', query), frozenset({label})))
 
 
 def _workload_of(pod: str, pattern: str) -> str:

@@ -5,6 +5,7 @@ import re
 import threading
 import time
 from contextlib import closing
+from hashlib import sha256
 
 import pytest
 from pydantic.alias_generators import to_snake
@@ -252,7 +253,7 @@ def test_parts_cover_nodes_and_namespaces_that_came_later(site):
 
 def test_a_long_list_of_pods_is_split(large):
     site, source = large
-    pods, texts = [f"all/agent-{number}" for number in range(5000)], []
+    pods, texts = ["all/agent-0", *(f"all/{sha256(bytes(one)).hexdigest() * 2}" for one in range(4999))], []
     only_for(pods, texts.append, name="cpu.pod", policy=site.policy, inventory=site.inventory)(
         site.queries["cpu.pod_age"]
     )
