@@ -129,7 +129,8 @@ class ControlsReader:
 
     def _check_enrolment(self, namespace: str) -> Refusal | None:
         try:
-            if not scheduler_is_live(self.api, self.namespace, now=self.clock.now()):
+            # Evictions stop before enrolment gives up on a standby.
+            if not scheduler_is_live(self.api, self.namespace, now=self.clock.now(), grace=5.0):
                 return Refusal(SCOPE, f"{SECOND_SCHEDULER} does not renew its Lease")
             if not admission_enrols(self.api, namespace):
                 return Refusal(SCOPE, f"admission no longer enrols the pods of {namespace}")

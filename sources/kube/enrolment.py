@@ -28,7 +28,9 @@ NAME: Final = "enrolment"
 PROBE: Final = "bayplan-enrolment-probe"
 PROBED_NAMESPACES: Final = 3  # one that is being deleted refuses the probe
 _CALL_SECONDS: Final = 2.0
-_TAKEOVER_SECONDS: Final = 5.0  # a standby scheduler tries every 3 to 7 s; pods do not wait for one that is late
+# Two and a half of the scheduler's `retryPeriod`, rounded up. A standby looks every 1 to 2.2 periods, so it is late
+# in seeing both the last renewal and the expiry. Pods do not wait for the slowest takeovers.
+_TAKEOVER_SECONDS: Final = 8.0
 _CACHE_SECONDS: Final = 5.0
 
 
@@ -93,10 +95,10 @@ def write_enrolment(api: KubeApi, namespace: str, stored: StoredEnrolment, value
     return StoredEnrolment(value, raw["metadata"])
 
 
-def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
+def scheduler_is_live(api: KubeApi, namespace: str, *, now: float, grace: float = _TAKEOVER_SECONDS) -> bool:
     """Return whether the second scheduler has a leader, or a standby still has time to take over.
 
-    `now` is used if the response has no Date header.
+    That time is `grace` seconds from the expiry of the Lease. `now` is used if the response has no Date header.
 
     Raises:
         ApiError: its Lease cannot be read.
@@ -105,7 +107,7 @@ def scheduler_is_live(api: KubeApi, namespace: str, *, now: float) -> bool:
     response = api.request("GET", leases_path(namespace), query=query, timeout=_CALL_SECONDS)
     now = now if response.date is None else response.date
     try:
-        return any(is_live(lease, now, grace=_TAKEOVER_SECONDS) for lease in response.body["items"] or ())
+        return any(is_live(lease, now, grace=grace) for lease in response.body["items"] or ())
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         raise Undecodable(f"expected a list of Leases, got a malformed response ({error!r})") from error
 

@@ -5,18 +5,22 @@ import threading
 from dataclasses import replace
 
 import pytest
+import yaml
 
 from descheduler.evictor import AnswerKind, delete_unbound
 from descheduler.process.service import NotLeading, Process, report_rejected_policy
 from simulator.kube import writes
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure, kind_named
-from sources.kube.enrolment import NAME, stranded_pods
+from sources.kube.decode_fields import rfc3339
+from sources.kube.enrolment import NAME, scheduler_is_live, stranded_pods
+from tests.manifests import DEPLOY
+from tests.raw import raw_lease
 from tests.simulator.shop import Shop
 
 SCOPE = {"schedulerNames": ["bayplan-scheduler"], "enrolment": True}
 OWN = "bayplan-system"
-GONE_AND_SEEN = 20 + 2 * 15  # the Lease expires, then two cycles
+GONE_AND_SEEN = 23 + 2 * 15  # the Lease expires, then two cycles
 
 
 def switch(shop):
@@ -213,3 +217,17 @@ def test_a_policy_without_enrolment_makes_no_call_for_it():
         shop.run(20)
 
         assert not shop.server.calls.of("*", "enrolments")
+
+
+@pytest.mark.parametrize("duration", [1, 15])  # a leader that ends cleanly leaves a Lease of 1 s
+@pytest.mark.parametrize(("periods", "live"), [(2.5, True), (3.5, False)])
+def test_a_standby_has_two_and_a_half_retry_periods_to_take_over(duration, periods, live):
+    election = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())["leaderElection"]
+    age = duration + periods * float(election["retryPeriod"].removesuffix("s"))
+    with Shop(nodes=0) as shop:
+        now = shop.server.now()
+        shop.server.put(
+            raw_lease("bayplan-scheduler", namespace=OWN, renewTime=rfc3339(now - age), leaseDurationSeconds=duration)
+        )
+
+        assert scheduler_is_live(shop.server, OWN, now=now) == live
