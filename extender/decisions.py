@@ -226,7 +226,7 @@ class ExtenderHandler:
 
     def preempt(self, pod: Pod, candidates: Mapping[str, Victims]) -> PreemptDecision:
         """Decide on which of the candidate nodes a pod may preempt."""
-        if self._state.detours.just_refused(pod):
+        if self._state.detours.vetoes(pod, candidates):
             return PreemptDecision(veto=_ON_DETOUR)
         options = [*starmap(self._state.nodes.option, candidates.items())]
         with self.lock:

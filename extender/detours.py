@@ -11,11 +11,19 @@ from typing import Final
 
 from extender.state import PodAndNodeCache
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter
-from policies.placement.sampling import SAMPLE_SIZE, intended_nodes, is_poor_sample, missed_node, nodes_judged
+from policies.placement.sampling import (
+    SAMPLE_SIZE,
+    intended_nodes,
+    is_closed_sample,
+    is_poor_sample,
+    missed_node,
+    nodes_judged,
+)
 from policies.values.pods import NOT_IN_SAMPLE, Pod
 
 _LONGEST: Final = 15.0  # outlasts kube-scheduler's longest back-off
 _MOST_TRIES: Final = 3
+_UNSAMPLED_FOR: Final = 600.0  # a scheduler that offers more than a sample searches on, until it is reconfigured
 _SEEN_WITHIN: Final = 1.0  # until the watch shows a nomination
 
 
@@ -38,11 +46,16 @@ class DetourTracker:
     def __init__(self, cache: PodAndNodeCache) -> None:
         self._cache = cache
         self._detours: dict[str, _Detour] = {}
+        self._unsampled_until: dict[str, float] = {}  # by scheduler
         self._lock = threading.Lock()
 
     def filter(self, pod: Pod, names: Collection[str], view: PlacementView, *, now: float) -> FilterDecision | None:
         """Answer a filter call that concerns a sample or a detour. Return None for any other."""
-        is_sample = len(names) == SAMPLE_SIZE < len(view.nodes)
+        if len(names) > SAMPLE_SIZE:
+            self._unsampled_until[pod.scheduler_name] = now + _UNSAMPLED_FOR
+        is_sample = len(names) == SAMPLE_SIZE < len(view.nodes) and now >= self._unsampled_until.get(
+            pod.scheduler_name, now
+        )
         if not (is_sample or pod.uid in self._detours) or view.scope.exemption(pod) is not None:
             return None
         with self._lock:
@@ -54,11 +67,13 @@ class DetourTracker:
             plain = pod if nominated is None else replace(pod, nominated_node=None)
             if nominated is not None and [*names] != [nominated]:
                 detour.rejected.add(nominated)  # kube-scheduler tries it before any other
-            elif nominated is not None and nominated not in intended_nodes(pod, view):
+            elif nominated is not None and nominated not in {*detour.rejected, *intended_nodes(pod, view)}:
+                detour.rejected.add(nominated)  # only once, because the search that follows may find no other
                 return FilterDecision(passed=[], refused={Reason.DESTINATION: [nominated]})
             if is_sample and now < detour.until and self._skips(plain, names, view, detour=detour, awaited=awaited):
                 self._detours[pod.uid], detour.refused = detour, pod
-                return FilterDecision(passed=[], refused={Reason.SAMPLE: [*names]})
+                # kube-scheduler would seek victims on the full nodes that it passed, unless these are refused too.
+                return FilterDecision(passed=[], refused={Reason.SAMPLE: [*{*names, *view.nodes}]})
         return decide_filter(plain, names, view, asked=nodes_judged(view) if is_sample else None)
 
     def _skips(
@@ -70,6 +85,9 @@ class DetourTracker:
         if view.preemption is not None and detour.rejected:
             return False  # kube-scheduler has now examined the placeholders' node, so it can preempt there
         node = missed_node(pod, sample, view, skip=detour.rejected | self._taken(pod, view))
+        if not view.planned and is_closed_sample(sample, view):
+            detour.node = node
+            return True  # not counted as a try: the pod would preempt, or land where it may not run
         if node is None and (view.planned or not is_poor_sample(sample, view)):
             return False
         detour.tries += node is None or node != awaited
@@ -85,11 +103,10 @@ class DetourTracker:
         coming = Counter(one.node for one in self._detours.values() if one.refused and one.refused.owner == pod.owner)
         return {name for name, places in view.plan.open.items() if coming[name] >= places}
 
-    def just_refused(self, pod: Pod) -> bool:
-        """Return whether a preempt call belongs to the attempt in which the pod skipped a sample."""
+    def vetoes(self, pod: Pod, candidates: Collection[str]) -> bool:
+        """Return whether a pod that skipped a sample would preempt only on nodes too new to have been refused."""
         detour = self._detours.get(pod.uid)
-        last = None if detour is None else detour.refused
-        return last is not None and (last.unscheduled, last.nominated_node) == (pod.unscheduled, pod.nominated_node)
+        return detour is not None and detour.refused is not None and self._cache.nodes.keys().isdisjoint(candidates)
 
     def give_up(self, uid: str) -> None:
         """Let a pod take the next sample."""

@@ -5,19 +5,21 @@ updated. The annotation is written at most once a second. Pods on a detour are n
 """
 
 import logging
+import math
 import threading
 from dataclasses import dataclass
 from typing import Final
 
 from extender.idling import Idler
 from extender.memory import ReplicaState
-from sources.kube.api import ApiError, Forbidden, KubeApi
+from sources.kube.api import ApiError, Forbidden, KubeApi, ServerError, StatusError, TooManyRequests
 from sources.runtime import Clock
 
 _LOG = logging.getLogger(__name__)
 ANNOTATION: Final = "bayplan.dev/woken-at"
 AT_MOST_EVERY: Final = 1.0
 _LOOK_EVERY: Final = 0.1
+_REMARK_FOR: Final = 600.0  # once the cause is removed, no nomination may follow that would end the remark
 _MERGE: Final = "application/merge-patch+json"
 
 
@@ -48,7 +50,14 @@ class Waker:
         self._woken: dict[str, float] = {}
         self._tried = -AT_MOST_EVERY
         self._strangers = False
-        self.trouble = self.nomination_trouble = ""
+        self._forbidden_at = -math.inf
+        self.trouble = ""
+
+    @property
+    def nomination_trouble(self) -> str:
+        """A remark if a nomination was forbidden lately, or else an empty string."""
+        lately = self._clock.monotonic() < self._forbidden_at + _REMARK_FOR
+        return "steering.sampleNodes needs the right to patch pods/status" if lately else ""
 
     def run(self, stop: threading.Event, *, idler: Idler | None = None) -> None:
         """Wake pods as needed until `stop` is set."""
@@ -104,12 +113,13 @@ class Waker:
             except ApiError as problem:
                 _LOG.warning("failed to set the nominated node of %s to %s: %s", pod, node or "none", problem)
                 memory.metrics.nominations.labels("failed").inc()
-                if not isinstance(problem, Forbidden):
+                if not isinstance(problem, StatusError) or isinstance(problem, ServerError | TooManyRequests):
                     return  # further timeouts would delay the waking of other pods
-                self.nomination_trouble = "steering.sampleNodes needs the right to patch pods/status"
+                if isinstance(problem, Forbidden):
+                    self._forbidden_at = now
                 memory.detours.give_up(pod.uid)
             else:
-                self.nomination_trouble = ""
+                self._forbidden_at = -math.inf
                 memory.metrics.nominations.labels("nominated" if node else "cleared").inc()
             memory.nudged.set()  # a change of its status alone does not make kube-scheduler retry a pod
 

@@ -1,10 +1,12 @@
 """Decides when a pod should skip kube-scheduler's sample of the nodes, and which node it should try instead."""
 
 from collections.abc import Collection, Container
+from itertools import islice
 from typing import Final
 
 import numpy as np
 
+from policies.eviction.verdict.platforms import other_platforms
 from policies.placement.filter import PlacementView, decide_filter, most_refusals
 from policies.scoring.resource_scores import Flags
 from policies.values.pods import Pod
@@ -45,6 +47,22 @@ def nodes_judged(view: PlacementView) -> int:
     """
     within = len(view.ratings.below) <= most_refusals(len(view.nodes), share=view.buoyancy.max_refused_nodes)
     return len(view.nodes) if within else SAMPLE_SIZE
+
+
+def is_closed_sample(sample: Collection[str], view: PlacementView) -> bool:
+    """Return whether a plan, or the platforms checked for a move, rule out a whole sample but not the cluster."""
+    plan, own = view.plan, view.reserved.own
+    if plan is None and own is None:
+        return False
+
+    def all_closed(names: set[str]) -> bool:
+        closed = [] if plan is None else [*plan.closed(names), *plan.barred(names)]
+        if own is not None:
+            closed += other_platforms(names, view.nodes, checked=(own.record.node, own.node, *own.record.alternatives))
+        return names.issubset(closed)
+
+    # The first node nearly always settles it.
+    return all_closed({*islice(sample, 1)}) and all_closed({*sample}) and not all_closed({*view.nodes})
 
 
 def is_poor_sample(sample: Collection[str], view: PlacementView) -> bool:

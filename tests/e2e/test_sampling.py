@@ -35,5 +35,5 @@ def test_replacement_reaches_a_node_outside_the_sample_and_preempts_nothing(plac
     assert [node_of(pod) for pod in scene.wait_ready("web", 1)] == [checked]
     assert extender.metric("bayplan_extender_nominations_total", result="nominated") >= 1
     assert not extender.metric("bayplan_extender_refused_nodes_total", reason="destination")  # it was offered alone
-    assert extender.metric("bayplan_extender_preemptions_total", outcome="vetoed") >= 1
+    assert not extender.metric("bayplan_extender_preemptions_total")  # kube-scheduler had no candidate
     assert ["deletionTimestamp" in pod["metadata"] for pod in scene.pods("victim")] == [False]

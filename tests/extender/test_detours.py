@@ -6,13 +6,15 @@ import pytest
 
 from extender.detours import DetourTracker
 from extender.state import PodAndNodeCache
+from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.placement.filter import Reason
 from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
 from policies.values.pods import NOT_IN_SAMPLE
 from sources.kube.decode_pods import decode_lean_pod
-from tests.builders import make_pod
-from tests.extender.planned import Scene
+from tests.builders import make_node, make_pod
+from tests.descheduler.builders import make_record
+from tests.extender.planned import BIG, Scene
 from tests.policies.placement.cases import make_view
 from tests.policies.plans.making import make_plan, make_quota, pending
 from tests.raw import raw_pod
@@ -56,7 +58,8 @@ def test_pod_that_then_fits_nowhere_may_preempt_and_loses_its_nomination():
     replica.ask()
     replica.due(REFUSED)
 
-    assert (replica.tracker.just_refused(NEW), replica.tracker.just_refused(nominated)) == (True, False)
+    replica.cache.nodes.update(NODES)
+    assert [replica.tracker.vetoes(nominated, [name]) for name in ("n1", "unknown")] == [False, True]
     assert replica.due(replace(nominated, unscheduled="full", unschedulable_since=1.0), now=2) == [None]
 
 
@@ -112,3 +115,43 @@ def test_pod_on_a_detour_is_not_unschedulable(message, unschedulable):
     raw = raw_pod() | {"status": {"conditions": [{"type": "PodScheduled", "status": "False", **said}]}}
 
     assert (decode_lean_pod(raw).unschedulable_since is not None) == unschedulable
+
+
+def test_nominated_node_passes_if_the_search_then_finds_no_other():
+    replica, nominated = Replica("n200"), replace(REFUSED, nominated_node="n200")
+    replica.ask()
+    replica.due(REFUSED)
+    replica.view = replace(replica.view, confined_to=frozenset())
+
+    assert [replica.ask(nominated, ["n200"]).passed for _ in range(2)] == [[], ["n200"]]
+
+
+def test_hundred_nodes_are_no_sample_from_a_scheduler_that_lately_offered_more():
+    replica = Replica(congested=100)
+    replica.ask(names=[*NODES])
+
+    assert replica.ask() is None
+    assert Reason.SAMPLE in replica.ask(now=601).refused
+
+
+def test_replacement_that_misses_its_node_skips_samples_of_another_architecture():
+    replica = Replica(reserved=ReservedNodes(own=Reservation(make_record(node="n299"), "n200", 60)))
+    nodes = {
+        name: Node(name=name, labels={"kubernetes.io/arch": "arm64" if name in SAMPLE else "amd64"}) for name in NODES
+    }
+    replica.view = replace(replica.view, nodes=nodes)
+    replica.ask()
+    replica.due(REFUSED)
+    rejected = replace(REFUSED, nominated_node="n200")
+
+    assert [replica.ask(rejected, now=now).passed for now in range(5)] == [[]] * 5
+    assert replica.ask(rejected, [*NODES][1:101]).passed == ["n100"]
+    assert replica.ask(rejected, now=15).passed == SAMPLE
+
+
+def test_sample_that_a_plan_has_reserved_is_skipped_so_that_the_pod_does_not_preempt():
+    scene, pod = Scene(), pending("a", "api", cpu=1000)
+    scene.cache.nodes.update({name: make_node(name) for name in SAMPLE})
+    scene.begin(make_plan(*(make_quota(node=name, requests=BIG) for name in SAMPLE)))
+
+    assert [*Replica(plan=scene.plans.plan_view(pod, most_held=0, now=0)).ask(pod).refused] == [Reason.SAMPLE]

@@ -9,6 +9,7 @@ from policies.values.cluster import WorkloadRef
 from simulator.cluster import node
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
+from simulator.scheduling.extenders import ExtenderError, WsgiExtender
 from simulator.services import OWN, policy_file
 from sources.kube.custom_resources import encode_record
 from tests.descheduler.builders import make_record
@@ -69,6 +70,27 @@ def test_replacement_takes_any_node_if_it_may_not_be_nominated(shop):
 
     assert shop.places("web").keys().isdisjoint({None, "n449"})
     assert any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
+    shop.cluster.clock.advance(600)
+    assert not any("pods/status" in one for one in shop.cluster.extender.service.readiness.remarks())
+
+
+def test_skipping_a_sample_preempts_nothing_although_preempt_calls_time_out(shop, monkeypatch):
+    def time_out(*_):
+        raise ExtenderError("context deadline exceeded")
+
+    monkeypatch.setattr(WsgiExtender, "preempt", time_out)
+    replace_pod(shop, "n449")
+    shop.run(2)
+
+    assert (shop.places("web"), shop.places("spare")) == ({"n449": 1}, {"n005": 1, "n440": 1})
+
+
+def test_replacement_does_not_wait_for_a_nomination_that_admission_denies(shop):
+    shop.server.faults.add(Fail(Failure(422, "Invalid", "no")), path="*/status", times=math.inf)
+    replace_pod(shop, "n449")
+    shop.run(2)
+
+    assert None not in shop.places("web")
 
 
 def test_planned_pod_is_nominated_to_its_node():
