@@ -339,13 +339,17 @@ class CycleSignals:
         """Yield the top users of the hottest nodes, as far as their usage is known without another query.
 
         The kubelets' samples are all in memory. Other sources were asked only about the nodes that pods may leave.
-        A node that is passed over keeps its last users until they are stale.
+        A node that is passed over keeps its last users until they are stale, or while its last look is repeated.
         """
         seen, policy = state.analysis, state.policy
         if seen is None or not (hot := hottest_nodes(seen.saturation, policy)):
             return
         now, asked = state.cluster.now, {*hot}
-        self._users = {key: one for key, one in self._users.items() if 0 <= now - one[0] <= policy.signals.stale_after}
+        self._users = {
+            key: one
+            for key, one in self._users.items()
+            if key[0] in state.repeated or 0 <= now - one[0] <= policy.signals.stale_after
+        }
         if policy.signals.source == "kubelet":
             names = {str(pod) for node in hot for pod in seen.bound_pods.on(node)}
             reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=names))

@@ -21,7 +21,7 @@ from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rails.limits import check_node_limits
 from policies.eviction.rails.order import first_halt
 from policies.eviction.rails.workload import check_source_node
-from policies.eviction.rules import analysis, buoyancy, departures, objectives
+from policies.eviction.rules import analysis, buoyancy, departures, memory, objectives
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
@@ -88,6 +88,7 @@ class CycleState:
     samples: Samples = field(default_factory=Samples)
     lookups: SurgeLookups = field(default_factory=_NoLookups)
     passed_over: tuple[Outcome, ...] = ()
+    repeated: frozenset[str | None] = frozenset()  # the stuck nodes, which have not changed since their last look
 
     @property
     def observing(self) -> bool:
@@ -168,10 +169,11 @@ class CycleState:
         return TraceScope(nodes=nodes, pods=departures.leaving_pods(self.cluster, nodes))
 
     def passing_over(self, outcomes: Iterable[Outcome]) -> "CycleState":
-        """Return the state in which the rules for nodes skip those of these outcomes."""
-        known = (*self.passed_over, *outcomes)
-        if self.analysis is None or not known:
+        """Return the state in which the rules for nodes skip those of these outcomes, unless memory is running out."""
+        if self.analysis is None or not (new := [*outcomes]):
             return self
+        urgent = memory.running_out(self.analysis)
+        known = (*self.passed_over, *(one for one in new if one.proposal.node not in urgent))
         nodes = frozenset(one.proposal.node or "" for one in known)
         return replace(self, passed_over=known, analysis=replace(self.analysis, passed_over=nodes))
 

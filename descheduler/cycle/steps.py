@@ -285,7 +285,8 @@ class Cycle:
         state = state.passing_over(refuse_whole_nodes(state, context))
         if self._stuck is None or state.analysis is None:
             return state
-        return state.passing_over(self._stuck.repeated(state.analysis, context))
+        repeated = [*self._stuck.repeated(state.analysis, context)]
+        return replace(state.passing_over(repeated), repeated=frozenset(one.proposal.node for one in repeated))
 
     def _decide(
         self, state: CycleState, loaded: LoadedPolicy

@@ -6,17 +6,18 @@ from typing import Final
 
 from descheduler.cycle.state import CycleState, rules_for_nodes
 from policies.eviction.context import EvictionContext
+from policies.eviction.own_limits import OWN_LIMIT
 from policies.eviction.rails.order import RAIL_NAMED
-from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes, short_of_memory
-from policies.values.evictions import Outcome
-from policies.values.resources import MEMORY
+from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes
+from policies.eviction.rules.memory import PAGE_CACHE
+from policies.eviction.verdict.intents import NO_SUITABLE_NODE
+from policies.values.evictions import ObstacleKind, Outcome
 
 # In calm steps: from when on a node waits for one, and from when on for several.
 _STUCK_AFTER: Final = 3
 _LONG_STUCK_AFTER: Final = 60
 _LONGEST_WAIT: Final = 5
 _NOTABLE_RISE: Final = 0.1  # of a score
-_NOTABLE_RISE_OF_MEMORY: Final = 0.005
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -40,9 +41,8 @@ class StuckNodes:
     def repeated(self, seen: SignalAnalysis, context: EvictionContext) -> Iterator[Outcome]:
         """Yield the outcomes of the nodes that need no new look."""
         contexts = {False: context, True: replace(context, hypothetical=True)}
-        short = short_of_memory(seen.contention, seen.policy)
         for node in sorted(overloaded_nodes(seen) & self._looks.keys()):
-            if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen, is_short=node in short)):
+            if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen)):
                 outcomes = [_still_refused(one, contexts) for one in self._looks[node].outcomes]
                 yield from filter(None, outcomes) if all(outcomes) else ()
 
@@ -62,29 +62,37 @@ class StuckNodes:
         stuck = seen.passed_over.union(by_node).difference(() if state.observing else giving)
         self._since = {node: self._since.get(node, now) for node in stuck}
         self._looks = {node: self._looks[node] for node in self._looks.keys() & seen.passed_over & stuck}
-        short = short_of_memory(seen.contention, seen.policy) if by_node else {}
         for node in by_node.keys() - giving:
-            scores, circumstances = seen.contention.scores_on(node), _circumstances(node, seen, is_short=node in short)
+            scores, circumstances = seen.contention.scores_on(node), _circumstances(node, seen)
             self._looks[node] = _Look(at=now, outcomes=(*by_node[node],), circumstances=circumstances, scores=scores)
 
     def _is_due(self, node: str, seen: SignalAnalysis) -> bool:
         """All nodes have their turn at the same moments, and so share the queries."""
         now, step = seen.cluster.now, seen.policy.signals.calm_step
         steps = (now - self._since[node]) / step
-        wait = step * (_LONGEST_WAIT if steps >= _LONG_STUCK_AFTER else 1)
+        rests = steps >= _LONG_STUCK_AFTER and not any(map(_may_end_unseen, self._looks[node].outcomes))
+        wait = step * (_LONGEST_WAIT if rests else 1)
         return steps < _STUCK_AFTER or now // wait != self._looks[node].at // wait
 
 
-def _circumstances(node: str, seen: SignalAnalysis, *, is_short: bool) -> Hashable:
+def _may_end_unseen(outcome: Outcome) -> bool:
+    """Return whether a refusal waits for something that only a look shows: a destination, a sample or another surge."""
+    if (whole := outcome.proposal.refusal) is not None:
+        return whole.rail not in {OWN_LIMIT, PAGE_CACHE}
+    return any(
+        one.rail in NO_SUITABLE_NODE or (one.no_surge is not None and one.no_surge.kind is ObstacleKind.BUSY)
+        for _, one in outcome.refused
+    )
+
+
+def _circumstances(node: str, seen: SignalAnalysis) -> Hashable:
     pods = frozenset((pod.uid, pod.ready, pod.terminating) for pod in seen.bound_pods.on(node))
-    return pods, seen.contention.contested_on(node), is_short
+    return pods, seen.contention.contested_on(node)
 
 
-def _has_changed(node: str, look: _Look, seen: SignalAnalysis, *, is_short: bool) -> bool:
-    notable = {MEMORY: _NOTABLE_RISE_OF_MEMORY} if is_short else {}
-    return look.circumstances != _circumstances(node, seen, is_short=is_short) or any(
-        score - look.scores.get(name, 0.0) > notable.get(name, _NOTABLE_RISE)
-        for name, score in seen.contention.scores_on(node).items()
+def _has_changed(node: str, look: _Look, seen: SignalAnalysis) -> bool:
+    return look.circumstances != _circumstances(node, seen) or any(
+        score - look.scores.get(name, 0.0) > _NOTABLE_RISE for name, score in seen.contention.scores_on(node).items()
     )
 
 

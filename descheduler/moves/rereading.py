@@ -186,7 +186,7 @@ class ListedClusters:
     api: KubeApi
     clock: Clock
     _last: tuple[float, Cluster] | None = field(default=None, init=False)
-    _listed_at: float = field(default=0.0, init=False)  # when `_last` was complete
+    _listed_at: float | None = field(default=None, init=False)  # when `_last` was complete, if `_stores` are its
     _stores: Stores = field(default_factory=dict, init=False)
     _resolver: WorkloadResolver = field(default_factory=WorkloadResolver, init=False)
     _pods: listing.DecodedList[Pod] | None = field(default=None, init=False)
@@ -200,6 +200,7 @@ class ListedClusters:
         Raises:
             ApiError: the cluster cannot be read at all.
         """
+        self._listed_at = None
         return self._caught_up(listing.PODS.page) or self._list()
 
     def _list(self) -> Cluster:
@@ -236,11 +237,11 @@ class ListedClusters:
         """
         began = self.clock.monotonic()
         if self._last is not None:
-            at, last = self._last
+            (at, last), ended = self._last, self._listed_at
             if began - at < _FRESH_FOR:
                 return last
-            if self._is_large() and began - self._listed_at < min(self._listed_at - at, _LONGEST_REUSE):
-                read, now = refresh(self.api, self._stores, _target(_victim)), last.now + began - self._listed_at
+            if ended is not None and self._is_large() and began - ended < min(ended - at, _LONGEST_REUSE):
+                read, now = refresh(self.api, self._stores, _target(_victim)), last.now + began - ended
                 return assemble_cluster(
                     read.stores, now=now, unreadable=last.unreadable, skipped=read.skipped, resolver=self._resolver
                 )

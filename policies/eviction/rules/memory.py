@@ -36,6 +36,12 @@ def build(settings: MemoryRule) -> Rule:
     return Rule(propose=partial(_propose, settings))
 
 
+def running_out(analysis: SignalAnalysis) -> set[str]:
+    """Return the nodes whose shortage of memory is not just page cache. Only their pods show a leak."""
+    short = short_of_memory(analysis.contention, analysis.policy)
+    return {node for node in short if _page_cache(analysis, node) is None}
+
+
 def _propose(settings: MemoryRule, given: RuleInput) -> Iterator[Proposal]:
     analysis = given.signals
     nodes = short_of_memory(analysis.contention, analysis.policy, after=settings.after)

@@ -104,3 +104,25 @@ def test_a_change_ends_the_wait_of_a_stuck_node(change):
     CHANGES[change](process.site)
 
     assert looks(process, 1) == (change != "nothing")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("others", "rail"), [(0.85, "no-useful-move"), (lambda _: None, "coverage")])
+def test_a_node_that_waits_for_other_nodes_never_waits_longer_than_a_calm_step(others, rail):
+    site = steady(calm_step=60)
+    site.signals.nodes.update(n2=others, n3=others)
+    process = site.process()
+    process.run()
+    assert rail in process.run(after=3900 - site.clock.now() % 300).refusals()
+
+    site.signals.nodes.update(n2=0.1, n3=0.1)
+
+    assert process.run(after=60).evictable == 1
+
+
+@pytest.mark.slow
+def test_top_users_are_reported_for_as_long_as_their_refusals():
+    process = stuck()
+    first = process.run(after=3900 - process.site.clock.now() % 300)
+
+    assert process.run(after=240).top_users == first.top_users != ()

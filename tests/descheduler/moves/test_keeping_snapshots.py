@@ -6,6 +6,7 @@ import pytest
 
 from descheduler.moves import rereading
 from descheduler.moves.rereading import ListedClusters
+from policies.values.cluster import NAMESPACES
 from policies.values.evictions import Candidate, Victim
 from sources.kube import listing
 from sources.kube.refreshing import with_changes
@@ -62,6 +63,21 @@ def test_a_slow_list_serves_as_long_again_with_the_victim_read_anew(large, later
     large.clock.advance(later)
 
     assert {one.name for one in clusters.fresh(victim).pods.values() if "new" in one.labels} == seen
+
+
+def test_a_kind_that_a_later_snapshot_could_not_list_is_not_taken_for_empty(large, monkeypatch):
+    clusters, lists = (
+        ListedClusters(large.server, large.clock),
+        listing.list_kinds(large.server, listing.DESCHEDULER_KINDS),
+    )
+    pod = next(iter(clusters.snapshot().pods.values()))
+    victim = Victim(candidate=Candidate(pod=pod, node="n1", rule="", reason=""), destination="n2")
+    clusters.fresh(victim)
+    others = {kind: one for kind, one in lists.listed.items() if kind != NAMESPACES}
+    monkeypatch.setattr(listing, "list_kinds", lambda *_: replace(lists, listed=others, unreadable={NAMESPACES: "429"}))
+    clusters.snapshot()
+
+    assert NAMESPACES in clusters.fresh(victim).unreadable
 
 
 def test_signals_that_were_read_again_serve_the_next_victim():
