@@ -258,7 +258,8 @@ class TestBase(TwoReplicas):
         wait(lambda: "ready-floor" in str(site.custom("deschedulerreports")), "a refusal", timeout=600)
 
         for line in (guide.command("7.", "explain").replace("NAMESPACE/NAME", single), *guide.commands("7.")):
-            assert "ready-floor" in site.run(line)
+            # The run after an observed eviction reports only the node's limit.
+            wait(lambda line=line: "ready-floor" in site.run(line), f"the rail in `{line}`", timeout=300, interval=5)
 
     def test_cron_job_evicts_once_the_policy_enforces(self, site, shop):
         enforce_until_moved(site, shop)
