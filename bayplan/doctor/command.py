@@ -203,7 +203,7 @@ def doctor(
         # Asked first, so that an unreachable cluster is one error, not one for each check.
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = replace(diagnose(installation, skip=skip), schedulers=_schedulers(installation))
-        load = QueryLoad.of(installation)
+        load = None if "signals" in skip else QueryLoad.of(installation)
     if output == "json":
         echo_document(json.dumps(diagnosis.as_json() | {"prometheus": load.as_json() if load else None}, indent=2))
     else:

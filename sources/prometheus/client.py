@@ -59,6 +59,7 @@ _DECODING: Final = threading.Lock()
 _OK: Final = 200
 _URL_TOO_LONG: Final = frozenset({413, 414, 431})  # proxies disagree on the status
 _STRICT: Final = frozenset({400, 403})  # how a server or a proxy refuses a parameter that it does not know
+_SHORT_QUERY: Final = 4_000  # characters that any proxy lets pass
 _SAMPLES_KEY: Final = b'"totalQueryableSamples"'
 _SAMPLES: Final = re.compile(_SAMPLES_KEY + rb"\s*:\s*(\d{1,18})\s*[,}]")
 _SHOWN: Final = 300  # characters of warnings: each store may send a long one
@@ -132,7 +133,9 @@ class PrometheusSource:
 
     def _with_stats(self, query: str, ask: Callable[..., object], params: dict[str, str]) -> object:
         """Ask for the number of samples too, unless the server has shown that it answers only without."""
-        if (takes := self._takes_stats) is not False:
+        if (takes := self._takes_stats) is None and len(query) > _SHORT_QUERY:  # a refusal could be for either
+            return self._asked(query, partial(ask, params))
+        if takes is not False:
             try:
                 result = self._asked(query, partial(ask, params | {"stats": "all"}))
             except QueryRefused as refusal:

@@ -85,7 +85,7 @@
 - name: keys are written in camelCase only
   body: |
     steering: {avoid_source: 1m}
-  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: by, gates, avoidSource, reserveDestination, requireExtender"]
+  errors: ["p.yaml:3: steering.avoid_source: unknown key; did you mean avoidSource? valid keys: by, gates, avoidSource, reserveDestination, sampleNodes, requireExtender"]
 
 - name: an unknown key that resembles nothing
   body: |

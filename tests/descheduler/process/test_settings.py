@@ -246,7 +246,12 @@ SCENARIOS: Final = (
     Scenario(setting="steering.avoidSource", values=("10m", "0s"), prepare=taken_from("n2")),
 )
 # What the extender does with these is tested in tests/policies/placement/test_filter.py and tests/extender.
-OF_THE_EXTENDER: Final = {"buoyancy.maxRefusedNodes", "buoyancy.maxHold", "steering.reserveDestination"}
+OF_THE_EXTENDER: Final = {
+    "buoyancy.maxRefusedNodes",
+    "buoyancy.maxHold",
+    "steering.reserveDestination",
+    "steering.sampleNodes",
+}
 # They need further rights: test_scalable_owners.py and tests/steering run clusters with them.
 WITH_A_COMPONENT: Final = {"eviction.surge", "eviction.scalableOwners", "steering.by", "steering.gates"}
 # No rule for load reads it; tests/cases/rails/just-misplaced.yaml varies it.
