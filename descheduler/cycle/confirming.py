@@ -14,19 +14,30 @@ from sources.signals.reader import NewestSampleReader
 
 @dataclass(frozen=True, slots=True)
 class NewestSamples:
-    """The samples as of `at`. Each node's are read once."""
+    """The samples as of `at`. A node's earlier ones are read only if a move is about to be called off."""
 
     analysis: SignalAnalysis
     reader: NewestSampleReader
     at: float
     _by_node: dict[str, SignalHistory] = field(default_factory=dict)
+    _without_past: dict[str, set[str]] = field(default_factory=dict)  # nodes by resource
 
     def first_refusal(self, candidates: Sequence[Candidate]) -> Refusal | None:
         """Return why one of these moves is called off, or None if none is."""
         for resource, nodes in nodes_to_confirm(candidates, self.analysis).items():
             if unread := nodes - self._by_node.keys():
-                found = self.reader.newest(resource, self.at, nodes=unread, span=self.analysis.policy.history_span)
-                self._by_node.update(dict.fromkeys(unread, found))
+                self._read(resource, unread, span=0.0)
+                self._without_past.setdefault(resource, set()).update(unread)
+        if self._check(candidates) is None:
+            return None
+        while self._without_past:  # it can only show that a dip is a usual one, and costs fifty times as much
+            self._read(*self._without_past.popitem(), span=self.analysis.policy.history_span)
+        return self._check(candidates)
+
+    def _read(self, resource: str, nodes: set[str], *, span: float) -> None:
+        self._by_node.update(dict.fromkeys(nodes, self.reader.newest(resource, self.at, nodes=nodes, span=span)))
+
+    def _check(self, candidates: Sequence[Candidate]) -> Refusal | None:
         return next(filter(None, (check_load_lasts(one, self.analysis, self._by_node) for one in candidates)), None)
 
     def call_off(

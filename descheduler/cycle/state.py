@@ -332,7 +332,11 @@ def inventory_of(cluster: Cluster, bound_pods: LiveBoundPods | None = None) -> I
 def history_scope(cluster: Cluster, ledger: Ledger, policy: Policy) -> HistoryScope:
     """Return the part of the signal history that the built-in rules need."""
     since = cluster.now - settling_time(policy) - 2 * policy.signals.calm_step
-    moves = (one for one in ledger.records if one.at > since or one.surging) if policy.signals.calm_step else ()
+    moves = (
+        (one for one in ledger.records if (one.at > since and one.counts) or one.surging)
+        if policy.signals.calm_step
+        else ()
+    )
     return HistoryScope(
         moving=_nodes_of(moves),
         slo_evaluations=objectives.evaluations_averaged(policy),

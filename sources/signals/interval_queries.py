@@ -13,6 +13,7 @@ from urllib.parse import quote_plus
 from policies.model.policy import rate_window, scrape_interval
 from policies.model.signals import DEFAULT_RATE_WINDOW
 from sources.prometheus.responses import QueryError, QueryRefused, Series, Span, label_name
+from sources.signals.matchers import by_cgroup_ending
 from sources.signals.queries import RunQuery, SampleSource, is_overloaded, with_matcher, without_any_value
 
 _WORKERS: Final = 8
@@ -88,7 +89,8 @@ class IntervalMeasurement:
         return {one: near.get(one, []) + far.get(one, []) for one in rare}
 
     def _top(self, selectors: Iterable[str]) -> str:
-        return f"topk by (job) (1, {' or '.join(_filtered_afterwards(one, self._pod_labels) for one in selectors)})"
+        forms = (_filtered_afterwards(form, self._pod_labels) for one in selectors for form in by_cgroup_ending(one))
+        return f"topk by (job) (1, {' or '.join(forms)})"
 
     def _lower(self, found: Mapping[str, JobIntervals], series: Mapping[str, Sequence[_Labels]]) -> None:
         """Lower each job's interval to that of these series."""

@@ -29,14 +29,18 @@ def with_cheap_matchers(query: str, *, namespaced: bool) -> str:
         if not (rows := found["rows"]):
             return found[0]
         if PODS_CGROUP in rows:
-            each = (rows.replace(PODS_CGROUP, f'id=~".*/kubepods{end}"') for end in ("", r"\\.slice"))
-            return f"({' or '.join(each)})"
+            return f"({' or '.join(by_cgroup_ending(rows))})"
         if (wider := without_any_value(rows, "pod")) == rows:
             return rows
         wider = wider.replace("{", '{namespace!="",', 1) if namespaced else wider
         return f"({wider} unless on (pod) vector(0))"
 
     return _ROWS.sub(cheaper, query)
+
+
+def by_cgroup_ending(rows: str) -> list[str]:
+    """Return forms that together select the same rows, with a literal ending for `PODS_CGROUP`."""
+    return [*dict.fromkeys(rows.replace(PODS_CGROUP, f'id=~".*/kubepods{end}"') for end in ("", r"\\.slice"))]
 
 
 def one_of(values: Iterable[str]) -> str:

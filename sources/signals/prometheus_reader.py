@@ -192,9 +192,8 @@ class PrometheusReader:
             return history
         # A range ends on a multiple of the step, which may be a sample too early.
         found = self._round(texts, history.times[-1:], self._for_nodes(nodes, self._at(at)))
-        past = self._round(
-            {name: texts[name] for name in found.tables}, times, self._for_nodes(nodes, self._over(times))
-        )
+        answered = {name: texts[name] for name in found.tables}
+        past = self._round(answered, times, self._for_nodes(nodes, self._over(times))) if len(times) > 1 else found
         errors = (words for words in (past.errors | found.errors).values() if words != NO_SERIES)
         self._minor_errors.tell(f"{resource}.newest", next(errors, None))
         tables = {name: _ending_with(table, found.tables[name]) for name, table in past.tables.items()}

@@ -28,6 +28,10 @@ _LIGHTER: Final = (
         "",
     ),
 )
+# deriv() corrects a pressure for late samples. A rise shows without it.
+_SLOPE: Final = re.compile(
+    rf'\s+or label_replace\(\s*deriv\(node_pressure_\w+{_MATCHERS}\[\w+\]\), "of", "slope", "", ""\)'
+)
 
 
 @lru_cache
@@ -78,9 +82,9 @@ def _cheap_signals(signals: Signals, resource: str) -> Iterator[tuple[str, str]]
     signal, texts = signals.resources[resource], signals.queries(resource)
     if signal.node_per is None:
         if signal.pressure is not None:
-            yield "pressure", texts["pressure"]
+            yield "pressure", _SLOPE.sub("", texts["pressure"])
         elif not signal.additive:
-            yield "node", texts["node"]
+            yield "node", _SLOPE.sub("", texts["node"])
     elif signal.available is not None and signal.pressure is None:
         yield "available", texts["available"]
         # The kernel's own memory counts in the pods' working set, but not in `available`.

@@ -1,10 +1,13 @@
 """Runs queries that many workloads share, so that one namespace's huge histogram does not fail the others'."""
 
+import threading
 from bisect import bisect_right, insort
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 from http import HTTPStatus
+from itertools import chain
 from typing import Final, NamedTuple
 
 from policies.scoring.goals import Goals, WorkloadGoal
@@ -19,6 +22,8 @@ _LONG_QUERY: Final = 4_000  # characters; once it is encoded, a proxy may refuse
 _LONGEST_QUERY: Final = 16_384  # VictoriaMetrics refuses more, with the same status as for too many samples
 _MOST_CUTS: Final = 10  # enough to single out one of a thousand namespaces
 _JOIN_AFTER: Final = 3600.0  # seconds without a part that was too heavy
+_MOST_PODS: Final = 800  # in one query; at 20 buckets each, half a second of a slow core
+_OPEN_PORTIONS: Final = 2  # more would make each other time out
 _MOST_TIMEOUTS: Final = 2  # that one reading waits for; a single one may be due to one histogram
 
 
@@ -42,12 +47,13 @@ class _Part(NamedTuple):
 
 
 class SharedQueryRunner:
-    """Asks in one query as long as Prometheus can answer it. One that is too heavy is halved by namespace."""
+    """Asks for hundreds of pods in one query. One that is too heavy is halved by namespace."""
 
     def __init__(self, source: SampleSource, runner: QueryRunner, *, step: float) -> None:
         self._source, self._runner, self._step = source, runner, step
         self._errors = QueryErrorLog()
         self._cuts: dict[str, list[str]] = {}  # by title, the namespaces at which a new part begins
+        self._open = threading.Semaphore(_OPEN_PORTIONS)
         self._heavy_at: dict[str, float] = {}
         self._timeouts: list[QueryError] = []
 
@@ -66,7 +72,7 @@ class SharedQueryRunner:
             for part, result, error in results:
                 answer = found[part.title]
                 if not isinstance(result, QueryFailure):
-                    answer.series = [*answer.series, *result] if answer.series else result
+                    answer.series = _joined(answer.series, result)
                 elif _is_too_large(error) and self._halve(part):
                     parts += self._split(*part)
                 else:
@@ -80,7 +86,8 @@ class SharedQueryRunner:
         groups, cuts = defaultdict[int, dict[str, WorkloadGoal]](dict), self._cuts.get(title, [])
         for name, one in query.goals.items():
             groups[bisect_right(cuts, name.partition("/")[0])][name] = one
-        return (_Part(title, query._replace(goals=some)) for some in groups.values())
+        parts = groups.values() if JOINED in title else chain.from_iterable(map(_in_portions, groups.values()))
+        return (_Part(title, query._replace(goals=some)) for some in parts)
 
     def _halve(self, part: _Part) -> bool:
         if JOINED in part.title:  # its buckets name no namespace, so each half would read them all
@@ -99,8 +106,12 @@ class SharedQueryRunner:
         errors: dict[str, QueryError | None] = dict.fromkeys(by_text)
 
         def run(text: str) -> Sequence[Series]:
+            is_large = 2 * sum(len(one.pods) for one in by_text[text].query.goals.values()) > _MOST_PODS
             try:
-                return self._run(text, by_text[text])
+                with self._open if is_large else nullcontext():
+                    if is_large and len(late := [one for one in errors.values() if one and _is_timeout(one)]) > 1:
+                        raise late[0]  # the portions still queued would each wait as long
+                    return self._run(text, by_text[text])
             except QueryError as error:
                 errors[text] = error
                 raise
@@ -125,6 +136,22 @@ class SharedQueryRunner:
         if len(times) == 1:
             return self._source.instant(text, times.item(0))
         return self._source.range(text, Span(start=times.item(0), end=times.item(-1), step=self._step))
+
+
+def _in_portions(goals: Goals) -> Iterator[Goals]:
+    """Yield the workloads in groups of up to `_MOST_PODS` pods. A larger one is a group of its own."""
+    some, pods = dict[str, WorkloadGoal](), 0
+    for name in sorted(goals):
+        if some and pods + len(goals[name].pods) > _MOST_PODS:
+            yield some
+            some, pods = {}, 0
+        some[name], pods = goals[name], pods + len(goals[name].pods)
+    yield some
+
+
+def _joined(series: Sequence[Series], more: Sequence[Series]) -> Sequence[Series]:
+    """Join two answers. The pattern for `api` also matches the pods of `api-gateway`, which may be in both."""
+    return [*{frozenset(one.labels.items()): one for one in (*series, *more)}.values()] if series else more
 
 
 def _is_too_large(error: QueryError | None) -> bool:

@@ -31,7 +31,7 @@ _CPUS: Final = 32
 _PODS: Final = 30
 _POD_ROW: Final = 1.5  # cAdvisor's series have more and longer labels
 _SUBQUERY: Final = 4
-_FURTHER_STEP: Final = 0.15  # of the first, which also has to find and open the series
+_FURTHER_STEP: Final = 0.4  # of the first, which also has to find and open the series
 _SAMPLED_NODES: Final = 50  # at most, and at most one in _PODS, so that the sample has a series a node
 _KEPT_FOR: Final = 1800.0
 _FIRST_CPU: Final = 'node_cpu_seconds_total{cpu="0",mode="idle",'

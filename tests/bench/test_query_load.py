@@ -35,9 +35,7 @@ class Loop(Process):
 
 
 def site_of_the_fleet(url):
-    # The samples do not follow a move, so the node would give another pod every few minutes.
-    one_move = {"limits": [{"scope": "cluster", "max": 1, "window": "1h"}]}
-    site = Site(policy=policy_with(eviction=one_move, signals={"prometheus": {"url": url, "timeout": "14s"}}))
+    site = Site(policy=policy_with(signals={"prometheus": {"url": url, "timeout": "14s"}}))
     world, leases = fleet.Fleet(fleet.sizes_of(NODES), rate=0), site.server.all("leases")
     world.began = site.clock.now()
     site.server = ApiServer(site.clock, controllers=())
@@ -50,7 +48,7 @@ def site_of_the_fleet(url):
     return site
 
 
-def test_one_extender_and_the_loop_ask_for_little_between_moves(monkeypatch):
+def test_one_extender_and_the_loop_ask_for_little(monkeypatch):
     monkeypatch.setattr("sources.signals.opening.PrometheusSource", Undated)
     # No pod changes, and a watch would wait for the clock.
     monkeypatch.setattr("descheduler.moves.rereading.catch_up", lambda _api, _kind, known: known)

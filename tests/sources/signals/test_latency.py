@@ -125,3 +125,14 @@ def test_a_new_line_keeps_the_kubelets_history_but_a_changed_slo_is_read_anew():
 
     assert keeps_reader(KUBELETS, with_line)
     assert not keeps_reader(WITH_SLO, policy_with(signals={"source": "kubelet"}, slos=[SLO]))
+
+
+@pytest.mark.slow
+def test_thousands_of_pods_are_read_in_portions_whose_answers_may_overlap():
+    lines = {f"app-{at}": LINE for at in range(1700)}
+    source, goals = ConstantIstio(dict.fromkeys(lines, 50)), find_goals(annotated(lines), POLICY)
+
+    found = LatencyReader(POLICY, source, SequentialQueries()).read(goals, TIMES, whole=False)
+
+    assert [title for title, *_ in source.asked].count("istio p99") == 3
+    assert {one.cells[0, -1, 0] for one in found.values()} == {0.05}

@@ -238,6 +238,7 @@ def test_the_presets_costly_queries_have_lighter_forms():
     signals = policy_with().signals
 
     assert "rate(" not in lighter_form(signals.queries("cpu")["node"])
+    assert not any("deriv" in one.now for name in signals.resources for one in screens_of(signals, name))
     assert not any("5m:15s" in lighter_form(signals.queries(name)["age"]) for name in signals.resources)
 
 
