@@ -6,17 +6,21 @@ the rows it relies on, and asks the whole expression for those.
 """
 
 import re
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final
 
 from policies.model.fields import seconds
-from sources.prometheus.responses import QueryRefused, Series, SourceTimedOut
+from sources.prometheus.responses import QueryError, Series
+from sources.signals.background import FEWEST_NODES, BackgroundTask
 from sources.signals.matchers import MATCHERS, PODS_CGROUP, one_of
 from sources.signals.queries import RunQuery, with_matcher
 
 _SURVEY_AFTER: Final = 45.0  # seconds since a query was first asked; a single run would not win the cost back
 _SURVEY_EVERY: Final = 600.0
+_LONGEST_SURVEY: Final = 120.0  # for which the last one still serves
 _MOST_NAMED: Final = 0.25  # share of the nodes; with more, the query is asked as it is
 _FALLEN: Final = 0.95
 _USUAL_CGROUPS: Final = f"id=~{one_of(['/kubepods', '/kubepods.slice'])}"
@@ -54,6 +58,7 @@ class Fallbacks:
     def __init__(self) -> None:
         self._short_from: dict[str, float] = {}
         self._surveys: dict[str, _Survey] = {}
+        self._background = defaultdict[str, BackgroundTask](BackgroundTask)
 
     def answer(self, query: str, ask: RunQuery, *, at: float, nodes: int) -> Sequence[Series]:
         """Return the query's answer. `ask` evaluates at `at`."""
@@ -62,12 +67,14 @@ class Fallbacks:
             return ask(query)
         survey = self._surveys.get(shape["own"])
         if survey is None or at >= survey.at + _SURVEY_EVERY:
-            try:
-                survey = self._surveys[shape["own"]] = _survey(shape, ask, at=at, nodes=nodes)
-            except (SourceTimedOut, QueryRefused):  # it is only a saving, and must not cost the reading
-                self._short_from[query] = at + _SURVEY_EVERY
-                return ask(query)
-        if at < survey.at or len(survey.gaps) > _MOST_NAMED * nodes:
+            renew = partial(self._renew, shape, ask, at=at, nodes=nodes)
+            if nodes < FEWEST_NODES:
+                renew()
+            else:
+                self._background[shape["own"]].run(renew)
+            survey = self._surveys.get(shape["own"])
+        is_current = survey is not None and 0 <= at - survey.at < _SURVEY_EVERY + _LONGEST_SURVEY
+        if survey is None or not is_current or len(survey.gaps) > _MOST_NAMED * nodes:
             return ask(query)
         if shape.re is _OF_NODES:
             return self._of_nodes(shape, survey, ask, nodes=nodes)
@@ -76,6 +83,13 @@ class Fallbacks:
             recent = f"max by (node, instance) (timestamp({own})) >= time() - {_half_window(shape)}"
             survey.gaps |= _instances(ask(f"{_kubelets(shape)} unless {recent}"))
         return ask(query if len(survey.gaps) > _MOST_NAMED * nodes else _only_for_gaps(shape, survey))
+
+    def _renew(self, shape: re.Match[str], ask: RunQuery, *, at: float, nodes: int) -> None:
+        try:
+            self._surveys[shape["own"]] = _survey(shape, ask, at=at, nodes=nodes)
+        except QueryError:  # it is only a saving, and must not cost the reading
+            self._surveys.pop(shape["own"], None)
+            self._short_from[shape.string] = at + _SURVEY_EVERY
 
     def _of_nodes(self, shape: re.Match[str], survey: _Survey, ask: RunQuery, *, nodes: int) -> Sequence[Series]:
         """Ask the short form, and the whole one for nodes that it lacks or whose sum fell, as rows may be ending."""

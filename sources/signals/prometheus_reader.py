@@ -16,7 +16,7 @@ from policies.values.messages import RemarkCause, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
-from sources.signals import queries
+from sources.signals import background, queries
 from sources.signals.allocatable import share_of_allocatable
 from sources.signals.grids import (
     Ages,
@@ -54,6 +54,7 @@ NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
 _MAX_CLOCK_SKEW: Final = 10.0
 _POLL_PATIENCE: Final = 0.5  # seconds for which a poll may keep filling the history while fresh values wait
+_OLDEST_WORKLOADS: Final = 600.0  # seconds; the extender remembers for longer which pods have come and gone
 _SUMMED: Final = ("node", "pressure", "pod")
 _TRACES: Final = ".traces.pod"
 _POD_PRESSURE: Final = "cpu.pressure.pod"
@@ -128,6 +129,8 @@ class PrometheusReader:
         self._minor_errors = QueryErrorLog()  # only logged: they stop nothing, and the next try may be days away
         # A caller with its own runner, such as the simulator, gets no work in the background.
         self._sampling = ScrapeIntervals(policy, source, self._clock, sample=self._sample, beside=asker is None)
+        self._background = background.BackgroundTask() if asker is None else None
+        self._workloads: SignalHistory | None = None
         self._windows: Mapping[str, float] = {}
         self._node_names = NodeNameResolver({}, ())
         self._caches: dict[str, HistoryCache] = {}
@@ -140,7 +143,20 @@ class PrometheusReader:
     def latest(self, at: float) -> SignalHistory:
         """Return the latest node and workload signals, as one column, with the workloads' history."""
         self._adapt_windows(at, provisional=True)
-        texts = queries.resource_queries(self._policy, (*NODE_FIELDS, "workload"))
+        signals, beside = self._policy.signals, self._background
+        if beside is None or not signals.calm_step or len(self._inventory().nodes) < background.FEWEST_NODES:
+            return self._latest((*NODE_FIELDS, "workload"), at)
+        # Queries over every pod may take so long that the nodes' values would go stale meanwhile.
+        latest = self._latest(NODE_FIELDS, at)
+        if not latest.lost:
+            beside.run(lambda: self._read_workloads(at))
+        return _with_workloads(latest, self._workloads)
+
+    def _read_workloads(self, at: float) -> None:
+        self._workloads = self._latest(("workload",), at)
+
+    def _latest(self, fields: Iterable[str], at: float) -> SignalHistory:
+        texts = queries.resource_queries(self._policy, fields)
         latest = self._history(self._reported(self._read_latest(texts, at)), workloads=True)
         resources, failures = dict(latest.resources), dict(latest.failures)
         for name, readings in latest.resources.items():
@@ -481,6 +497,18 @@ class NameResolvers:
         if field in {"workload", "history"}:
             return self._workloads
         return self._pods if field in {"pod", "pod_age"} else self._nodes
+
+
+def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> SignalHistory:
+    """Return the nodes' readings with the workloads of an earlier read."""
+    if earlier is None or not 0 <= (age := latest.times.item(-1) - earlier.times.item(-1)) <= _OLDEST_WORKLOADS:
+        return latest
+    resources = dict(latest.resources)
+    for name, one in earlier.resources.items():
+        if one.workload is not None:
+            workload = replace(one.workload, carried=one.workload.carried + age)
+            resources[name] = replace(resources[name], workload=workload, history=one.history)
+    return replace(latest, resources=resources, failures={**latest.failures, **earlier.failures})
 
 
 def _carried(grid: Grid, seconds: float, exempt: Collection[str]) -> Grid:

@@ -242,7 +242,7 @@ def test_both_fixes_for_sampled_nodes(alternative):
     operator.objects += [raw_node(f"more-{number}") for number in range(100)]
     operator.set_scheduler("percentageOfNodesToScore", "10")
 
-    assert_one_round_mends(operator, "clocks", alternative=alternative)
+    assert_one_round_mends(operator, "clocks", "size", alternative=alternative)
 
 
 @pytest.mark.slow
