@@ -44,6 +44,20 @@ _BY_WORKLOAD: Final = re.compile(
 )
 
 
+class _FairSemaphore:
+    """A plain one lets a thread take back the place it has just left, so a query in many parts would starve others."""
+
+    def __init__(self, places: int) -> None:
+        self._places, self._next = threading.Semaphore(places), threading.Lock()
+
+    def __enter__(self) -> None:
+        with self._next:
+            self._places.acquire()
+
+    def __exit__(self, *_: object) -> None:
+        self._places.release()
+
+
 class Splitter:
     """Runs queries in parts, of which only a few are open at a time: more would make each other time out."""
 
@@ -52,7 +66,7 @@ class Splitter:
         self._pod_labels = (*signals.pod_label, "container_label_io_kubernetes_pod_name")
         labels = "|".join(map(re.escape, {"instance", *signals.node_label, *self._pod_labels}))
         self._narrowed = re.compile(rf'[{{,]"?({labels})"?=~?"([^"]+)"')
-        self._lock, self._open = threading.Lock(), threading.Semaphore(_OPEN_PARTS)
+        self._lock, self._open = threading.Lock(), _FairSemaphore(_OPEN_PARTS)
         self._known: dict[str, Sequence[Mapping[str, str]]] = {}
         self._part, self._until = _PART, -math.inf
 

@@ -1,6 +1,7 @@
 """In a large cluster, no query over every pod holds up the values of nodes."""
 
 import threading
+import time
 from contextlib import closing
 
 import pytest
@@ -11,6 +12,7 @@ from sources.signals.background import FEWEST_NODES, BackgroundTask
 from sources.signals.fallbacks import Fallbacks
 from sources.signals.reader import Inventory
 from sources.signals.screening import ScreeningReader
+from sources.signals.splitting import Splitter
 from tests.builders import NOW, make_node
 from tests.goals import policy_with
 
@@ -75,3 +77,26 @@ def test_an_error_in_the_background_is_not_lost(monkeypatch):
 
     with pytest.raises(ZeroDivisionError):
         task.run(lambda: None)
+
+
+def test_a_query_for_nodes_does_not_wait_for_every_part_of_one_for_pods():
+    kubelets, asked = [Series({"instance": f"{at:04}"}, [NOW], [1]) for at in range(100)], []
+    splitter, arrived = Splitter(POLICY.signals, lambda _: kubelets), threading.Event()
+
+    def ask(query):
+        asked.append(query)
+        assert arrived.wait(30)
+        time.sleep(0.02 + len(asked) % 3 * 0.007)  # parts end one by one
+        return []
+
+    def answer(query):
+        splitter.answer(query, ask, nodes=10_000, steps=1, now=NOW)
+
+    pods = threading.Thread(target=answer, args=["sum by (instance) (container_memory_working_set_bytes{})"])
+    pods.start()
+    wait_until(lambda: len(asked) == 3, "the first parts", timeout=30)
+    arrived.set()
+    answer("node_load1")
+    pods.join()
+
+    assert asked.index("node_load1") < len(asked) / 2
