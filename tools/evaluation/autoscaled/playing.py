@@ -12,7 +12,7 @@ from evaluation.autoscaled.meter import ServiceMeter
 from evaluation.autoscaled.workloads import LIMIT, TARGET, RecordedWorkload
 from evaluation.experiments import Figures
 from evaluation.recorded.clusters import CORES, NAMESPACES
-from evaluation.recorded.services import IDLE_STEP, START_UP, Pace, RecordedDemand
+from evaluation.recorded.services import START_UP, Pace, RecordedDemand
 from evaluation.recorded.traces import STEP
 from policies.model.loading import dump
 from policies.model.policy import Policy
@@ -75,7 +75,7 @@ class AutoscaledCluster:
             for second in range(round(STEP)):
                 if second % _SYNC_PERIOD == 0:
                     self._scale_replicas()
-                if second % IDLE_STEP == 0 or clock.monotonic() < self._pace.busy_until:
+                if self._pace.is_due(second, clock.monotonic()):
                     cluster.step()
                 if sampled and second % _SAMPLE_EVERY == _SAMPLE_AT:
                     self._sample()

@@ -4,6 +4,7 @@ Unlike in the fast model, samples are noisy and late, every rail applies, and a 
 CPU from its start, and the old pod until the end of its grace period.
 """
 
+import math
 from collections.abc import Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
@@ -26,6 +27,8 @@ from simulator.kube.writes import Writer
 from simulator.loads import CPU, DemandModel, Machine, Profile
 from simulator.samples import RunningPods
 from sources.kube.custom_resources import decode_record
+from sources.kube.heartbeats import LIVES_FOR
+from sources.kube.leases import SCHEDULERS
 
 START_UP: Final = 30  # seconds until a new pod is Ready
 IDLE_STEP: Final = 5  # seconds between two steps of the cluster, unless `Pace` asks for one each second
@@ -83,13 +86,20 @@ class Pace:
     """Notices plans and reserved destinations, for which the descheduler waits only seconds for the extender."""
 
     busy_until: float = 0.0
+    _heartbeat_at: float = math.inf
+
+    def is_due(self, second: int, now: float) -> bool:
+        """Return whether to step. A heartbeat between two idle steps would lapse before the one after them."""
+        return second % IDLE_STEP == 0 or now < self.busy_until or now - self._heartbeat_at >= LIVES_FOR
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Extend `busy_until` if a plan or a reservation was written."""
+        """Extend `busy_until` if a plan or a reservation was written, and note heartbeats."""
         if change.kind.plural == "placementplans":
             self.busy_until = writer.clock.monotonic() + _PLAN_SECONDS
         elif change.kind.plural == "evictionrecords" and decode_record(change.now).reserved_for:
             self.busy_until = max(self.busy_until, writer.clock.monotonic() + IDLE_STEP)
+        elif change.kind.plural == "leases" and SCHEDULERS in (change.now["metadata"].get("annotations") or ()):
+            self._heartbeat_at = writer.clock.monotonic()
 
 
 @dataclass
@@ -155,7 +165,7 @@ def play(
             for workload in history.rollouts.get(slot, ()):
                 _roll_out(cluster, history, workload, version=slot)
             for second in range(round(history.step)):
-                if second % IDLE_STEP == 0 or cluster.clock.monotonic() < pace.busy_until:
+                if pace.is_due(second, cluster.clock.monotonic()):
                     cluster.step()
                 cluster.clock.advance(1)
                 if second % _SAMPLE_EVERY == _SAMPLE_AT:
