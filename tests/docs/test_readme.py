@@ -113,7 +113,8 @@ HEADLINES = {
     "The extender's cost": [
         r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
         r"extender memory \| (\d+) MiB",
-        r"Bayplan ÷ no extender \| (\S+) ",
+        r"CPU time a pod, (\S+) nodes: Bayplan ÷ stock \| (\S+) ",
+        r"bind rate, Bayplan ÷ stock \| (\S+) ",
     ],
     "The descheduler's cost": [r"descheduler cycle, (\S+) nodes \| (\S+) s", r"peak, \S+ nodes \| (\d+) MiB"],
 }
