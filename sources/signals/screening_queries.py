@@ -9,12 +9,13 @@ from typing import Final
 from policies.model.signals import Signals, window_text
 from policies.scoring.resource_scores import capacity
 from policies.values.cluster import Node
-from sources.signals.queries import STRING_LITERAL, selectors, with_offset
+from sources.signals.matchers import MATCHERS
+from sources.signals.queries import selectors, with_offset
 
 _RISE: Final = 0.05  # of a score; a quarter of the way from a calm node to a threshold
 _TITLE: Final = "# screen "
 _TOTAL: Final = "node_memory_MemTotal_bytes"
-_MATCHERS: Final = rf"""(?:\{{(?:{STRING_LITERAL}|[^"'`}}])*\}})?"""
+_MATCHERS: Final = rf"(?:\{{{MATCHERS}\}})?"
 # Only the presets' spelling is recognised. Where a lighter form errs, the node looks busy or unmeasured.
 _LIGHTER: Final = (
     # The subquery bridges failed scrapes.

@@ -11,6 +11,7 @@ from typing import Final
 
 from policies.model.signals import Signals
 from sources.prometheus.responses import DateHeader, QueryRefused, Series, Span
+from sources.signals.background import FEWEST_NODES
 from sources.signals.fallbacks import Fallbacks
 from sources.signals.matchers import with_cheap_matchers
 from sources.signals.prometheus_reader import QuerySource
@@ -18,7 +19,6 @@ from sources.signals.queries import RunQuery, is_overloaded
 from sources.signals.reader import InventoryProvider
 from sources.signals.splitting import Splitter
 
-_FEWEST_NODES: Final = 300
 _FEWEST_NODES_IF_CALM: Final = 20
 _TRIES_AGAIN_AFTER: Final = 600.0
 _OF_EXPORTERS: Final = re.compile(r"(?<![\w:])(?:container|node|machine)_")
@@ -61,7 +61,7 @@ class SparingSource:
 
     def _answer(self, query: str, ask: RunQuery, *, at: float, steps: int) -> Sequence[Series]:
         self._now, nodes = max(self._now, at), len(self._inventory().nodes)
-        fewest = _FEWEST_NODES_IF_CALM if self._fallbacks else _FEWEST_NODES
+        fewest = _FEWEST_NODES_IF_CALM if self._fallbacks else FEWEST_NODES
         if nodes < fewest or self._now < self._rests_until or not _OF_EXPORTERS.search(query):
             return ask(query)
         sent: list[str] = []
