@@ -18,6 +18,7 @@ import numpy as np
 
 from extender.polling import SubprocessSignalReader
 from extender.signal_reader import ReadServer
+from policies.model.fields import seconds
 from policies.model.objectives import RANGES
 from policies.model.policy import Policy
 from policies.scoring.expected_use import HISTORY_SPAN, HISTORY_STEP
@@ -270,7 +271,7 @@ class SimulatedPrometheus:
         if _MIXED_UP.search(query):
             return []  # only one cluster is simulated
         if (signal := screened_signal(query)) is not None:
-            return self._changes(signal, at)
+            return self._changes(signal, at, offset=seconds(re.findall(r" offset (\w+)", query)[-1]))
         return self._evaluate(query, np.array([at]))
 
     def range(self, query: str, span: Span) -> Sequence[Series]:
@@ -305,12 +306,12 @@ class SimulatedPrometheus:
             found = _means(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
 
-    def _changes(self, signal: str, at: float) -> Sequence[Series]:
+    def _changes(self, signal: str, at: float, *, offset: float) -> Sequence[Series]:
         """Answer a screen with every node's change for the worse. The reader drops the small ones."""
         resource, _, measured = signal.rpartition(".")
         if (query := self.policy.signals.queries(resource).get(measured)) is None:
             return []  # the kernel's memory is not simulated
-        times, sign = np.array([at - self.policy.signals.calm_step, at]), -1 if measured == "available" else 1
+        times, sign = np.array([at - offset, at]), -1 if measured == "available" else 1
         return [
             Series(one.labels, [at], [sign * (one.values[1] - one.values[0]) if len(one.values) > 1 else np.inf])
             for one in self._evaluate(query, times)

@@ -37,7 +37,7 @@ class _Survey:
     """One resource's values of all nodes at `at`.
 
     `flagged` were near a threshold then, or have been named by a screen since. They stay watched for another survey:
-    no screen shows a load that falls and comes back.
+    not every screen shows a load that falls and comes back.
     """
 
     at: float = -math.inf
@@ -144,7 +144,8 @@ class ScreeningReader(PrometheusReader):
                 survey.flag([name for name, _ in uids.items() - survey.uids.items()])
         due = [one for one in own if own[one] != surveys[one].texts or signals.is_survey_due(at, last=surveys[one].at)]
         paced = {one: some for one, some in own.items() if not self._are_many(surveys[one].watched)}
-        screens = {screen: one for one in paced if one not in due for screen in screens_of(signals, one)}
+        ages = {one: at - surveys[one].at for one in paced if one not in due}
+        screens = {screen: one for one, age in ages.items() for screen in screens_of(signals, one, survey_age=age)}
         found = self._ask_widely(texts, at, paced=paced, screens=screens)
         for resource in due:
             if failed := own[resource].keys() - found.tables.keys():

@@ -68,11 +68,16 @@ class Screen:
         return f"{_TITLE}{self.signal}\n{before} - {now} > {least:g} or ({alone}) + Inf"
 
 
-def screens_of(signals: Signals, resource: str) -> tuple[Screen, ...]:
+def screens_of(signals: Signals, resource: str, *, survey_age: float | None = None) -> tuple[Screen, ...]:
     """Return a resource's screens; none if no cheap signal would show a rise."""
     signal, found = signals.resources[resource], []
+    # Memory is compared with the survey's moment, since it may have been high before that. It is also compared with
+    # a time before the survey's oldest fresh sample, since samples that arrive late rewrite that moment.
+    offsets = {"free": signals.calm_step + signals.stale_after}
+    if survey_age is not None:
+        offsets["available"] = max(1, round(survey_age))
     for field, now in _cheap_signals(signals, resource) if signal.full > signal.zero else ():
-        if (before := with_offset(now, window_text(signals.calm_step))) is None:
+        if (before := with_offset(now, window_text(offsets.get(field, signals.calm_step)))) is None:
             return ()
         change, of = _RISE * (signal.full - signal.zero), resource if signal.node_per else None
         found.append(Screen(signal=f"{resource}.{field}", now=now, before=before, change=change, resource=of))

@@ -199,6 +199,23 @@ def test_samples_that_arrive_late_correct_the_kept_past(policy, screening, sourc
         np.testing.assert_allclose(ours.values[ours.row[node]], theirs.values[theirs.row[node]])
 
 
+def test_memory_that_dips_at_the_first_survey_is_seen_when_it_returns(policy, screening):
+    assert ["memory-comes-back" in refused(screening.latest(NOW + at), policy) for at in (120, 135, 150)] == [
+        False,
+        False,
+        True,
+    ]
+
+
+@pytest.mark.parametrize("node", ["memory-jumps-75", "kernel-fills"])
+def test_memory_that_filled_before_a_survey_is_seen_when_its_samples_arrive(policy, screening, source, node):
+    source.late = 45
+    assert node not in refused(screening.latest(NOW + 120), policy)
+    source.late = 0
+
+    assert node in refused(screening.latest(NOW + 165), policy)
+
+
 def test_a_node_whose_exporter_ends_is_unmeasured_in_the_same_step(screening, exact):
     for at, expected in ((60, pytest.approx(0.3)), (75, None)):
         both = screening.latest(NOW + at), exact[at]
