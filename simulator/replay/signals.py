@@ -22,9 +22,9 @@ from simulator.prometheus import series_of
 from simulator.replay.controller import DisplacedPod, ReplayController
 from sources.prometheus.responses import QueryRefused, Series
 from sources.recordings.reading import RecordedSeries
-from sources.signals.prometheus_reader import NameResolvers
 from sources.signals.queries import is_age
 from sources.signals.reader import Inventory
+from sources.signals.resolvers import NameResolvers
 
 
 class _CorrectedSeries:

@@ -15,9 +15,9 @@ from sources.prometheus.responses import QueryError, Series
 from sources.recordings.format import digest_of
 from sources.signals.grids import tabulate
 from sources.signals.latency_readings import RANGE, VALUE, Reading, goal_of, rows_of
-from sources.signals.prometheus_reader import NameResolvers
 from sources.signals.queries import slo_name
 from sources.signals.reader import Inventory
+from sources.signals.resolvers import NameResolvers
 
 
 def _names(indicator: str) -> dict[int, str]:

@@ -44,9 +44,10 @@ from sources.signals.grids import align_to_step, tabulate
 from sources.signals.latency import LatencyReader
 from sources.signals.latency_readings import in_force
 from sources.signals.opening import open_load
-from sources.signals.prometheus_reader import NameResolvers, QuerySource
+from sources.signals.prometheus_reader import QuerySource
 from sources.signals.queries import ThreadedQueryRunner, age_as_timestamp, all_queries, is_age, is_history
 from sources.signals.reader import Inventory
+from sources.signals.resolvers import NameResolvers
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.snapshots.masking import mask, name_masker
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, write_private

@@ -17,14 +17,18 @@ class BackgroundTask:
 
     def run(self, work: Callable[[], None]) -> None:
         """Start the work and wait a moment for it, unless the last still runs. Raise what the last has raised."""
-        if (last := self._last) is not None:
-            if not last.done():
-                return
-            self._last = None
-            last.result()
+        if self._last is not None and not self._last.done():
+            return
+        self.join()
         future = self._last = Future[None]()
         threading.Thread(target=_complete, args=(future, work), name="background-query", daemon=True).start()
         wait([future], timeout=_PATIENCE)
+
+    def join(self) -> None:
+        """Wait for the last work to end, and raise what it has raised."""
+        last, self._last = self._last, None
+        if last is not None:
+            last.result()
 
 
 def _complete(future: Future[None], work: Callable[[], None]) -> None:

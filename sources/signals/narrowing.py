@@ -22,7 +22,7 @@ from sources.runtime import SystemClock
 from sources.signals.grids import CADVISOR_NAMESPACE, SampleTable, grid_of
 from sources.signals.latency_queries import any_of, title_of
 from sources.signals.node_selectors import node_pattern
-from sources.signals.prometheus_reader import NODE_FIELDS, NameResolvers, QueryRound
+from sources.signals.prometheus_reader import NODE_FIELDS, QueryRound
 from sources.signals.queries import (
     QueryFailure,
     RunQuery,
@@ -38,6 +38,7 @@ from sources.signals.queries import (
     without_any_value,
 )
 from sources.signals.reader import HistoryScope, Inventory
+from sources.signals.resolvers import NameResolvers
 from sources.signals.screening import ScreeningReader
 
 _MOST_NAMES: Final = 200  # more pods are matched by their common prefixes, to keep the URL short

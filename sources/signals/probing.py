@@ -33,9 +33,10 @@ from sources.signals.metrics_server import NODES_PATH, PODS_PATH
 from sources.signals.narrowing import MOST_OBJECTS, NarrowingReader, only_for, sample_nodes
 from sources.signals.node_selectors import on_sampled_nodes
 from sources.signals.opening import open_load
-from sources.signals.prometheus_reader import NameResolvers, QuerySource, clock_skew
+from sources.signals.prometheus_reader import QuerySource, clock_skew
 from sources.signals.queries import ThreadedQueryRunner
 from sources.signals.reader import Inventory, SignalReader, first_and_count
+from sources.signals.resolvers import NameResolvers
 from sources.signals.scrape_intervals import RESOLUTION, ScrapeIntervals
 from sources.signals.sparing import SparingSource
 

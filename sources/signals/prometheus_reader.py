@@ -20,12 +20,9 @@ from sources.signals import background, queries
 from sources.signals.allocatable import share_of_allocatable
 from sources.signals.grids import (
     Ages,
-    NameResolver,
     NodeNameResolver,
-    PodNameResolver,
     ResolvedNames,
     SampleTable,
-    WorkloadNameResolver,
     ages_of,
     align_to_step,
     grid_of,
@@ -47,6 +44,7 @@ from sources.signals.queries import (
     selectors,
 )
 from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, QueryErrorLog
+from sources.signals.resolvers import NameResolvers
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.signals.stores import SignalStore, origin_key
 
@@ -367,7 +365,7 @@ class PrometheusReader:
         self._asker.close()
         self._source.close()
 
-    def _resolvers(self) -> "NameResolvers":
+    def _resolvers(self) -> NameResolvers:
         """Return name resolvers for the current `Inventory`, reindexing node addresses if the nodes have changed."""
         inventory, nodes = self._inventory(), self._node_names
         if nodes.nodes != inventory.nodes:
@@ -470,33 +468,6 @@ class PrometheusReader:
             return Grid.empty(len(found.times), verified=ages is not None)
         grid = grid_of(found.tables[name], ages)
         return _carried(grid, *found.carried[name]) if name in found.carried else grid
-
-
-class NameResolvers:
-    """The name resolver for each query of one batch."""
-
-    def __init__(self, policy: Policy, inventory: Inventory, *, nodes: NodeNameResolver | None = None) -> None:
-        signals = policy.signals
-        self.inventory = inventory
-        self._nodes = nodes or NodeNameResolver(inventory.nodes, signals.node_label)
-        self._pods = PodNameResolver(inventory.pods, namespaces=signals.namespace_label, pods=signals.pod_label)
-        self._workloads = WorkloadNameResolver(namespaces=signals.namespace_label, workloads=signals.workload_label)
-        summed = (name for name, one in signals.resources.items() if one.node_per == "allocatable")
-        self._summed = {f"{name}.{field}" for name in summed for field in ("node", "cache", "age")}
-        self._by_workload = {queries.slo_name(slo.name) for slo in policy.slos if slo.per == "workload"}
-
-    def merges(self, name: str) -> bool:
-        """Return whether a query may have several series for one node, as sums over pods do if cAdvisor runs twice."""
-        return name in self._summed
-
-    def of(self, name: str) -> NameResolver:
-        """Return the resolver for a query name."""
-        if name.startswith("slo/"):
-            return self._workloads if name.removesuffix(".age") in self._by_workload else self._pods
-        field = name.rpartition(".")[2]
-        if field in {"workload", "history"}:
-            return self._workloads
-        return self._pods if field in {"pod", "pod_age"} else self._nodes
 
 
 def _with_workloads(latest: SignalHistory, earlier: SignalHistory | None) -> SignalHistory:

@@ -5,6 +5,7 @@ import math
 import threading
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Annotated, Final
 
 import msgspec
@@ -13,6 +14,7 @@ from msgspec.structs import replace
 from policies.model.policy import Policy, adaptive_queries, rate_window
 from sources.prometheus.responses import QueryError, Span
 from sources.runtime import Clock
+from sources.signals.background import BackgroundTask
 from sources.signals.grids import align_to_step
 from sources.signals.interval_queries import IntervalMeasurement, JobIntervals
 from sources.signals.queries import SampleSource, is_misread, selectors
@@ -25,7 +27,6 @@ RESOLUTION: Final = 5.0  # shorter scrape intervals are measured as 5 s
 _REMEASURE_AFTER: Final = 600.0  # scrape intervals change with an upgrade, if ever
 _MEASURE_RETRY_AFTER: Final = 60.0  # before repeating a measurement that failed or is in doubt
 _DOUBTFUL_INTERVAL: Final = _LOOK_BACK / 4  # above it there are so few samples that outages could explain them
-_PATIENCE: Final = 2.0  # seconds for which a read waits for a measurement that it can do without
 _STORED_AS: Final = "intervals"
 
 
@@ -59,12 +60,11 @@ class ScrapeIntervals:
     ) -> None:
         self.store: SignalStore | None = None
         self._policy, self._source, self._clock = policy, source, clock
-        self._sample, self._beside = sample, beside
+        self._sample, self._beside = sample, BackgroundTask() if beside else None
         self._selectors = {name: selectors(query) for name, query in adaptive_queries(policy).items()}
         self._due = {one: -math.inf for some in (*self._selectors.values(), *map(selectors, also)) for one in some}
         self._known = dict.fromkeys(self._due, _Known())
         self._answered_at = dict(self._due)  # in this process
-        self._measuring: threading.Thread | None = None
         self._begun, self._closed, self._lock = False, threading.Event(), threading.Lock()
 
     def windows(self, at: float, *, provisional: bool = False) -> Mapping[str, float]:
@@ -95,20 +95,16 @@ class ScrapeIntervals:
         self._closed.set()
 
     def _measure_if_due(self, at: float, *, provisional: bool) -> None:
-        running = self._measuring if self._measuring is not None and self._measuring.is_alive() else None
-        now, patience = self._clock.monotonic(), 0.0
+        now = self._clock.monotonic()
         if not (due := [one for one, when in self._due.items() if when <= now]):
             return
-        if running is None:
-            narrower = {one: self._sample(one) for one in due}
-            if not self._beside:
-                self._measure(narrower, at)
-                return
-            running = threading.Thread(target=self._measure, args=(narrower, at), name="sampling", daemon=True)
-            running.start()
-            self._measuring, patience = running, _PATIENCE
-        needed = not provisional and any(self._is_needed(one, now) for one in due)
-        running.join(None if needed else patience)
+        measure = partial(self._measure, {one: self._sample(one) for one in due}, at)
+        if self._beside is None:
+            measure()
+            return
+        self._beside.run(measure)
+        if not provisional and any(self._is_needed(one, now) for one in due):
+            self._beside.join()
 
     def _is_needed(self, selector: str, now: float) -> bool:
         return now - self._answered_at[selector] > 2 * _REMEASURE_AFTER or self._is_awaited(selector)
