@@ -10,6 +10,7 @@ import re
 import threading
 import time
 from collections import defaultdict
+from collections.abc import Iterable
 from http import HTTPStatus
 from typing import ClassVar, Final
 
@@ -18,7 +19,7 @@ import orjson
 from bench import population
 from bench.loads.kube import KubeHandler, Make, StubCluster, page
 from bench.loads.serving import serve
-from bench.loads.traits import old_records, with_traits
+from bench.loads.traits import holding_record, old_records, with_traits
 from bench.population import ClusterSize
 from controlplane.objects import Object
 from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL
@@ -26,6 +27,7 @@ from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL
 PODS_PER_NODE: Final = 30
 CORES: Final = 32
 HOT_EVERY: Final = 50
+HOLD: Final = "/hold"  # a request here uses up the limit of every hot node, for its window from now
 _GIB: Final = 2**30
 STEADY_VALUES: Final = {  # by query
     "cpu.history": 0.4,
@@ -114,11 +116,11 @@ class FleetHandler(KubeHandler):
     _lock = threading.Lock()
 
     @classmethod
-    def fill_ledger(cls, count: int) -> None:
+    def fill_ledger(cls, records: Iterable[Object]) -> None:
         """Store the records of earlier moves."""
-        for one in old_records(count, cls.world.population, now=time.time()):
+        for one in records:
             name, at = one["metadata"]["name"], population.stamp(one["status"]["endedAt"])
-            one["metadata"] |= {"uid": name, "resourceVersion": "1", "creationTimestamp": at}
+            one["metadata"] |= {"uid": name, "resourceVersion": str(next(cls._versions)), "creationTimestamp": at}
             cls._objects["evictionrecords"][name] = one
 
     def respond(self) -> None:
@@ -135,6 +137,10 @@ class FleetHandler(KubeHandler):
         }
         if "watch" in self.query:
             super().respond()
+        elif self.place == HOLD:
+            with self._lock:
+                self.fill_ledger(holding_record(node, now=time.time()) for node in range(sizes.nodes) if is_hot(node))
+            self.answer({})
         elif self.place.startswith(_STORED):
             with self._lock:
                 self._store()
@@ -205,5 +211,5 @@ if __name__ == "__main__":
     _given = _parser.parse_args()
     _sizes = sizes_of(_given.nodes)
     FleetHandler.world = Fleet(_sizes, rate=_sizes.pods * _EVENTS_PER_POD)
-    FleetHandler.fill_ledger(_given.records)
+    FleetHandler.fill_ledger(old_records(_given.records, _sizes, now=time.time()))
     serve(FleetHandler, _given.port)

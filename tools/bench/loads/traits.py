@@ -6,7 +6,7 @@ from typing import Final
 from bench import population
 from bench.population import ClusterSize
 from controlplane.objects import Object
-from descheduler.ledger.keeper import PERIOD_LABEL, period_at
+from descheduler.ledger.keeper import OBSERVED_PREFIX, PERIOD_LABEL, period_at
 from launching.cluster_objects import OWN
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Benefit, EvictionRecord, Landing, RecordState, Verdict, Verification, as_evidence
@@ -81,6 +81,30 @@ def old_records(count: int, sizes: ClusterSize, *, now: float) -> Iterator[Objec
                 ),
             ),
         )
-        body = encode_record(record, OWN)
-        body["metadata"]["labels"] = {PERIOD_LABEL: str(period_at(at))}
-        yield body | {"status": {key: value for key, value in body["status"].items() if value is not None}}
+        yield _encoded(record)
+
+
+def holding_record(node: int, *, now: float) -> Object:
+    """Return the record of an observed move that uses up a node's limit, and takes no load off it."""
+    name = f"holding-{node}"
+    record = EvictionRecord(
+        name=OBSERVED_PREFIX + name,
+        pod_uid=name,
+        pod=name,
+        namespace=population.namespace(node),
+        node=population.node_name(node),
+        rule="expectedOverload",
+        reason="uses up the node's limit",
+        at=now,
+        ended_at=now,
+        state=RecordState.OBSERVED,
+        writer="bench",
+        policy_hash="earlier",
+    )
+    return _encoded(record)
+
+
+def _encoded(record: EvictionRecord) -> Object:
+    body = encode_record(record, OWN)
+    body["metadata"]["labels"] = {PERIOD_LABEL: str(period_at(record.at))}
+    return body | {"status": {key: value for key, value in body["status"].items() if value is not None}}

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
-from itertools import islice, takewhile
+from itertools import islice
 from pathlib import Path
 from statistics import fmean
 from typing import Final, NamedTuple
@@ -37,6 +37,7 @@ NODES: Final = 5_000
 _SECONDS: Final = 3
 _MEBIBYTES: Final = 1_536
 _DEADLINE: Final = 300  # the CronJob's
+_LONGEST_WAIT: Final = 2 * _DEADLINE  # for a run or a cycle
 _MOVE_GROWTH: Final = 1.5
 _REFUSED_CYCLES: Final = 4  # one calm step
 _PRESET: Final = "recommended-v2"
@@ -120,6 +121,9 @@ def _run_once(stage: BenchEnvironment, policy: str, command: str) -> tuple[_Spen
     with printed.open("wb") as output, subprocess.Popen(arguments, stdout=output, env=environment) as process:
         # The peak that `wait4` reports would include this process's own, from before the `exec`.
         while not os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT):
+            if time.monotonic() - began > _LONGEST_WAIT:
+                process.kill()
+                raise subprocess.TimeoutExpired(arguments, _LONGEST_WAIT)
             peak = max(peak, setup.tree_peak_bytes(process.pid))
             time.sleep(0.1)
         seconds, used = time.monotonic() - began, setup.processor_time(process.pid)
@@ -135,9 +139,10 @@ def _run_loop(stage: BenchEnvironment, policy: str, command: str) -> _Loop:
     with stage.descheduler(policy, kubeconfig, interval=f"{cycle.STEP:g}s", command=command) as service:
         cycles = _cycles(stage, service)
         first = _next_with_moves(cycles)
-        for _ in takewhile(lambda one: one.moves, cycles):  # what the first had no time for
-            pass
-        refused = [*islice((one for one in cycles if not one.moves), _REFUSED_CYCLES)]
+        _next_held(stage, cycles)  # it may have begun already, with what the first had no time for
+        refused = [_next_held(stage, cycles) for _ in range(_REFUSED_CYCLES)]
+        if moves := sum(one.moves for one in refused):
+            raise RuntimeError(f"expected the limits to refuse every move, got {moves} moves")
         _forget_moves(stage)
         return _Loop(
             first=first,
@@ -145,6 +150,12 @@ def _run_loop(stage: BenchEnvironment, policy: str, command: str) -> _Loop:
             moving=_next_with_moves(cycles),
             peak=setup.tree_peak_bytes(service.program.pid) / 2**20,
         )
+
+
+def _next_held(stage: BenchEnvironment, cycles: Iterator[_Spent]) -> _Spent:
+    """Use up the hot nodes' limits anew, since their window may be shorter than the cycles take."""
+    requests.post(stage.url("fleet") + fleet.HOLD, timeout=60).raise_for_status()
+    return next(cycles)
 
 
 def _next_with_moves(cycles: Iterator[_Spent]) -> _Spent:
@@ -169,7 +180,7 @@ def _cycles(stage: BenchEnvironment, service: ServiceProcess) -> Iterator[_Spent
 
     count, before = read()
     while True:
-        wait_until(has_ended, "the next cycle", timeout=900, interval=0.5)
+        wait_until(has_ended, "the next cycle", timeout=_LONGEST_WAIT, interval=0.5)
         count, now = read()
         yield _Spent(now.moves - before.moves, now.seconds - before.seconds, now.processor - before.processor)
         before = now
