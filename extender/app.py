@@ -55,7 +55,7 @@ class Verb:
 
 
 def _filter(call: VerbCall) -> bytes:
-    request = codec.read_nodes_request(call.body)
+    request = codec.read_nodes_request(call.body, call.handler.decode_filtered_pod)
     _note_whole(call, "filter", whole=request.items is not None)
     if request.pod is None:
         _note_pod(call, "filter")

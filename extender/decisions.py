@@ -38,6 +38,7 @@ from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_constraints
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.judging")
@@ -160,6 +161,12 @@ class ExtenderHandler:
     def decode_pod(self) -> PodDecoder:
         """The decoder that reads as much of a pod as the policy needs for scoring."""
         return self._state.compiled_policies.current.decode_pod
+
+    @property
+    def decode_filtered_pod(self) -> PodDecoder:
+        """The decoder that reads as much of a pod as the policy needs for filtering."""
+        samples = self._state.compiled_policies.current.policy.steering.sample_nodes
+        return decode_lean_pod_with_constraints if samples else decode_lean_pod
 
     def gather(self, pod: Pod, names: Collection[str]) -> Gathered | None:
         """Score the nodes for a pod that can never move. Return None for other pods, or without consolidation."""

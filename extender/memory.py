@@ -116,6 +116,7 @@ class WatchDispatcher:
         if (pod := after or before) is not None:
             self.memory.room.pod_changed(pod.uid)
             self.memory.pins.pod_changed(pod.uid)
+            self.memory.detours.preferences.pod_changed(pod.uid)
         if node is not None:
             self.memory.board.turn(node)
         settled = before if after is None else after if after.node is not None else None
@@ -131,11 +132,13 @@ class WatchDispatcher:
             self.memory.plans.node(after.name, after)
             self.memory.room.node_changed(after.name)
             self.memory.pins.node_changed(after.name)
+            self.memory.detours.preferences.node_changed(after.name)
         elif before is not None:
             self.memory.cache.nodes.pop(before.name, None)
             self.memory.plans.node(before.name, None)
             self.memory.room.node_changed(before.name)
             self.memory.pins.node_changed(before.name)
+            self.memory.detours.preferences.node_changed(before.name)
 
     def _record(self, before: EvictionRecord | None, after: EvictionRecord | None) -> None:
         if after is not None:

@@ -174,7 +174,7 @@ class ExtenderService:
         self._ager.step()
         self.memory.plans.step(self._clock.monotonic())
         self.memory.room.step(synced=self._knows_cluster())
-        self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
+        self._index_pods()
         if not self._only_shows():
             self._lease.step()
         self._waker.step()
@@ -325,10 +325,15 @@ class ExtenderService:
             self.memory.room.step(synced=self._knows_cluster())
 
     def _step_pins(self, stop: threading.Event) -> None:
-        """Track the pinned nodes. Indexing all pods takes seconds, for which an active plan must not wait."""
+        """Track pinned and preferred nodes. Indexing all pods takes seconds, for which an active plan must not wait."""
         while not self._idler.wait(stop, _PINS_EVERY):
             if not self._only_shows():
-                self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
+                self._index_pods()
+
+    def _index_pods(self) -> None:
+        self.memory.pins.step(synced=self._knows_cluster(), now=self._clock.monotonic())
+        samples = self.memory.compiled_policies.current.policy.steering.sample_nodes
+        self.memory.detours.preferences.step(wanted=bool(samples) and self._watch.synced)
 
     def _knows_cluster(self) -> bool:
         return self._watch.synced and self._watch.stale_for() < _SILENT_FOR

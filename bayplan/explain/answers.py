@@ -14,7 +14,7 @@ from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.replacement import replacement_differences
 from bayplan.explain.reported import ServiceFindings
 from bayplan.explain.services import explain_services
-from bayplan.explain.steering import explain_steering
+from bayplan.explain.steering import explain_sampling, explain_steering
 from descheduler.reporting.reporter import in_shares, top_users
 from policies.eviction.benefit import describe_effect, verdict_of
 from policies.eviction.obstacles import EvictionCase, EvictionVerdict, judge_eviction
@@ -217,6 +217,8 @@ def _policy(inputs: Inputs) -> Json:
 def _placing(inputs: Inputs, pod: Pod | None, placement: Json | None, case: EvictionCase | None) -> Json:
     """Return the extender's verdicts for a pod, or else what the webhook does for it."""
     if pod is None or not inputs.loaded.policy.steers_by_webhook:
+        if pod and placement and (notes := explain_sampling(pod, inputs.loaded.policy, placement)):
+            placement = {**placement, "sampling": notes}
         return {"placement": placement}
     return {"placement": None, "steering": explain_steering(pod, None if case is None else case.context)}
 

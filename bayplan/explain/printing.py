@@ -358,6 +358,7 @@ def _nodes(placement: _Json, own: str | None, most: int | None) -> Iterator[str]
     if "packedOn" in placement:
         node = placement["packedOn"]
         yield f"the pod is packed on {node}, the fullest node with room at its peak" if node else _NOT_PACKED
+    yield from placement.get("sampling", ())
     groups: dict[tuple[int, str], list[_Json]] = {}
     for row in placement["nodes"]:
         rank, text = _group(row)

@@ -1,11 +1,24 @@
-"""Says what the steering webhook does for a pod, in place of the extender's verdicts."""
+"""Says how a pod reaches its node: by the steering webhook, or past kube-scheduler's samples."""
 
+from collections.abc import Mapping
 from typing import Any
 
 from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
+from policies.placement.sampling import SAMPLE_SIZE
 from policies.scope import PodScope
-from policies.values.pods import Pod
+from policies.values.pods import NOT_IN_SAMPLE, Pod
 from policies.values.steering import GATE, STEERED_TO
+
+
+def explain_sampling(pod: Pod, policy: Policy, placement: Mapping[str, Any]) -> list[str]:
+    """Say whether kube-scheduler may weigh only some of the nodes, and whether the pod has skipped such a sample."""
+    if NOT_IN_SAMPLE in pod.unscheduled:
+        target = pod.nominated_node or "other nodes"
+        return [f"the pod fits, but has skipped a sample of {SAMPLE_SIZE} nodes to try {target}"]
+    if not policy.steering.sample_nodes or policy.consolidates or len(placement["nodes"]) <= SAMPLE_SIZE:
+        return []
+    return [f"kube-scheduler may weigh only {SAMPLE_SIZE} of these nodes, and miss the best (steering.sampleNodes)"]
 
 
 def explain_steering(pod: Pod, context: EvictionContext | None) -> dict[str, Any]:

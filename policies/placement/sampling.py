@@ -65,10 +65,15 @@ def is_closed_sample(sample: Collection[str], view: PlacementView) -> bool:
     return all_closed({*islice(sample, 1)}) and all_closed({*sample}) and not all_closed({*view.nodes})
 
 
+def last_resorts(view: PlacementView) -> tuple[Collection[str], ...]:
+    """Return the sets of nodes that a pod gets only if there is no other."""
+    ratings = view.ratings
+    return ratings.below, ratings.sick, {*view.kept_room}, view.steered, ratings.left_out if view.steered else ()
+
+
 def is_poor_sample(sample: Collection[str], view: PlacementView) -> bool:
     """Return whether a sample has only nodes of last resort, although the cluster has others."""
-    ratings = view.ratings
-    shunned = (ratings.below, ratings.sick, {*view.kept_room}, view.steered, ratings.left_out if view.steered else ())
+    shunned = last_resorts(view)
 
     def is_poor(name: str) -> bool:
         return any(name in nodes for nodes in shunned)

@@ -288,6 +288,19 @@ def decode_lean_pod(raw: _Raw) -> Pod:
     return _frozen(pod)
 
 
+def decode_lean_pod_with_constraints(raw: _Raw) -> Pod:
+    """Decode what `decode_lean_pod` does, and all constraints, hard and soft.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    pod = _draft(raw["metadata"], raw["spec"], raw.get("status") or _EMPTY)
+    if pod.priority < 0:
+        return decode_pod(raw)  # it may be a placeholder
+    pod.constraints = pod_constraints(raw["spec"], namespace=pod.namespace, labels=pod.labels)
+    return _frozen(pod)
+
+
 def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
     """Decode what `decode_lean_pod` does, and the fields that tell whether the pod can ever move.
 

@@ -9,8 +9,9 @@ from extender.state import PodAndNodeCache
 from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.placement.filter import Reason
 from policies.scoring.ranking import Ratings
-from policies.values.cluster import Node
-from policies.values.pods import NOT_IN_SAMPLE
+from policies.values.cluster import Node, Taint
+from policies.values.pods import NOT_IN_SAMPLE, Constraints, PodTerm, Preferences
+from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
 from sources.kube.decode_pods import decode_lean_pod
 from tests.builders import make_node, make_pod
 from tests.descheduler.builders import make_record
@@ -155,3 +156,84 @@ def test_sample_that_a_plan_has_reserved_is_skipped_so_that_the_pod_does_not_pre
     scene.begin(make_plan(*(make_quota(node=name, requests=BIG) for name in SAMPLE)))
 
     assert [*Replica(plan=scene.plans.plan_view(pod, most_held=0, now=0)).ask(pod).refused] == [Reason.SAMPLE]
+
+
+def preferring(*names, **hard):
+    term = NodeSelectorTerm(fields=(Requirement("metadata.name", Operator.IN, names),))
+    return replace(REFUSED, constraints=Constraints(preferences=Preferences(nodes=((1, term),)), **hard))
+
+
+def indexed(*pods, **view):
+    replica = Replica(**view)
+    replica.cache.nodes.update({name: make_node(name) for name in NODES})
+    for pod in pods:
+        replica.cache.put(pod, now=0)
+    replica.tracker.preferences.step(wanted=True)
+    return replica
+
+
+@pytest.mark.parametrize("change", [{"cordoned": True}, {"cpu": 50}, {"taints": (Taint("a", "", "NoSchedule"),)}])
+def test_no_detour_once_the_preferred_node_cannot_take_the_pod(change):
+    replica, pod = indexed(), preferring("n200")
+    assert replica.ask(pod).passed == []
+    replica.tracker.forget(pod.uid)
+
+    replica.cache.nodes["n200"] = make_node("n200", **change)
+    replica.tracker.preferences.node_changed("n200")
+
+    assert replica.ask(pod).passed == SAMPLE
+
+
+@pytest.mark.parametrize(
+    "hard",
+    [
+        {"node_selector": (("a", "b"),)},
+        {"anti_affinity": (PodTerm("kubernetes.io/hostname", LabelSelector(), frozenset({"default"})),)},
+    ],
+)
+def test_no_detour_against_a_hard_constraint(hard):
+    assert indexed(make_pod("old", node="n200")).ask(preferring("n200", **hard)).passed == SAMPLE
+
+
+def test_full_preferred_node_is_tried_once_a_pod_has_left_it():
+    replica = indexed(large := make_pod("large", node="n200", cpu=4000))
+    assert replica.ask(preferring("n200")).passed == SAMPLE
+
+    replica.cache.remove(large.uid, now=0)
+    replica.tracker.preferences.pod_changed(large.uid)
+
+    assert replica.ask(preferring("n200")).passed == []
+
+
+def test_siblings_pause_after_two_preferred_nodes_were_rejected():
+    replica, pod = indexed(), preferring("n200", "n201", "n202")
+    sibling = replace(pod, uid="sibling")
+    for now in (0, 2):
+        replica.ask(pod, now=now)
+        pod = replace(pod, nominated_node=replica.due(pod, now=now)[0])
+
+    assert replica.ask(pod, now=4).passed == replica.ask(sibling, now=5).passed == SAMPLE
+    replica.tracker.due_nominations(64)
+    assert replica.ask(sibling, now=64).passed == []
+
+
+def test_pod_with_an_unmet_preference_skips_a_poor_sample_only_with_a_nomination():
+    replica, pod = indexed(congested=100), preferring("no-such-node")
+
+    assert (replica.ask(pod).passed, replica.due(pod)) == ([], ["n100"])
+    assert Reason.SAMPLE not in Replica(congested=100).ask(pod).refused
+
+
+@pytest.mark.parametrize(("called", "due"), [(True, [None]), (False, [])], ids=["active", "standby"])
+def test_restarted_replica_takes_back_an_earlier_nomination(called, due):
+    replica, earlier = Replica(), replace(REFUSED, uid="earlier", nominated_node="n200")
+    replica.due(earlier)
+    if called:
+        replica.ask()
+
+    assert replica.due(replace(earlier, unscheduled="full", unschedulable_since=1.0)) == due
+
+
+@pytest.mark.parametrize(("congested", "passed"), [(0, ["n7"]), (10, [])])
+def test_restarted_replica_checks_a_node_that_was_nominated_earlier(congested, passed):
+    assert Replica(congested=congested).ask(replace(REFUSED, nominated_node="n7"), ["n7"]).passed == passed

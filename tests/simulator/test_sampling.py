@@ -1,6 +1,7 @@
 """Under `recommended-v2`, pods reach their node although kube-scheduler offers 100 at a time, from n000 on."""
 
 import math
+from contextlib import contextmanager
 
 import pytest
 import yaml
@@ -109,3 +110,68 @@ def test_planned_pod_is_nominated_to_its_node():
 
         assert (shop.places("large"), shop.places("web")) == ({"n1": 1}, {"z": 1})
         assert len(shop.server.calls.of("patch", "pods/status")) == 1
+
+
+PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
+FAST = {"weight": 10, "preference": {"matchExpressions": [{"key": "pool", "operator": "In", "values": ["fast"]}]}}
+PREFERS_FAST = {"affinity": {"nodeAffinity": {PREFERRED: [FAST]}}}
+
+
+def term(app, key="pool"):
+    return {"topologyKey": key, "labelSelector": {"matchLabels": {"app": app}}}
+
+
+def prefers(kind, *of):
+    return {"affinity": {kind: {PREFERRED: [{"weight": 10, "podAffinityTerm": term(*of)}]}}}
+
+
+@contextmanager
+def two_pools(**slow_spec):
+    """The last two of 250 nodes are fast, and have room for three pods of 2 cores each."""
+    with Shop(nodes=0) as shop:
+        for at in range(250):
+            one = node(f"n{at:03}", cores=7)
+            one["metadata"]["labels"]["pool"] = "slow" if at < 248 else "fast"
+            shop.server.put(one | {"spec": slow_spec if at < 248 else {}})
+        shop.deploy("friend", "n249", uses=0)
+        shop.cluster.install_extender(policy_file(POLICY))
+        shop.run(2)
+        shop.deploy("foe", "n001", "n002", uses=0)
+        shop.run(1)
+        yield shop
+
+
+@pytest.mark.parametrize(
+    ("spec", "taints"),
+    [
+        (PREFERS_FAST, []),
+        (prefers("podAffinity", "friend"), []),
+        (prefers("podAntiAffinity", "foe"), []),
+        ({"topologySpreadConstraints": [term("foe") | {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}]}, []),
+        ({}, [{"key": "spot", "effect": "PreferNoSchedule"}]),
+    ],
+    ids=["node-affinity", "pod-affinity", "anti-affinity", "spread", "taints"],
+)
+def test_pods_get_the_nodes_that_they_prefer_outside_the_sample(spec, taints):
+    with two_pools(taints=taints) as shop:
+        shop.deploy("web", None, None, uses=0.1, spec=spec)
+        shop.run(3)
+
+        assert shop.places("web") == {"n248": 1, "n249": 1}
+
+
+def test_burst_fills_the_preferred_pool_and_the_rest_do_not_wait():
+    with two_pools() as shop:
+        shop.deploy("web", *[None] * 20, uses=0.1, requests=2, spec=PREFERS_FAST)
+        shop.run(5)
+
+        assert [shop.places("web")[name] for name in ("n248", "n249", None)] == [3, 3, 0]
+        assert len(shop.server.calls.of("patch", "pods/status")) <= 6
+
+
+def test_soft_anti_affinity_by_hostname_needs_no_nomination():
+    with two_pools() as shop:
+        shop.deploy("web", *[None] * 20, uses=0.1, spec=prefers("podAntiAffinity", "web", "kubernetes.io/hostname"))
+        shop.run(1)
+
+        assert (len(shop.places("web")), len(shop.server.calls.of("patch", "pods/status"))) == (20, 0)
