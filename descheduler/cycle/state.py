@@ -177,6 +177,13 @@ class CycleState:
         nodes = frozenset(one.proposal.node or "" for one in known)
         return replace(self, passed_over=known, analysis=replace(self.analysis, passed_over=nodes))
 
+    def only_for(self, node: str) -> "CycleState":
+        """Return the state in which the rules for nodes skip all others. Those still count as overloaded."""
+        if (seen := self.analysis) is None:
+            return self
+        others = seen.passed_over.union(seen.cluster.nodes.keys() - {node})
+        return replace(self, analysis=replace(seen, passed_over=others))
+
     def without_gone(self, traces: Mapping[str, Traces | None]) -> "CycleState":
         """Return the state reanalysed without the load of pods that have already left on their own."""
         if self.analysis is None:

@@ -129,7 +129,8 @@ class Recheck:
             context = now.context(own_namespace=deps.own_namespace)
         rules = [rule for rule in rules_for(now.policy, deps.rules) if rule.name == victim.candidate.rule]
         measured = all(rule.needs_signals for rule in rules)
-        if (stale or not measured) and not _proposes(propose(now, rules, context=context), victim):
+        node = victim.candidate.node
+        if (stale or not measured) and not _proposes(propose(now.only_for(node), rules, context=context), victim):
             return Refusal(
                 NO_LONGER_PROPOSED,
                 f"the eviction was decided {age:.0f} s ago; current signals no longer justify it"

@@ -1,9 +1,13 @@
 """A node that can give no pod costs no query for its pods, and few Events."""
 
+from dataclasses import replace
+
 import pytest
 
+from descheduler.moves.rereading import ListedClusters
+from policies.eviction.rules.registry import RULES
 from tests.descheduler.cycles import hot, refusals
-from tests.descheduler.site import Site
+from tests.descheduler.site import Site, policy
 
 NODE_LIMIT = [{"scope": "node", "max": 1, "window": "3m"}]
 VETO = {"metadata": {"annotations": {"karpenter.sh/do-not-disrupt": "true"}}}
@@ -67,6 +71,30 @@ def test_the_pods_are_looked_at_as_soon_as_the_limit_is_free():
 
     assert process.run(after=165).top_users == ()
     assert process.run(after=16).evictable == 1
+
+
+@pytest.mark.slow
+def test_a_late_check_works_through_no_node_but_that_of_its_pod():
+    others = {"n1": 3.1, "n2": 3.1, "rest": -5.0}
+    site, proposed = Site(policy=policy(), demands={"web": 1.5, "api": 1.5}, others=others), []
+    site.add("web", "n1", "rest", "rest")
+    site.add("api", "n2", "rest", "rest")
+    rule = next(one for one in RULES if one.name == "buoyancy")
+
+    def propose(given):
+        proposals = [*rule.propose(given)]
+        proposed.append([one.node for one in proposals])
+        return proposals
+
+    class Slow(ListedClusters):
+        def fresh(self, _victim):
+            process.pause(site.policy.signals.stale_after + 1)
+            return self.snapshot()
+
+    process = site.process(rules=(replace(rule, propose=propose),), clusters=Slow(site.server, site.clock))
+    process.run()
+
+    assert (proposed, site.evictions()) == ([["n1", "n2"], ["n1"]], ["web-0"])
 
 
 def test_a_node_that_is_drained_is_refused_once():
