@@ -116,7 +116,12 @@ HEADLINES = {
         r"CPU time a pod, (\S+) nodes: Bayplan ÷ stock \| (\S+) ",
         r"bind rate, Bayplan ÷ stock \| (\S+) ",
     ],
-    "The descheduler's cost": [r"descheduler cycle, (\S+) nodes \| (\S+) s", r"peak, \S+ nodes \| (\d+) MiB"],
+    "The descheduler's cost": [
+        r"descheduler cycle, (\S+) nodes, all moves refused \| (\S+) s",
+        r"later cycle with moves \| \d+ moves in (\S+) s",
+        r"later cycle with moves \| (\d+) ",
+        r"peak, \S+ nodes \| (\d+) MiB",
+    ],
 }
 
 
