@@ -73,6 +73,7 @@ _LATER_SETTINGS: Final = (
     ("eviction", "stateful_sets_for_load"),
     ("eviction", "surge"),
     ("signals", "calm_step"),
+    ("plan", "also_for"),
     ("plan", "consolidation", "keep_zones"),
     ("plan", "consolidation", "last_pods"),
     ("plan", "consolidation", "pack"),

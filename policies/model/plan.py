@@ -264,7 +264,7 @@ class ConsolidationSettings(Section):
 
 
 class Plan(Section):
-    """Cross-node placement plans. Every pod in scope must be scheduled through the extender."""
+    """Cross-node placement plans. The extender holds their room against the pods that it sees."""
 
     trigger: Literal["off", "periodic", "stable-queue", "scheduling-failure"] = Field(
         default="off",
@@ -351,6 +351,12 @@ class Plan(Section):
         default=False,
         description="Whether plans move pods to fit a pending pod of negative priority. Default false: such pods are "
         "meant to wait, often for an autoscaler.",
+    )
+    also_for: tuple[Literal["other-schedulers", "daemon-sets", "resizes", "devices"], ...] = Field(
+        default=(),
+        description="Whom plans make room for, besides pending pods that the extender places: pods of "
+        "kube-scheduler that no extender sees (`other-schedulers`), a DaemonSet's pods (`daemon-sets`), pods whose "
+        "resize the kubelet has deferred (`resizes`), and pods that claim whole devices (`devices`). Default none.",
     )
     price: CountOrAny = Field(
         default=8,
