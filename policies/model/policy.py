@@ -243,7 +243,7 @@ class Policy(Section):
     def _plans_that_hold_room(self) -> Iterator[Remark]:
         message = "these plans need the extender to hold room for them, but steering.by is webhook"
         for key in self._plans_asked_for():
-            if key != "consolidation":
+            if key not in {"consolidation", "trigger"}:
                 yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
 
     def _plans_asked_for(self) -> list[str]:
@@ -429,8 +429,6 @@ class Policy(Section):
             yield Remark(at=at, message=message)
         if self.scope.pod_selector.compiled().requirements:
             yield Remark(at=at, message=f"scope.podSelector is not empty: pods that it does not match {end}")
-        if self.plan.mode == "enforce" and self.eviction.mode == "observe":
-            yield Remark(at=("plan", "mode"), message="plans are only shown while eviction.mode is observe")
         if self.plan.relief and not self.signals.resources:
             yield Remark(at=("plan", "relief"), message="has no effect without signals.resources: load is not measured")
 

@@ -695,13 +695,12 @@
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
   - "p.yaml:5: plan.beforePreemption: 5s has no effect with mode observe: no plan is carried out"
 
-- name: plans that are to be carried out where nothing is
+- name: plans that follow eviction.mode
   body: |
     scope: {schedulerNames: [default-scheduler]}
     plan: {mode: enforce, trigger: periodic}
   warnings:
   - "p.yaml:1: signals.resources: empty: nothing is measured, so every node's buoyancy is unknown"
-  - "p.yaml:4: plan.mode: plans are only shown while eviction.mode is observe"
 
 - name: plans that may do nothing
   body: |

@@ -137,6 +137,9 @@ another policy, which moves pods that the installed one protects.
     {{- if and (eq $.Values.layout "descheduler") (ne $preset.signals.source "none") (not ($own.signals).source) -}}
       {{- $_ := set $patch "signals" (dict "source" "none") -}}
     {{- end -}}
+    {{- if and (eq $.Values.layout "descheduler") (eq . "recommended-v2") (not (hasKey ($own.plan | default dict) "trigger")) -}}
+      {{- $_ := set $patch "plan" (dict "trigger" "off") -}}
+    {{- end -}}
     {{- $signals := $own.signals | default dict -}}
     {{- $source := (($.Values.policy).signals).source | default (and $.Values.kubelets "kubelet") | default $signals.source | toString -}}
     {{- if and (eq $source "kubelet") (not (hasKey $signals "estimatePressure")) (include "bayplan.estimatesPressure" $) -}}

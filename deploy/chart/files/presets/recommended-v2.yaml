@@ -1,5 +1,6 @@
 # All that recommended does, and keeps services within their latency objectives: it learns how busy a node each one
 # tolerates, places pods by that, and cures a lasting miss by moving the pod or a neighbour.
+# It also makes room for pods that fit on no node.
 #
 # Needs what recommended needs. For all settings, run `bayplan policy check recommended-v2 --effective`.
 preset: recommended  # only what differs follows
@@ -11,3 +12,6 @@ steering:  # where pods go
   sampleNodes: true  # the second scheduler weighs 100 nodes a pod; replacements are nominated to theirs
 objectives:  # what services need
   namespaces: ["*"]  # any workload in scope may say so: bayplan.dev/latency: "p99 <= 250ms", or sensitive
+plan:  # room for pods that wait
+  trigger: scheduling-failure  # plan as soon as a pod fits on no node
+  mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
