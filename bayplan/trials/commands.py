@@ -222,7 +222,7 @@ def _run_and_print(
     html: Path | None,
     output: str,
 ) -> None:
-    solves = any(one is not None and one.plan.active and one.plan.solver != "command" for _, one in policies)
+    solves = any(one is not None and one.keeps_planner_ready and one.plan.solver != "command" for _, one in policies)
     if solves and importlib.util.find_spec("ortools") is None:
         raise NotInstalled("plans need OR-Tools: install `bayplan[optimiser]`, or use a policy with plans disabled")
     set_up_logging(LogLevel.ERROR, LogFormat.TEXT)  # the report has the decisions; a crashed cycle must still show

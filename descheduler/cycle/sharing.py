@@ -1,13 +1,14 @@
 """Shares the cycle's signals with the planner, whose thread measures pods by name through the same reader."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.signals import CycleSignals
 from descheduler.cycle.state import CycleState, collect_measurements
 from descheduler.ledger.keeper import Ledger
-from descheduler.plans.measurements import LoadMeasurements, LoadMeter
+from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements, LoadMeter
 from policies.eviction.known_load import KnownLoad
 from policies.model.loading import LoadedPolicy
 from policies.plans.purposes.registry import enabled_purposes
@@ -17,16 +18,57 @@ from policies.values.signals import Grid
 
 
 class SharedSignals:
-    """Hands the planner each cycle's load, with a meter for the pods of its plans."""
+    """Hands the planner a cycle's load, always or on demand, with a meter for the pods of its plans."""
 
     def __init__(self, signals: CycleSignals, deps: CycleDependencies) -> None:
         self.signals, self.deps = signals, deps
+        self._offered: tuple[CycleState, LoadedPolicy, float] | None = None
+        self._demanded = self._shares = False
+
+    def offer(self, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
+        """Keep a cycle's state for `demand`. Nothing is queried or computed."""
+        self._offered = (state, loaded, at) if loaded.policy.plans_on_demand else None
+
+    def withdraw(self) -> None:
+        """Let go of that state, so that two are never in memory."""
+        self._offered = None
+
+    def cluster(self) -> Cluster | None:
+        """Return the cluster of that state, if there is one."""
+        return offered[0].cluster if (offered := self._offered) else None
+
+    @contextmanager
+    def demand(self, loaded: LoadedPolicy) -> Iterator[bool]:
+        """Hand the planner the load for one attempt. Yield False if no cycle has measured under this policy."""
+        try:
+            with self.signals.turn():
+                self._tell_offered(loaded)
+            yield self._demanded
+        finally:
+            self._demanded = False
+
+    def _tell_offered(self, loaded: LoadedPolicy) -> None:
+        if (offered := self._offered) and offered[1].hash == loaded.hash:
+            self._demanded = self._shares = True
+            self.tell_plans(offered[0], loaded, at=offered[2])
+
+    def end_cycle(
+        self, state: CycleState, loaded: LoadedPolicy, *, at: float, swaps: bool
+    ) -> tuple[CycleState, Mapping[str, Grid]]:
+        """Call `tell_plans` if a plan runs or may follow."""
+        wanted = bool(state.policy.keeps_planner_ready or swaps or self.deps.gate.plan)
+        shared, self._shares = self._shares, wanted or self._demanded
+        if shared and not self._shares:
+            self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
+        return self.tell_plans(state, loaded, at=at) if wanted and state.analysis is not None else (state, {})
 
     def tell_plans(
         self, state: CycleState, loaded: LoadedPolicy, *, at: float
     ) -> tuple[CycleState, Mapping[str, Grid]]:
         """Hand a state's load to the planner. Return the state with the nodes' scores, and the use of workloads."""
-        solves = state.policy.plan.active
+        solves = state.policy.keeps_planner_ready or self._demanded
+        if self._demanded and state.analysis is not None:
+            state = self.signals.add_use_history(state, loaded)
         workloads = self.signals.workload_use(state, loaded) if solves or not state.standings else {}
         state = state if state.standings else self.signals.with_standings(state, workloads, loaded)
         measured, load = LoadMeasurements(standings=state.standings), state.load

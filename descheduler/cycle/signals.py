@@ -248,8 +248,11 @@ class CycleSignals:
         """
         if (seen := state.analysis) is None:
             return state
-        if seen.passed_over.issuperset(seen.contention.hot) and not (state.compared or state.policy.plan.active):
-            return state
+        calm = seen.passed_over.issuperset(seen.contention.hot) and not state.compared
+        return state if calm and not state.policy.keeps_planner_ready else self.add_use_history(state, loaded)
+
+    def add_use_history(self, state: CycleState, loaded: LoadedPolicy) -> CycleState:
+        """Add the workloads' past usage. Only moments that have not been read before are queried."""
         names, now = state.policy.signals.with_history, state.cluster.now
         return state.with_use_history(
             {name: self._reader(state.cluster, loaded).use_history(name, now) for name in names}

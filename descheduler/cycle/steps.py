@@ -6,7 +6,7 @@ keeper, the reporter or the event writer.
 
 import math
 import random
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -42,7 +42,6 @@ from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
-from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.requests import relief_request
 from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import decisions
@@ -69,14 +68,12 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import EvictionRecord, Outcome, Proposal, Refusal, Scope, Victim
 from policies.values.indexer import select
 from policies.values.pods import Pod
-from policies.values.signals import Grid
 from policies.values.status import CauseKind, State, Status
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
 NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 
-_NO_USE: Final[Mapping[str, Grid]] = {}
 # After slow reads a single run waits less for its surges, because the CronJob's deadline of 300 s would undo them.
 _WAITS_UNTIL: Final = 210.0
 _LEAST_WAIT: Final = 10.0
@@ -193,8 +190,7 @@ class Cycle:
         self._signals = CycleSignals(
             deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
         )
-        self._shared = SharedSignals(self._signals, deps)
-        self._shares = False
+        self.shared = SharedSignals(self._signals, deps)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
@@ -206,11 +202,13 @@ class Cycle:
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
         with self._signals.turn(), COLLECTOR.paused():
+            self.shared.withdraw()
             state = self._observe(loaded)
             with self._timed("verify"):
                 state, landed = self._verify(state)
                 state, judged = self._judge(state, loaded)
             state, outcomes, swaps = self._decide(state, loaded)
+            self.shared.offer(state, loaded, at=began)
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
@@ -457,17 +455,13 @@ class Cycle:
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
-        plan, known, workloads = state.policy.plan, state, _NO_USE
-        shared, self._shares = self._shares, bool(plan.active or swaps or self._deps.gate.plan)
-        if shared and not self._shares:
-            self._deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
-        if self._shares and state.analysis is not None:
-            known, workloads = self._shared.tell_plans(state, loaded, at=at)
+        plan = state.policy.plan
+        known, workloads = self.shared.end_cycle(state, loaded, at=at, swaps=bool(swaps))
         if swaps:
             self._deps.ask(swapping.swap_request(swaps, state, at=at))
         if plan.violations:
             self._violations.ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
-        if not plan.active or state.analysis is None:
+        if not plan.relief or state.analysis is None:
             return
         swapped = {swap.leaving.node for swap in swaps}
         stuck: dict[str, list[tuple[str, ...]]] = {}  # by the rule whose own limits apply, if it has any
@@ -476,7 +470,7 @@ class Cycle:
             for_load = not state.policy.serves_every_scheduler(rule)
             if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
                 stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
-        if stuck and plan.relief:
+        if stuck:
             rule = [*stuck][turn_at(at, state.policy) % len(stuck)]  # they take turns
             use = self._signals.additive_use(known, loaded)
             if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use

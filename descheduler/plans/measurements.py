@@ -1,12 +1,14 @@
 """The measured load of nodes and pods that a cycle hands to the planner."""
 
 from collections.abc import Collection, Mapping
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from typing import Final, Protocol
 
 from descheduler.ledger.keeper import Ledger
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.placeholders import IDLE_CORES, is_among
+from policies.model.loading import LoadedPolicy
 from policies.scope import workload_of
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster
@@ -29,6 +31,18 @@ class LoadMeter(Protocol):
 
     def renew(self, cluster: Cluster, ledger: Ledger) -> None:
         """Measure the nodes again and hand the planner a new meter, in place of a cycle that does not come."""
+        ...
+
+
+class LastCycle(Protocol):
+    """What the last cycle saw, for a policy that plans on demand."""
+
+    def cluster(self) -> Cluster | None:
+        """Return its cluster, or None while there is no such cycle."""
+        ...
+
+    def demand(self, loaded: LoadedPolicy) -> AbstractContextManager[bool]:
+        """Hand the planner its load for one attempt, and provide whether that was possible."""
         ...
 
 

@@ -14,8 +14,9 @@ from descheduler.plans import installation, outcome
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
 from descheduler.plans.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
+from descheduler.plans.measurements import LastCycle
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
-from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
+from descheduler.plans.posing import NOTHING_PENDING, SAME_STATE, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, StopOnRequest
 from descheduler.plans.rivals import RivalSearch
@@ -24,6 +25,7 @@ from descheduler.plans.solving import (
     CANCELLED,
     OBSERVED,
     OUTDATED,
+    REFUSED,
     RESTING,
     STANDBY,
     UNREADABLE,
@@ -36,10 +38,13 @@ from descheduler.plans.solving import (
 )
 from descheduler.plans.store import closed
 from descheduler.plans.why_not import explain, waiting
+from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.observed import without_observed_plans
+from policies.plans.purposes.registry import PENDING_PODS
 from policies.values.evictions import SETTLES_AFTER
 from policies.values.formatting import format_duration
 from policies.values.plans import Plan, PlanPhase
@@ -181,6 +186,9 @@ class PlanRun:
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record a plan without executing it, by storing it as completed and its evictions as observed."""
         deps = self.deps
+        paced = self.request.purpose is PENDING_PODS and self.loaded.policy.paces_plans
+        if paced and self.memory.recovery.has_shown(found):
+            return PlanningResult(outcome=SAME_STATE, detail="a plan for these pods has been shown", computed=computed)
         plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=deps.reader.now())
         if deps.leads():
             try:
@@ -311,6 +319,7 @@ class Planner:
     deps: PlanDependencies
     solver: PlanSolver
     controllers: Mapping[str, Callable[[RequestSolver], PlanningResult]] = field(default_factory=dict)
+    last_cycle: LastCycle | None = field(default=None, init=False)
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
     _unplanned: tuple[Pod, ...] = field(default=(), init=False)
@@ -349,13 +358,39 @@ class Planner:
         # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
+        cycle = self.last_cycle if purpose is PENDING_PODS and loaded.policy.plans_on_demand else None
+        if cycle is not None and cycle.cluster() is None and not self.deps.leads():
+            return PlanningResult(outcome=STANDBY)
         if (halted := self._check_controls(loaded.policy)) is not None:
             return halted
         if (why := self._why_resting(request, observing=observing)) is not None:
             return PlanningResult(outcome=RESTING, detail=why)
-        ledger = self._ledger()
+        if cycle is None:
+            return self._serve(request, loaded, queue)
+        return self._serve_on_demand(request, loaded, queue, cycle)
+
+    def _serve_on_demand(
+        self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue, cycle: LastCycle
+    ) -> PlanningResult:
+        deps = self.deps
+        if why := why_no_solver(loaded.policy.plan):
+            if self.memory.why_none != why and deps.leads():
+                _PLANNER_LOG.warning("%s", why)
+                deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
+            self.memory.why_none, self._unplanned = why, request.waiting
+            return PlanningResult(outcome=REFUSED, detail=why)
+        with cycle.demand(loaded) as measured:
+            if not measured:
+                return PlanningResult(outcome=RESTING, detail="no cycle has measured the nodes yet")
+            return self._serve(queue.with_measurements(request), loaded, queue)
+
+    def _serve(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
+        purpose, ledger = request.purpose, self._ledger()
+        observing = not purpose.is_enforced(loaded.policy)
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
+        if purpose is PENDING_PODS and loaded.policy.paces_plans:
+            ledger = replace(ledger, records=without_observed_plans(ledger.records))
         inquiry = RequestSolver(
             deps=self.deps,
             solver=self.solver,
@@ -418,7 +453,7 @@ class Planner:
     def _noted(self, result: PlanningResult, request: PlanRequest) -> PlanningResult:
         if result.computed is not None:
             # A plan that was found but not executed may be retried; an observed plan would be found again forever.
-            missed = result.computed.plan is not None and result.outcome != OBSERVED
+            missed = result.computed.plan is not None and result.outcome not in {OBSERVED, SAME_STATE}
             self.memory.learn(result.computed, again=missed or result.outcome == CANCELLED)
         if result.plan is None:
             self.deps.metrics.skipped.labels(result.outcome).inc()

@@ -14,6 +14,7 @@ from descheduler.plans.store import closed
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import lifecycle
+from policies.plans.observed import repeats_observed
 from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import Cluster
 from policies.values.plans import KEEP_ROOM, Plan, PlanPhase
@@ -98,6 +99,11 @@ class PlanRecovery:
             and abs(now - (plan.finished_at or 0)) < purpose_of(trigger).rest_after_failure
             for plan in self._recent
         )
+
+    def has_shown(self, plan: Plan) -> bool:
+        """Return whether recent observed plans place the same pods, including under a previous leader."""
+        self.ready()  # a single run has not read them yet
+        return repeats_observed(plan, self._recent)
 
     def remember(self, plan: Plan, loaded: LoadedPolicy) -> None:
         """Keep a finished plan, and delete expired ones."""

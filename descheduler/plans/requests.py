@@ -8,13 +8,16 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.pacing import SearchPace
 from policies.model.loading import LoadedPolicy
+from policies.model.policy import Policy
 from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
 from policies.values.plans import RELIEF
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from policies.values.workload_kinds import traits_of
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
 
@@ -37,7 +40,8 @@ class PlanRequest:
     `relief` has the UIDs of pods that must leave their nodes. `otherwise` has alternative sets of pods on the same
     nodes, which are tried in turn if no plan is found. `measured` is the load, and `at` is when it was measured
     (monotonic seconds). A request whose purpose `expires` brings its own values for both. Others get the latest values
-    when they are dequeued, since they may wait a long time. `purpose` defaults to that of the trigger.
+    when they are dequeued, since they may wait a long time. `purpose` defaults to that of the trigger. Under a
+    policy that paces plans, `waiting` has the pods, and `repeated` says that the last search was for them too.
     """
 
     trigger: str
@@ -46,6 +50,8 @@ class PlanRequest:
     measured: LoadMeasurements = NOTHING_MEASURED
     at: float = -math.inf
     purpose: PlanPurpose = PENDING_PODS
+    waiting: tuple[Pod, ...] = ()
+    repeated: bool = False
 
     def __post_init__(self) -> None:
         """Look up the trigger's purpose unless one was given."""
@@ -64,6 +70,7 @@ class PlanRequestQueue:
     _computing: str = ""
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
     _busy: bool = False
+    _repeated: bool = field(default=False, init=False)
     _interruptible: bool = field(default=False, init=False)
     _standings: tuple[Mapping[str, NodeStanding], float] = field(default=({}, -math.inf), init=False)
 
@@ -115,6 +122,8 @@ class PlanRequestQueue:
             self._waiting[request.trigger] = request
             if request.purpose.expires:
                 self._standings = request.measured.standings, request.at
+                if self._repeated and self._computing:  # a hot node must not wait for a search that failed before
+                    self.cancel()
             self._requested.set()
             self.cancel_background()
 
@@ -132,7 +141,9 @@ class PlanRequestQueue:
                 return None
             self._cancelled.clear()
             self._busy = True
-            return self.with_measurements(self._waiting.pop(self.in_order()[0].trigger))
+            request = self._waiting.pop(self.in_order()[0].trigger)
+            self._repeated = request.repeated
+            return self.with_measurements(request)
 
     def admit_pods(self) -> None:
         """Let the triggers add requests for pending pods until the current attempt is done."""
@@ -208,6 +219,15 @@ def unschedulable_uids(pods: Mapping[str, Pod]) -> frozenset[str]:
     return frozenset(uid for uid in pending(pods.values()) if pods[uid].unschedulable_since is not None)
 
 
+def waiting_in_scope(pods: Mapping[str, Pod], policy: Policy) -> tuple[Pod, ...]:
+    """Return the pods that are worth a search. Those that are tied to a node may be of any namespace."""
+    stuck = (pods[uid] for uid in unschedulable_uids(pods))
+    covers, serves = policy.scope.namespaces.cover, policy.plan.serves
+    return tuple(
+        pod for pod in stuck if serves(pod.priority) and (covers(pod.namespace) or traits_of(pod.owner).per_node)
+    )
+
+
 def _holds_room(pod: Pod | None) -> bool:
     return pod is not None and pod.node is not None and not pod.ended
 
@@ -231,6 +251,7 @@ class Triggers:
     _stable_since: float | None = None
     _searched_at: float | None = None
     _recurred_at: dict[str, float] = field(default_factory=dict)
+    pace: SearchPace = field(default_factory=SearchPace, init=False)
 
     def run(self, stop: threading.Event) -> None:
         """Check the triggers until `stop` is set. Run this under `supervise()`."""
@@ -314,14 +335,25 @@ class Triggers:
     def _look_at_failures(self) -> None:
         """Request a plan after a scheduling failure, and periodically while pods stay unschedulable."""
         now = self.clock.monotonic()
+        if self.policy().policy.paces_plans and self.pace.policy_hash != self.policy().hash:
+            self.pace, self._searched_at = SearchPace(self.policy().hash), None
         if self.queue.defers_pods or not self._is_due(now):
             return
         heard, self._searched_at = self._failed.is_set(), now
         self._failed.clear()
         self._failed_again.clear()
         pods = self._waiting_pods()
-        if unschedulable_uids(pods) or (heard and pending(pods.values())):
+        if self.policy().policy.paces_plans:
+            self._ask_at_pace(waiting_in_scope(pods, self.policy().policy), now)
+        elif unschedulable_uids(pods) or (heard and pending(pods.values())):
             self._ask(FAILURE)
+
+    def _ask_at_pace(self, waiting: tuple[Pod, ...], now: float) -> None:
+        uids, self._asked_at = {pod.uid for pod in waiting}, now
+        if uids and self.pace.is_due(uids, now=now):
+            self.queue.ask(PlanRequest(trigger=FAILURE, waiting=waiting, repeated=self.pace.has_tried(uids)))
+        elif uids:
+            self._failed_again.set()
 
     def _waiting_pods(self) -> Mapping[str, Pod]:
         """Return the unbound pods whose priority makes them eligible for a plan."""

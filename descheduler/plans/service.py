@@ -13,9 +13,10 @@ from descheduler.ledger.keeper import EmptyLedgerKeeper, LedgerKeeper
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import StopTracker
 from descheduler.plans.context import ClusterReader, PlanDependencies, PlanMetrics
+from descheduler.plans.pacing import SearchPace
 from descheduler.plans.planner import Planner
 from descheduler.plans.replicas import Replicas
-from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers
+from descheduler.plans.requests import FAILURE, PlanRequest, PlanRequestQueue, Triggers, waiting_in_scope
 from descheduler.plans.solving import (
     BUSY,
     OBSERVED,
@@ -46,6 +47,7 @@ from sources.runtime import Clock
 _WAIT: Final = 1.0
 _LOOK_EVERY: Final = 2.0  # a new leader closes open plans even if no plan is requested
 _MAX_BACKOFF: Final = 300.0  # arbitrary; a persistently failing plan costs one solve every five minutes
+_SOLVER_IDLE: Final = 120.0  # until a solver that was started on demand gives its memory back
 _FAILED: Final = frozenset({str(PlanPhase.ABORTED), str(PlanPhase.TIMED_OUT)})
 _NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED, State.STOPPED})
 
@@ -69,6 +71,8 @@ class PlanLoop:
     _failed_rank: int = field(default=0, init=False)
     pods: Callable[[], Mapping[str, Pod]] | None = None
     awaits_cycle: Callable[[], bool] = lambda: False  # whether the nodes are about to be measured for the first time
+    pace: Callable[[], SearchPace] = SearchPace
+    between_attempts: Callable[[], None] = lambda: None
 
     def run(self, stop: threading.Event) -> None:
         """Serve requests until `stop` is set. Run this under `supervise()`."""
@@ -81,6 +85,7 @@ class PlanLoop:
             self._ready_at = self.clock.monotonic() + _LOOK_EVERY
         if self.pods is not None and self.planner.memory.why_none:
             self.planner.expire_no_plan(self.pods())
+        self.between_attempts()
         self.step(stop, timeout=timeout)
 
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
@@ -99,7 +104,7 @@ class PlanLoop:
             return None
         result = None
         try:
-            result = self.planner.attempt(request, self.policy(), self.queue)
+            result = self._attempt(request)
         finally:
             self.queue.done()
             if request.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
@@ -109,6 +114,20 @@ class PlanLoop:
             self._failed_rank = request.purpose.rank if result.outcome in _FAILED else self._failed_rank
         if result.held_pods:  # the next solve may be due already, and would hold them again before they are scheduled
             self._rests_until = max(self._rests_until, self.clock.monotonic() + _WAIT)
+        return result
+
+    def _attempt(self, request: PlanRequest) -> PlanningResult:
+        if not request.waiting:
+            return self.planner.attempt(request, self.policy(), self.queue)
+        pace, began, result = self.pace(), self.clock.monotonic(), None
+        pace.begin({pod.uid for pod in request.waiting}, now=began)
+        try:
+            result = self.planner.attempt(request, self.policy(), self.queue)
+        finally:
+            if result is None or result.outcome in _NOT_MADE or (result.plan and not result.plan.observing):
+                pace.forget()
+            else:
+                pace.note_no_move(began=began, now=self.clock.monotonic(), observed=result.outcome == OBSERVED)
         return result
 
     def _rest(self, result: PlanningResult) -> None:
@@ -182,6 +201,7 @@ class PlanService:
         self._setting = setting
         self._solver: tuple[object, GuardedSolver] | None = None
         self._opening = threading.Lock()
+        self._solved_at = 0.0
         self.queue = PlanRequestQueue()
         self.slot = SlotKeeper(setting.api, namespace=setting.namespace, holder=setting.holder, clock=setting.clock)
         self.replicas = Replicas(
@@ -198,7 +218,13 @@ class PlanService:
         )
         self.triggers = Triggers(queue=self.queue, policy=setting.policy, pods=setting.pods, clock=setting.clock)
         self.attempts = PlanLoop(
-            queue=self.queue, planner=self.planner, policy=setting.policy, clock=setting.clock, pods=setting.pods
+            queue=self.queue,
+            planner=self.planner,
+            policy=setting.policy,
+            clock=setting.clock,
+            pods=setting.pods,
+            pace=lambda: self.triggers.pace,
+            between_attempts=self._close_idle_solver,
         )
 
     def _deps(self, gate: EvictionGate) -> PlanDependencies:
@@ -262,7 +288,9 @@ class PlanService:
         The cycle's request comes first, then placing pending pods, then the purposes that have a period.
         """
         policy = self._setting.policy().policy
-        if policy.plan.trigger != "off":
+        seen = self.planner.last_cycle and self.planner.last_cycle.cluster()
+        # An attempt would list the cluster again.
+        if policy.plan.trigger != "off" and (seen is None or waiting_in_scope(seen.pods, policy)):
             self.queue.ask(PlanRequest(trigger=ONCE))
         result = self._attempt_next()
         for purpose in enabled_purposes(policy):
@@ -312,7 +340,7 @@ class PlanService:
             self.metrics.removable.set(0)
 
     def close(self) -> None:
-        """Close the solver; call this after the threads have stopped."""
+        """Close the solver; call this while nothing is being solved."""
         with self._opening:
             if self._solver is not None:
                 self._solver[1].close()
@@ -331,16 +359,23 @@ class PlanService:
             stop.wait(1.0)
 
     def prepare(self) -> None:
-        """Open the solver if necessary and poll the replicas' Leases. For swaps alone, poll only while one runs."""
-        solves = self._setting.policy().policy.plan.active
+        """Open the solver if necessary and poll the replicas' Leases, or else poll only during an attempt."""
+        solves = self._setting.policy().policy.keeps_planner_ready
         if solves:
             self._opened()
-        if solves or self.queue.busy:
+        if solves or (self.queue.busy and self._setting.leads()):
             self.replicas.look()
+
+    def _close_idle_solver(self) -> None:
+        setting = self._setting
+        idle = self._solver is not None and setting.clock.monotonic() - self._solved_at > _SOLVER_IDLE
+        if idle and setting.policy().policy.plans_on_demand:
+            self.close()
 
     def _opened(self) -> Solver:
         """Return the policy's solver, which stays open until the policy wants another one."""
         section = self._setting.policy().policy.plan
+        self._solved_at = self._setting.clock.monotonic()
         with self._opening:
             return self._open(section)
 

@@ -139,6 +139,7 @@ class CycleRunner:
             self.metrics.cycles.labels("standby").inc()
             self.metrics.show_state(None)
             self._standing_by.set()
+            self.cycle.shared.withdraw()
             return None
         try:
             result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
@@ -322,7 +323,7 @@ class Process:
             return self._run_uninstalled()
         self._store = ClusterSignalStore(api, namespace=self.setting.namespace, leads=self.elector.leads)
         plans = self._planning(None) if enabled_purposes(self.setting.policy.current.policy) else None
-        runner = self._runner(ListedClusters(api, clock), plans.queue if plans else PlanRequestQueue())
+        runner = self._runner(ListedClusters(api, clock), plans)
         ended = threading.Event()
         # A single run reloads the policy too: an operator may pause evictions while it waits for a budget.
         tasks = [
@@ -349,7 +350,7 @@ class Process:
         self.installed = False
         self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)
         plans = self._planning(None) if enabled_purposes(loaded.policy) else None
-        runner = self._runner(ListedClusters(setting.api, setting.clock), plans.queue if plans else PlanRequestQueue())
+        runner = self._runner(ListedClusters(setting.api, setting.clock), plans)
         try:
             result = runner.cycle.run(loaded)
             self.planned = plans.once() if plans else None
@@ -408,7 +409,7 @@ class Process:
         self.handover = self._keep_handovers(watch)
         self.holds = self._keep_holds(watch)
         plans = self._plans = self._planning(watch)
-        runner = self._cycles = self._runner(WatchedClusters(watch), plans.queue)
+        runner = self._cycles = self._runner(WatchedClusters(watch), plans)
         plans.attempts.awaits_cycle = runner.is_taking_over
         return LoopComponents(watch=watch, plans=plans, runner=runner)
 
@@ -477,8 +478,8 @@ class Process:
             self._plans.measure()
         return self.metrics.text()
 
-    def _runner(self, clusters: ClusterSource, queue: PlanRequestQueue) -> CycleRunner:
-        setting = self.setting
+    def _runner(self, clusters: ClusterSource, plans: PlanService | None) -> CycleRunner:
+        setting, queue = self.setting, plans.queue if plans else PlanRequestQueue()
         deps = CycleDependencies(
             api=setting.api,
             clusters=clusters,
@@ -506,6 +507,8 @@ class Process:
             rejection=lambda: setting.policy.trouble,
         )
         self._cycle = Cycle(deps)
+        if plans is not None:
+            plans.planner.last_cycle = self._cycle.shared
         return CycleRunner(
             cycle=self._cycle,
             keeper=self._keeper,

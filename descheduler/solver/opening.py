@@ -5,6 +5,7 @@ OR-Tools costs half a second and 200 MB.
 """
 
 import hashlib
+import importlib.util
 import logging
 import time
 from collections import Counter
@@ -227,6 +228,13 @@ def _saveable(node: object) -> int | str | None:
 
 def _added(counts: Mapping[str, int], name: str) -> dict[str, int]:
     return {**counts, name: counts.get(name, 0) + 1}
+
+
+def why_no_solver(plan: Plan) -> str | None:
+    """Return what to install if the policy's solver cannot run."""
+    if plan.solver != "command" and importlib.util.find_spec("ortools") is None:
+        return "plans need OR-Tools: install `bayplan[optimiser]`"
+    return None
 
 
 def open_solver(plan: Plan, *, resident: bool, folder: Path | None = None) -> GuardedSolver:

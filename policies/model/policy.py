@@ -103,6 +103,26 @@ class Policy(Section):
         return self.eviction.mode == self.plan.mode == "enforce"
 
     @property
+    def paces_plans(self) -> bool:
+        """Whether searches for the same waiting pods grow rarer, and an observed plan is shown once."""
+        return bool(self.signals.calm_step) and self.plan.trigger == "scheduling-failure"
+
+    @property
+    def plans_on_demand(self) -> bool:
+        """Whether load is measured for plans, and a solver is started, only when pods wait."""
+        return self.paces_plans and self._plans_asked_for() == ["trigger"]
+
+    @property
+    def keeps_planner_ready(self) -> bool:
+        """Whether every cycle measures load for plans, and a solver always runs."""
+        return self.plan.active and not self.plans_on_demand
+
+    @property
+    def expects_rivals(self) -> bool:
+        """Whether its only plans are made for a cluster in which other pods ignore reserved room."""
+        return "other-schedulers" in self.plan.also_for and self._plans_asked_for() == ["trigger"]
+
+    @property
     def consolidates(self) -> bool:
         """Whether nodes are emptied, which needs `enforce` in both `eviction.mode` and `plan.consolidation.mode`."""
         return self.eviction.mode == self.plan.consolidation.mode == "enforce"
@@ -281,7 +301,7 @@ class Policy(Section):
         yield from self._lines_without_effect()
         if self.reads_prometheus:
             yield from self._placeholders()
-        if self.plan.active and not self.steers_by_webhook:
+        if self.plan.active and not self.steers_by_webhook and not self.expects_rivals:
             yield from self._plans_undone()
         if self.plan.consolidation.enabled:
             yield from self._nothing_emptied()

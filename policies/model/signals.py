@@ -280,6 +280,7 @@ class Signals(Section):
         le=120,
         description="How often Prometheus is asked about nodes that are far from every threshold, the use of workloads "
         "and objectives that are met; at most 2m. Rising pressure and memory are still noticed within a `step`. "
+        "With it, plans for pending pods are prepared on demand and retried ever more rarely. "
         "Default 0s: everything is asked at every step.",
         examples=["1m"],
     )
