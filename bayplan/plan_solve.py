@@ -179,8 +179,8 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
     if snapshot.partial:
         _withhold(as_json(ComputedPlan(), ()), "No plan is made", snapshot.partial, output=output)
         return
-    if policy.steers_by_webhook:
-        echo("warning: only the extender can carry out such a plan, but steering.by is webhook", err=True)
+    if policy.steers_by_webhook and not policy.plan.also_for:
+        echo("warning: steering.by is webhook, so such a plan needs other-schedulers in plan.alsoFor", err=True)
     stop = stop_on_signals()
     bench = DryRunner(
         snapshot=snapshot,

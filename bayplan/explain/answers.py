@@ -24,6 +24,7 @@ from policies.eviction.rule_reasons import why_not_proposed
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import nearest_changes
+from policies.plans.unheld import is_unheld, why_out_of_reach
 from policies.scope import PodScope
 from policies.scoring.resource_scores import above
 from policies.scoring.slack import slacks_of
@@ -225,14 +226,15 @@ def _placing(inputs: Inputs, pod: Pod | None, placement: Json | None, case: Evic
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
     policy, active = inputs.loaded.policy, (placement or {}).get("plan")
-    if policy.steers_by_webhook:
-        plans = ["plans for pending pods need the extender, but steering.by is webhook"]
-    elif exempt := PodScope.of(policy.scope, inputs.namespace).explained(pod):
+    scope = PodScope.of(policy.scope, inputs.namespace)
+    if exempt := why_out_of_reach(pod, policy, scope):
         plans = [f"plans leave it alone: {exempt}"]
     elif active and active["planned"]:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:
         plans = inputs.planning(pod)
+        if is_unheld(pod, policy, scope):
+            plans.append("no extender holds room for it, so its plans move pods only by surges, and may lose the room")
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
         if policy.eviction.paused:

@@ -7,6 +7,7 @@ from typing import Final, Literal
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.posing import ComputedPlan, SolveInput
 from descheduler.plans.solving import PendingExplanation, PlanSolver
+from descheduler.plans.turns import first_turn, leaves_unheld_pods
 from descheduler.plans.why_not import explain
 from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import preview_context
@@ -14,7 +15,7 @@ from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.known_load import KnownLoad
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
-from policies.plans.purposes.registry import KEPT_ROOM
+from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS, UNHELD_PODS
 from policies.plans.room import moves_left, why_not_quiet
 from policies.values.plans import Plan
 from policies.values.tolerances import NO_TOLERANCES
@@ -72,7 +73,12 @@ class DryRunner:
     def attempt(self, stop: Stop, *, price: Price | None = None) -> ComputedPlan:
         """Compute a plan at the given price, or by default at the policy's."""
         policy = self.policy if price is None else _at_price(self.policy, price)
-        return self._solver.compute(self._question(policy), replace(_TEMPLATE, hold=policy.plan.hold), stop)
+        question = replace(self._question(policy), purpose=first_turn(PENDING_PODS, policy))
+        first = self._solver.compute(question, replace(_TEMPLATE, hold=policy.plan.hold), stop)
+        if first.plan is not None or not leaves_unheld_pods(question.purpose, first):
+            return first
+        second = self._solver.compute(replace(question, purpose=UNHELD_PODS), _TEMPLATE, stop)
+        return first if second.plan is None and first.solution is not None else second
 
     def attempt_room(self, stop: Stop) -> RoomDryRun | None:
         """Compute only the plan that restores the spare capacity of `plan.keepRoom`; return None if that is not set.

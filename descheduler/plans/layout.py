@@ -33,6 +33,7 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
+from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Victim
@@ -95,6 +96,7 @@ def partition_pods(
     fixed, surge_only = _held(bound, context, resting or {}, rule=rule or (RELIEF if relief else RULE))
     fixed = _mistakable(bound, waiting, context.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
+    left_out.update(left_out_of_turn([pod for pod in waiting if pod.uid not in left_out], context, resting or {}))
     movable = [pod for pod in bound if pod.uid not in fixed]
     standing = [pod for pod in bound if pod.uid in fixed]
     standing += [replace(pod, node=pod.nominated_node) for pod in waiting if pod.nominated_node is not None]
@@ -147,7 +149,7 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
 
 def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal | None:
     """Return why a plan cannot place this pending pod, if there is a reason."""
-    why = _state(pod, context.now) or scope.explained(pod)
+    why = _state(pod, context.now) or why_out_of_reach(pod, context.policy, scope)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())

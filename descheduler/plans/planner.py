@@ -37,6 +37,7 @@ from descheduler.plans.solving import (
     good_until,
 )
 from descheduler.plans.store import closed
+from descheduler.plans.turns import first_turn, has_other_turn, leaves_unheld_pods
 from descheduler.plans.why_not import explain, waiting
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
@@ -44,10 +45,10 @@ from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.observed import without_observed_plans
-from policies.plans.purposes.registry import PENDING_PODS
+from policies.plans.purposes.registry import UNHELD_PODS
 from policies.values.evictions import SETTLES_AFTER
 from policies.values.formatting import format_duration
-from policies.values.plans import Plan, PlanPhase
+from policies.values.plans import RULE, Plan, PlanPhase
 from policies.values.pods import Pod
 from policies.values.status import State
 from sources.kube import api
@@ -62,6 +63,7 @@ _IN_FORCE_WITHIN: Final = 0.5
 # In a full, changing cluster most solves find nothing, and explaining each costs more than the solves themselves.
 _EXPLAIN_BACKOFF: Final = 60.0
 
+_INTERRUPTED: Final = frozenset({BUSY, CANCELLED, STANDBY, UNREADABLE})
 _NOTHING: Final = frozenset({str(Proof.NOTHING_BETTER), str(Proof.NOTHING_FOUND)})
 
 
@@ -186,7 +188,7 @@ class PlanRun:
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record a plan without executing it, by storing it as completed and its evictions as observed."""
         deps = self.deps
-        paced = self.request.purpose is PENDING_PODS and self.loaded.policy.paces_plans
+        paced = self.request.purpose.name == RULE and self.loaded.policy.paces_plans
         if paced and self.memory.recovery.has_shown(found):
             return PlanningResult(outcome=SAME_STATE, detail="a plan for these pods has been shown", computed=computed)
         plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=deps.reader.now())
@@ -330,6 +332,15 @@ class Planner:
 
     def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Compute a plan, observe or execute it according to the policy, and return the result."""
+        request = request.serving(first_turn(request.purpose, loaded.policy))
+        result = self._take_turn(request, loaded, queue)
+        if result.plan or result.outcome in _INTERRUPTED or not leaves_unheld_pods(request.purpose, result.computed):
+            return result
+        queue.resume()
+        second = self._take_turn(queue.with_measurements(request.serving(UNHELD_PODS)), loaded, queue)
+        return result if second.plan is None and result.verdict is not None else second
+
+    def _take_turn(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         result = self._too_late(request, loaded.policy) or self._attempt(request, loaded, queue)
         return self._noted(self._explained(result, queue), request)
 
@@ -358,7 +369,7 @@ class Planner:
         # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
-        cycle = self.last_cycle if purpose is PENDING_PODS and loaded.policy.plans_on_demand else None
+        cycle = self.last_cycle if purpose.name == RULE and loaded.policy.plans_on_demand else None
         if cycle is not None and cycle.cluster() is None and not self.deps.leads():
             return PlanningResult(outcome=STANDBY)
         if (halted := self._check_controls(loaded.policy)) is not None:
@@ -389,7 +400,7 @@ class Planner:
         observing = not purpose.is_enforced(loaded.policy)
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
-        if purpose is PENDING_PODS and loaded.policy.paces_plans:
+        if purpose.name == RULE and loaded.policy.paces_plans:
             ledger = replace(ledger, records=without_observed_plans(ledger.records))
         inquiry = RequestSolver(
             deps=self.deps,
@@ -467,7 +478,7 @@ class Planner:
     def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
         """Explain in events and in the report why there is no plan, or clear an outdated explanation."""
         deps = self.deps
-        if result.outcome == NOTHING_PENDING:
+        if result.outcome == NOTHING_PENDING and not has_other_turn(result.computed):
             self._withdraw_no_plan()
         if result.plan is not None:
             self.memory.why_none = ""

@@ -151,6 +151,7 @@ class BuiltProblem:
     preempts_up_to: int | None = None
     surge_only: frozenset[str] = frozenset()
     misplaced: Mapping[str, str] = field(default_factory=dict)
+    contested: Mapping[str, Refusal] = field(default_factory=dict)  # by UID, the rival that keeps a pod off some nodes
     limits: ServiceLimits | None = None
 
 
@@ -276,7 +277,7 @@ def item_of(
     return Item(
         key=pod.uid,
         requests=requests,
-        tier=_tier(pod, priorities),
+        tier=_tier(pod, priorities, displaces=pod.preempts and not layout.context.unheld),
         eligible=eligible,
         node=layout.row_of(pod),
         weight=1 if pod.node is None else move_cost(pod, layout.context.policy),
@@ -291,9 +292,9 @@ def _priorities(layout: ProblemLayout) -> Mapping[int, int]:
     return {priority: tier for tier, priority in enumerate(sorted({pod.priority for pod in layout.pods}, reverse=True))}
 
 
-def _tier(pod: Pod, priorities: Mapping[int, int]) -> int:
-    """Return a pod's tier. A pending pod that cannot preempt gets the lowest tier, so it displaces no other pod."""
-    return priorities[pod.priority] if pod.preempts or pod.node is not None else len(priorities) - 1
+def _tier(pod: Pod, priorities: Mapping[int, int], *, displaces: bool) -> int:
+    """Return a pod's tier. A pending pod that may displace no other gets the lowest."""
+    return priorities[pod.priority] if displaces or pod.node is not None else len(priorities) - 1
 
 
 def _owner(pod: Pod, layout: ProblemLayout) -> str:

@@ -12,9 +12,9 @@ from descheduler.plans.pacing import SearchPace
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.base import PlanPurpose, RelieveNodes
-from policies.plans.purposes.registry import PENDING_PODS, enabled_purposes, purpose_of
+from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
 from policies.values import cluster
-from policies.values.plans import RELIEF
+from policies.values.plans import RELIEF, UNHELD
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from policies.values.workload_kinds import traits_of
@@ -57,6 +57,10 @@ class PlanRequest:
         """Look up the trigger's purpose unless one was given."""
         if self.purpose is PENDING_PODS:
             object.__setattr__(self, "purpose", purpose_of(self.trigger))
+
+    def serving(self, purpose: PlanPurpose) -> "PlanRequest":
+        """Return the request as it is solved in one of its turns."""
+        return replace(self, trigger=UNHELD, purpose=purpose) if purpose is UNHELD_PODS else self
 
 
 @dataclass(slots=True)
@@ -153,6 +157,10 @@ class PlanRequestQueue:
         """Return a request with the latest measurements, unless it brings its own."""
         measured, at = self._measured
         return request if request.purpose.expires else replace(request, measured=measured, at=at)
+
+    def resume(self) -> None:
+        """Mark the queue as busy again, for a request's second turn."""
+        self._busy = True
 
     def done(self) -> None:
         """Mark the current attempt as finished."""

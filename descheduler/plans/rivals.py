@@ -6,6 +6,8 @@ from descheduler.ledger.keeper import LedgerUnreadable
 from descheduler.plans.guard import AbortWatcher, PlanGuard, RepairStop
 from descheduler.plans.requests import PlanRequest
 from descheduler.plans.solving import PlanningResult, RequestSolver
+from descheduler.plans.turns import first_turn, leaves_unheld_pods
+from policies.plans.purposes.registry import UNHELD_PODS
 from policies.values.plans import Plan
 
 
@@ -31,7 +33,7 @@ class RivalSearch:
             urgent = purpose.rank < guard.purpose.rank and not policy.urgency_of(purpose.name).can_wait
             if urgent and purpose.is_enforced(policy) and self._tried.get(request.trigger) is not request:
                 self._tried[request.trigger] = request
-                if self._has_plan(queue.with_measurements(request), guard):
+                if self._has_plan(queue.with_measurements(request.serving(first_turn(purpose, policy))), guard):
                     return request.trigger
         return None
 
@@ -45,7 +47,7 @@ class RivalSearch:
             return False
         trial.memory.learn(found, again=found.plan is not None)
         if found.plan is None or not found.plan.disruptions:
-            return False
+            return leaves_unheld_pods(request.purpose, found) and self._has_plan(request.serving(UNHELD_PODS), guard)
         # The running plan's own replacements are pending for a while, too.
         own = {entry.workload for entry in guard.plan.entries} - {None}
         return bool(request.relief) or any(not one.disrupts and one.workload not in own for one in found.plan.entries)

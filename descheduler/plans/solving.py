@@ -11,6 +11,7 @@ from typing import Final
 
 from descheduler.ledger.keeper import Ledger, on_one_clock
 from descheduler.plans import outcome
+from descheduler.plans.contested import without_contests
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.from_solution import to_plan
 from descheduler.plans.given import plan_given_moves
@@ -30,6 +31,7 @@ from policies.eviction.rails.surge import NO_SURGE
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.barriers import Barrier
+from policies.plans.contests import find_contests
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.surges import order_surges
 from policies.values.cluster import NODES, PODS
@@ -41,6 +43,7 @@ from sources.runtime import Clock
 MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building the problem used up the limit
 # Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
+_MOST_CONTESTED: Final = 8  # solutions in a row whose room a rival would take; arbitrary
 _FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
@@ -98,9 +101,10 @@ class PlanSolver:
         """Solve the problem, and return the final problem, its solution and the plan or refusal.
 
         If a solution needs a plain eviction of a pod that may only surge, the problem is narrowed and solved again.
-        The same happens if it takes a service to a node that becomes too busy for it.
+        The same happens if it takes a service to a node that becomes too busy for it, or frees room for a rival.
         """
         narrowings, left = list(NARROWINGS if built.surge_only else ()), options.time_limit
+        contested = 0
         while True:
             began = self.clock.monotonic()
             limits = built.limits
@@ -117,6 +121,13 @@ class PlanSolver:
             if isinstance(answer, Refusal):
                 return built, solution, answer
             answer, stuck = order_surges(answer, built.context, surge_only=built.surge_only)
+            if not stuck and built.context.unheld and (contests := [*find_contests(answer, built.context)]):
+                contested += 1
+                if contested > _MOST_CONTESTED or stop.is_set():
+                    return built, solution, contests[0].refusal
+                built = without_contests(built, contests)
+                left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+                continue
             if not stuck:
                 return built, solution, answer
             if not narrowings or stop.is_set():

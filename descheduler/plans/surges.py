@@ -47,6 +47,7 @@ class PlanSurges:
         self.open: dict[PlanEntry, EvictionRecord] = {}
         self.begun = False
         self._load: KnownLoad | None = None
+        self._cleared: set[str] = set()  # the UIDs of the pods that wait only for those that leave with them
 
     def follow(self, step: PlanEntry, record: EvictionRecord) -> None:
         """Start tracking a step whose pod was just detached."""
@@ -69,6 +70,9 @@ class PlanSurges:
         for step in filter(self.open.__contains__, list(self.open)):  # a failure may end others
             if (stop_reason := self._guard.check_process() or self._advance(step)) is not None:
                 return stop_reason
+            for other in () if step in self.open else self._companions(step.source or ""):  # they follow at once
+                if other in self.open and (stop_reason := self._advance(other)) is not None:
+                    return stop_reason
         return None
 
     def give_back(self, why: str, *, keep: Collection[PlanEntry] = ()) -> bool:
@@ -81,6 +85,7 @@ class PlanSurges:
         return undone
 
     def _advance(self, step: PlanEntry) -> StopReason | None:
+        self._cleared.discard(step.uid)
         record = self.open[step] = self._mover.advance(
             self.open[step], recheck=self._recheck, records=self.open.values()
         )
@@ -99,7 +104,21 @@ class PlanSurges:
         for step in filter(self.open.__contains__, steps):
             self._mover.give_back(self.open.pop(step), Cause.PLAN_ENDED, "no pod needs its room any more")
 
+    def _companions(self, node: str) -> list[PlanEntry]:
+        return [step for step in self._guard.purpose.leaving_together(self._guard.plan, node) if step in self.open]
+
     def _recheck(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
+        """Let a pod go once it has passed its last check, and so have all that must leave with it."""
+        others = [step for step in self._companions(candidate.node) if step.uid != candidate.pod.uid]
+        if late := next((step for step in others if surge_of(self.open[step]).phase not in _REPLACED), None):
+            return Refusal(PLAN_ACTIVE, f"the replacement of {late} is not Ready yet")
+        if (refusal := self._check_again(candidate, ledger)) is not None:
+            return refusal
+        self._cleared.add(candidate.pod.uid)
+        held = next((step for step in others if step.uid not in self._cleared), None)
+        return None if held is None else Refusal(PLAN_ACTIVE, f"{held} leaves with it, and may not go yet")
+
+    def _check_again(self, candidate: Candidate, ledger: Ledger) -> Refusal | None:
         """Check the plan's rails against fresh state before a surge evicts its pod.
 
         If the plan must stop, a temporary refusal is returned, and the plan's next poll undoes the surge.
@@ -107,8 +126,9 @@ class PlanSurges:
         if self._guard.purpose.indivisible and (why := self._why_wait(candidate.pod.uid)) is not None:
             return Refusal(PLAN_ACTIVE, why)
         plan, purpose, deps = self._guard.plan, self._guard.purpose, self._deps
+        freed = candidate.node if self._companions(candidate.node) else None  # a destination's pods are read anew
         context = deps.reread(
-            Victim(candidate=candidate, destination=None), ledger, deps.policy().policy, load=self._load
+            Victim(candidate=candidate, destination=freed), ledger, deps.policy().policy, load=self._load
         )
         if isinstance(context, Refusal):
             return context
@@ -118,7 +138,9 @@ class PlanSurges:
         target = next((step.target for step in plan.entries if step.uid == candidate.pod.uid), None)
         if any(step.source == target and victim_is_running(step, context.cluster) for step in plan.disruptions):
             context = replace(context, samples=replace(context.samples, overloading={}))  # load is yet to leave it
-        if (refusal := last_refusal(candidate, context)) is not None:
+        if (
+            refusal := last_refusal(candidate, context) or purpose.check_room(plan, candidate.node, context)
+        ) is not None:
             return refusal
         if purpose.indivisible:  # its other step counts on this surge, whose record `ledger` lacks
             own = (one for one in self.open.values() if one.pod_uid == candidate.pod.uid)

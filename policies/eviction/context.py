@@ -93,6 +93,7 @@ class EvictionContext:
     per_workload: float = 1
     purpose: str = ""
     for_rule: str = ""
+    unheld: bool = False  # whether the plan is for pods whose room no extender holds
     single_limits: tuple[Limit, ...] = ()
     hypothetical: bool = False
     controls: Controls = field(default_factory=Controls)

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from policies.plans.progress import progress
 from policies.values.cluster import Cluster
-from policies.values.plans import Plan, PlanEntry
+from policies.values.plans import UNHELD, Plan, PlanEntry
 
 
 def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container[str]) -> Plan:
@@ -34,8 +34,15 @@ def without_steps(plan: Plan, failed: Iterable[PlanEntry], *, evicted: Container
 
 
 def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list[PlanEntry]:
-    """Return the steps that changes in the cluster would end even if their controller were the only one planned."""
-    own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
+    """Return the steps that changes in the cluster would end even if their controller were the only one planned.
+
+    Unheld room is lost node by node, so there a pending pod is judged with all that would end with it.
+    """
+    if plan.trigger == UNHELD:
+        rests = ((one, {*without_steps(plan, [one], evicted=()).entries}) for one in plan.entries if not one.disrupts)
+        own = ((step, [one for one in plan.entries if one not in rest]) for step, rest in rests)
+    else:
+        own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
     return [step for step, entries in own if progress(_only(plan, entries), now, before=before).abort is not None]
 
 

@@ -16,8 +16,9 @@ from policies.eviction.rails.history import cool_down_seconds
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.policy import Policy
 from policies.plans.progress import progress
+from policies.plans.unheld import back_off_key
 from policies.values.cluster import Cluster, Node, Pdb
-from policies.values.plans import CONSOLIDATION, Plan, PlanPhase
+from policies.values.plans import CONSOLIDATION, UNHELD, Plan, PlanPhase
 from policies.values.pods import Pod
 from policies.values.signals import Floats
 from policies.values.volumes import Claim
@@ -81,9 +82,12 @@ def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
     """Yield the workload and source node of each disruption; nothing for a plan made in observe mode.
 
     Consolidation yields nothing either. It retries until its node's deadline, and then the whole node rests.
+    If nothing held the room, the pending pods rest too, or each lost room would be followed by moves off another node.
     """
     for entry in () if plan.observing or plan.trigger == CONSOLIDATION else plan.disruptions:
         yield entry.workload, entry.source or ""
+    if plan.trigger == UNHELD and not plan.observing:
+        yield from {back_off_key(entry.workload, entry.uid) for entry in plan.entries if not entry.disrupts}
 
 
 def plans_to_prune(plans: Sequence[Plan], policy: Policy, *, now: float) -> tuple[Plan, ...]:

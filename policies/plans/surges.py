@@ -26,6 +26,7 @@ class TargetRoom:
 
     def __init__(self, plan: Plan, context: EvictionContext) -> None:
         self._pods = context.cluster.pods
+        self._frees = not context.unheld  # no replacement may count on room that a rival could take first
         self._replacements = context.replacements
         self._occupancy = Occupancy(context.view, ignored=plan.ignored_resources)
         for node, requests in _on_their_way(plan, context):
@@ -41,7 +42,8 @@ class TargetRoom:
         """Update the free capacity as if a step had completed and its pod were gone."""
         pod = self._pods[step.uid]
         self._occupancy.leave(pod)
-        self._occupancy = self._occupancy.vacated_by((pod,))
+        if self._frees:
+            self._occupancy = self._occupancy.vacated_by((pod,))
         if step.target is not None:
             self._occupancy.place(self._replacements.of(pod), step.target)
 

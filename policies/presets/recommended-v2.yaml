@@ -15,3 +15,4 @@ objectives:  # what services need
 plan:  # room for pods that wait
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
+  alsoFor: [other-schedulers]  # whom else room is made for

@@ -17,6 +17,7 @@ RULE: Final = "plan"  # in the eviction records of a plan for pending pods
 RELIEF: Final = "relief"  # the trigger of a relief plan, and the rule in its eviction records
 VIOLATIONS: Final = "violations"  # the trigger of a plan for misplaced pods
 KEEP_ROOM: Final = "keep-room"  # the trigger of a plan for room alone, and the rule in its eviction records
+UNHELD: Final = "unheld"  # the trigger of a plan for pending pods whose room no extender holds
 SWAP: Final = "swap"  # the trigger of a plan in which two pods trade places
 CONSOLIDATION: Final = "consolidation"  # the trigger of a plan that empties nodes, and the rule in its records
 BLOCKS_FOR: Final = 2.0  # default of plan.blockFor, in seconds

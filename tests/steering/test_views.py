@@ -114,7 +114,7 @@ def test_saved_snapshot_is_explained_without_verdicts(hot, tmp_path):
     found = json.loads(run("explain", "pod", pod, "--snapshot", saved, "--policy", policy, "-ojson"))
 
     assert (found["placement"], found["steering"]["whyNot"], found["eviction"]["destination"]) == (None, None, "calm")
-    assert "only the extender can carry out such a plan" in run(
+    assert "needs other-schedulers in plan.alsoFor" in run(
         "plan", "solve", saved, "--policy", policy, "--solver=repaired"
     )
 
@@ -144,7 +144,7 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
     gated = {"metadata": {"annotations": {STEERED_TO: "calm"}}, "spec": {"schedulingGates": [{"name": GATE}]}}
     site.server.put(raw_pod("new", node=None, patch=gated))
     text = run("explain", "pod", "default/new")
-    assert all(words in text for words in ("run `bayplan give-back`", "plans for pending pods need the extender"))
+    assert all(words in text for words in ("run `bayplan give-back`", "plan.alsoFor lacks other-schedulers"))
 
 
 def test_enrolment_points_to_the_pause(site, monkeypatch):

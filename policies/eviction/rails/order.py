@@ -428,8 +428,8 @@ def first_plan_refusal(
 
 
 def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Refuse a plain eviction under the webhook: nothing holds the step's room, and a miss could not be given back."""
-    if candidate.surge or not context.policy.steers_by_webhook:
+    """Refuse a plain eviction if nothing holds the plan's room: a move in vain could not be given back."""
+    if candidate.surge or not (context.unheld or context.policy.steers_by_webhook):
         return None
     return Refusal(NEEDS_SURGE, "without the extender, a plan moves pods only by surges")
 

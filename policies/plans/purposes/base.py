@@ -96,6 +96,14 @@ class PlanPurpose:
         """Return why the rest of a plan is no longer worth its disruptions, or None. Called before each step."""
         return None
 
+    def leaving_together(self, plan: Plan, node: str) -> tuple[PlanEntry, ...]:
+        """Return the steps whose open surges must all be ready to evict before a pod leaves this node."""
+        return ()
+
+    def check_room(self, plan: Plan, node: str, context: EvictionContext) -> Refusal | None:
+        """Return why the surges off a node are better given back, or None. Called before each evicts its pod."""
+        return None
+
 
 class PlacePendingPods(PlanPurpose):
     """Makes room for pending pods. Its plans are named after `plan.trigger`, not after this purpose."""

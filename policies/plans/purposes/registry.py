@@ -7,9 +7,12 @@ from policies.plans.purposes.base import PlacePendingPods, PlanPurpose, RelieveN
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.plans.purposes.kept_room import KeepRoomFree
 from policies.plans.purposes.swap import SwapPods
+from policies.plans.purposes.unheld import PlaceUnheldPods
 from policies.plans.purposes.violations import MendViolations
+from policies.values.plans import UNHELD
 
 PENDING_PODS: Final = PlacePendingPods()
+UNHELD_PODS: Final = PlaceUnheldPods()  # not among `PURPOSES`: it shares the name and the settings of `PENDING_PODS`
 KEPT_ROOM: Final = KeepRoomFree()
 PURPOSES: Final[tuple[PlanPurpose, ...]] = (
     PENDING_PODS,
@@ -23,6 +26,8 @@ PURPOSES: Final[tuple[PlanPurpose, ...]] = (
 
 def purpose_of(trigger: str) -> PlanPurpose:
     """Return the purpose of the plans with this trigger. Plans for pending pods have several triggers."""
+    if trigger == UNHELD:
+        return UNHELD_PODS
     return next((purpose for purpose in PURPOSES if purpose.name == trigger), PENDING_PODS)
 
 

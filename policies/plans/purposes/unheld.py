@@ -1,0 +1,56 @@
+"""Plans for pending pods whose room nothing holds. Until a node's pods are evicted together, all can be undone."""
+
+from dataclasses import replace
+
+from policies.eviction.context import EvictionContext
+from policies.plans.contests import RIVAL, find_contests
+from policies.plans.end_state import check_end_state
+from policies.plans.gains import NOBODY, still_wanted
+from policies.plans.purposes.base import PlacePendingPods
+from policies.plans.reservations import kind_of
+from policies.scope import is_unbound
+from policies.values.cluster import Cluster
+from policies.values.evictions import Refusal, Scope
+from policies.values.indexer import select
+from policies.values.plans import UNHELD, Plan, PlanEntry
+
+
+class PlaceUnheldPods(PlacePendingPods):
+    """Makes room by surges alone. It has no request of its own: it follows one for pending pods that gave no plan."""
+
+    may_hold = False
+    overtaken_by = frozenset({RIVAL})
+
+    def with_limits(self, context: EvictionContext) -> EvictionContext:
+        """Also forbid plain evictions."""
+        return replace(super().with_limits(context), unheld=True)
+
+    def check_plan(self, plan: Plan, context: EvictionContext) -> Refusal | None:
+        """Refuse if a pod that is waiting already would take the room."""
+        return next((contest.refusal for contest in find_contests(plan, context)), None)
+
+    def leaving_together(self, plan: Plan, node: str) -> tuple[PlanEntry, ...]:
+        """Return the steps off the node: room that is freed bit by bit goes to smaller pods."""
+        return _part_for(plan, node).disruptions
+
+    def check_room(self, plan: Plan, node: str, context: EvictionContext) -> Refusal | None:
+        """Refuse if the pods are gone, or if the room would not suffice or would go to a rival."""
+        cluster = context.cluster
+        part = _part_for(still_wanted(plan, cluster), node)
+        if all(_is_gone(entry, cluster) for entry in _part_for(plan, node).entries if not entry.disrupts):
+            return Refusal(UNHELD, NOBODY, Scope.NODE)
+        return check_end_state(part, cluster, scheduler=context.policy.scheduler) or self.check_plan(part, context)
+
+
+def _part_for(plan: Plan, node: str) -> Plan:
+    """Return the part of a plan that frees a node. That is all of it if a step clears a topology domain instead."""
+    freed = {entry.target for entry in plan.entries if not entry.disrupts}
+    if any(step.source not in freed for step in plan.disruptions):
+        return plan
+    return replace(plan, entries=tuple(entry for entry in plan.entries if node == (entry.source or entry.target)))
+
+
+def _is_gone(entry: PlanEntry, cluster: Cluster) -> bool:
+    """Return whether a planned pod was deleted, and no other of its controller waits in its place."""
+    waiting = (kind_of(pod) for pod in select(cluster.pods, is_unbound) if not pod.terminating)
+    return entry.uid not in cluster.pods and not any(kind and kind.controller == entry.controller for kind in waiting)

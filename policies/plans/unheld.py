@@ -1,0 +1,90 @@
+"""Which pending pods get a plan although nothing holds their room, because no extender sees them."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Final
+
+import numpy as np
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import FAILED_PLAN, WorkloadOnNode
+from policies.eviction.steering import why_plans_would_miss
+from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.pod_filters import run_predicates
+from policies.model.policy import Policy
+from policies.scope import PodScope
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import Refusal
+from policies.values.formatting import format_duration
+from policies.values.plans import UNHELD
+from policies.values.pods import DEFAULT_SCHEDULER, Pod
+
+OTHER_TURN: Final = "other-turn"
+_HAS_ROOM: Final = "has-room"
+
+
+def is_unheld(pod: Pod, policy: Policy, scope: PodScope) -> bool:
+    """Return whether a pending pod is placed without the extender, and so are the pods that may take its room."""
+    return policy.steers_by_webhook or scope.exemption(pod) is not None
+
+
+def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
+    """Return why no plan is made for a pending pod, going by the scope and the pod's scheduler."""
+    if "other-schedulers" in policy.plan.also_for:
+        return scope.explained(pod, any_scheduler=True) or why_unknown_scheduler(pod, policy)
+    if policy.steers_by_webhook:
+        return scope.explained(pod) or "no extender would hold its room, and plan.alsoFor lacks other-schedulers"
+    return scope.explained(pod)
+
+
+def why_unknown_scheduler(pod: Pod, policy: Policy) -> str | None:
+    """Say so if a pod's scheduler may not be kube-scheduler. Another may keep it waiting for a quota or a gang."""
+    profiles = (profile.scheduler_name for profile in policy.scheduler.profiles)
+    if pod.scheduler_name in {DEFAULT_SCHEDULER, *policy.scope.scheduler_names, *profiles}:
+        return None
+    return f"the rules of its scheduler {pod.scheduler_name} are unknown: scheduler.profiles does not name it"
+
+
+def back_off_key(workload: WorkloadRef | None, uid: str) -> WorkloadOnNode:
+    """Return the key among the cool-downs of failed plans under which a pending pod rests, with its replicas."""
+    return workload, "" if workload else uid
+
+
+def left_out_of_turn(
+    pending: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
+) -> Iterator[tuple[str, Refusal]]:
+    """Yield by UID why pods that plans serve are not in this one. Held and unheld pods never share a plan."""
+    policy, scope = context.policy, PodScope.of(context.policy.scope, context.own_namespace)
+    soon = _without_terminating(context) if context.unheld else None
+    for pod in pending:
+        if is_unheld(pod, policy, scope) != context.unheld:
+            holder = "the extender" if context.unheld else "no extender"
+            yield pod.uid, Refusal(OTHER_TURN, f"{pod}: is planned separately, as {holder} holds its room")
+        elif soon and (why := _has_room(pod, soon) or _rests(pod, context, resting) or _cannot_surge(pod, context)):
+            yield pod.uid, why
+
+
+def _without_terminating(context: EvictionContext) -> Occupancy:
+    ending = (pod for pod in context.cluster.pods.values() if pod.terminating and not pod.ended)
+    return context.new_occupancy().vacated_by(ending)
+
+
+def _has_room(pod: Pod, occupancy: Occupancy) -> Refusal | None:
+    """Leave a pod to its scheduler if it fits as it is. If it waits all the same, moves would not help either."""
+    nodes = occupancy.rows.nodes
+    fits = run_predicates(pod, occupancy, among=np.ones(len(nodes), np.bool_)).open
+    return Refusal(_HAS_ROOM, f"{pod}: needs no move to fit on {nodes[fits.argmax()].name}") if fits.any() else None
+
+
+def _rests(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:
+    keys = (back_off_key(workload, pod.uid) for workload in (context.cluster.workload_of.get(pod.uid), None))
+    left = max(resting.get(key, context.now) for key in keys) - context.now
+    if left <= 0:
+        return None
+    return Refusal(FAILED_PLAN, f"{pod}: a plan for it failed: in cool-down for another {format_duration(left)}")
+
+
+def _cannot_surge(pod: Pod, context: EvictionContext) -> Refusal | None:
+    why = why_plans_would_miss(context)
+    if not context.policy.eviction.surge.enabled:
+        why = "no extender holds its room, so pods move only by surges, but eviction.surge.enabled is false"
+    return None if why is None else Refusal(UNHELD, f"{pod}: {why}")
