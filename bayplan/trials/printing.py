@@ -51,6 +51,7 @@ _TOTALS: Final = {
     "kubeletEvictions": "pods evicted by the kubelet",
     "oomKills": "containers killed for lack of memory",
     "misplacedPodSeconds": "pod-minutes on an unsuitable node",
+    "deferredResizePodSeconds": "pod-minutes waiting to be resized",
     "nodeSeconds": "node-hours",
     "nodesAdded": "nodes added by the autoscaler",
     "nodesRemoved": "nodes removed by the autoscaler",

@@ -80,6 +80,9 @@ def eligibility(
     placed = allowed_nodes(PLACE_PENDING, layout.forecast)
     moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
     for at, pod in enumerate(layout.pods):
+        if (tied := layout.partition.tied.get(pod.uid)) is not None:  # it has no choice, however busy its node is
+            numbers.append(shelf.number(layout.rows.named([tied.node]) if tied.node else schedulable(pod)))
+            continue
         mask = schedulable(pod) & (placed(pod) if pod.node is None else moved(pod))
         for closed in demand.closed_to(at):
             mask = mask & ~closed

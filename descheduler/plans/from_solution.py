@@ -15,6 +15,7 @@ from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
 from policies.plans import reservations
 from policies.plans.reservations import PlanKinds, PodKind, kind_of
+from policies.plans.ties import describe_growth, tie_of
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
@@ -150,9 +151,10 @@ class EntryReasons:
         site = self.assignment[at]
         assert site is not None, "a placed pod must have a target node"  # noqa: S101  # for the type checker
         going = self.going.get(site, ())
-        node = self.built.nodes[site]
+        node, tied = self.built.nodes[site], self.built.tied.get(self.built.pods[at].uid)
+        fits = "fits" if tied is None or tied.deferred is None else f"can grow by {describe_growth(tied.deferred)}"
         return (
-            f"fits on {node} after {self._names(going)} {'leaves' if len(going) == 1 else 'leave'}"
+            f"{fits} on {node} after {self._names(going)} {'leaves' if len(going) == 1 else 'leave'}"
             if going
             else f"{node} has room for it"
         )
@@ -333,7 +335,10 @@ def _entries(built: BuiltProblem, assignment: Assignment) -> Iterator[PlanEntry]
     for at in order.disruptions:
         yield _entry(built, assignment, at, reasons.of_disruption(at))
     for at in order.placements:
-        if built.pods[at].uid in built.context.cluster.pods:  # not a placeholder for kept room
+        if (tied := built.tied.get(built.pods[at].uid)) is not None:
+            entry, tie = _entry(built, assignment, at, reasons.of_placement(at)), tie_of(tied, built.context.policy)
+            yield replace(entry, uid=tied.uid, workload=None, requests=tied.requests, tie=tie)
+        elif built.pods[at].uid in built.context.cluster.pods:  # not a placeholder for kept room
             yield _entry(built, assignment, at, reasons.of_placement(at))
 
 

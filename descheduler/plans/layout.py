@@ -33,6 +33,7 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
+from policies.plans.ties import tie_of, why_tie_is_ignored
 from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
@@ -65,7 +66,8 @@ class PodPartition:
     placed. `standing` pods occupy a node and stay there: they are bound or nominated, or they are the expected
     replacements of evicted pods. `fixed` explains why a bound pod stays, and `left_out` why a pending pod is not
     placed. Both are keyed by UID. `surge_only` has the UIDs of pods that can move only by surging, because of a PDB or
-    their workload's minimum of Ready pods.
+    their workload's minimum of Ready pods. `tied` has the pods that wait for one node, by their items' UIDs. On the
+    `resizing` nodes, pods count with what the kubelet has granted them, so no other pod may go there.
     """
 
     movable: tuple[Pod, ...] = ()
@@ -75,6 +77,8 @@ class PodPartition:
     fixed: Mapping[str, Refusal] = field(default_factory=dict)
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
     surge_only: frozenset[str] = frozenset()
+    tied: Mapping[str, Pod] = field(default_factory=dict)
+    resizing: frozenset[str] = frozenset()
 
 
 def partition_pods(
@@ -149,7 +153,9 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
 
 def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal | None:
     """Return why a plan cannot place this pending pod, if there is a reason."""
-    why = _state(pod, context.now) or why_out_of_reach(pod, context.policy, scope)
+    why = _state(pod, context.now) or why_tie_is_ignored(pod, context.policy)
+    if why is None and not tie_of(pod, context.policy):
+        why = why_out_of_reach(pod, context.policy, scope)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())
@@ -286,7 +292,8 @@ class ProblemLayout:
     @cached_property
     def crowd(self) -> PodIndex:
         """An index of the items, for matching affinity terms."""
-        return PodIndex(self.cluster, self.pods)
+        growth = {uid for uid, pod in self.partition.tied.items() if pod.node}
+        return PodIndex(self.cluster, tuple(pod for pod in self.pods if pod.uid not in growth) if growth else self.pods)
 
     @cached_property
     def number(self) -> Mapping[str, int]:

@@ -9,7 +9,7 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.store import closed
 from descheduler.reporting.events import Notice, about_pod
 from policies.plans.progress import Progress
-from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase
+from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase, Tie
 from policies.values.pods import Pod
 
 _LOG: Final = logging.getLogger("descheduler.planning.journal")
@@ -208,13 +208,14 @@ def no_plan_events(pods: Iterable[Pod], why: str) -> Iterator[Notice]:
     """Yield a NoPlan event for each pod that no plan could place."""
     for pod in pods:
         what = "places it" if pod.node is None else "finds another node for it"
+        what = what if pod.deferred is None else "makes room for its resize"
         yield about_pod(pod, reason="NoPlan", message=f"no plan {what}: {why}")
 
 
 def _describe_entry(entry: PlanEntry, plan: Plan) -> str:
     match entry.action:
         case PlanAction.PLACE:
-            what = f"goes to {entry.target}"
+            what = f"{'gets room for its resize on' if entry.tie is Tie.RESIZE else 'goes to'} {entry.target}"
         case PlanAction.MOVE:
             what = f"moves from {entry.source} to {entry.target}{', replacement first,' if entry.surge else ''}"
         case _:

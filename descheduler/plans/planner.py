@@ -494,7 +494,8 @@ class Planner:
 
         No planning attempt would clear the reason, because those pods no longer trigger one.
         """
-        if not any((now := pods.get(pod.uid)) and now.node == pod.node and not now.ended for pod in self._unplanned):
+        live = ((pod, now) for pod in self._unplanned if (now := pods.get(pod.uid)) and not now.ended)
+        if not any((now.node, now.deferred) == (pod.node, pod.deferred) for pod, now in live):
             self._withdraw_no_plan()
 
     def _withdraw_no_plan(self) -> None:

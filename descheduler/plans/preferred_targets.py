@@ -17,6 +17,7 @@ from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import last_resorts
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
 from policies.feasibility.preferences import preference_costs
+from policies.plans.ties import tied_node
 from policies.values.pods import Pod
 
 _MOST_CHECKS: Final = (
@@ -41,6 +42,7 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
             occupancy.leave(built.pods[at])
     spare, entangled, checks = _spare_room(problem, solution), _entangled(problem), _MOST_CHECKS
     accepts = np.array([site.accepts for site in problem.sites])
+    awaited = occupancy.rows.named(map(tied_node, built.tied.values()))  # a pod that goes there may have to move again
     for at, site in arriving.items():
         pod, item = built.pods[at], problem.items[at]
         if pod.uid not in occupancy.cluster.pods:  # the room for `keepRoom` has no preferences
@@ -49,7 +51,7 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         able[list(problem.eligibility[item.eligible])] = True
         able &= accepts & (spare >= item.requests).all(axis=1) & ~occupancy.rows.named([pod.node or ""])
         assignment[at] = best = _best_site(
-            pod, site, able, occupancy, last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast)
+            pod, site, able, occupancy, last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast) | awaited
         )
         if best != site and at in entangled:
             checks -= 1

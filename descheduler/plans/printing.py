@@ -160,7 +160,7 @@ def _entry(entry: PlanEntry) -> dict[str, Any]:
         "to": entry.target,
         "priority": entry.priority,
         "reason": entry.reason,
-    }
+    } | ({"tie": entry.tie} if entry.tie else {})
 
 
 def _row(row: ObjectiveRow) -> dict[str, Any]:
@@ -307,7 +307,10 @@ def _stay(built: BuiltProblem) -> Iterator[str]:
 
 def _lines(computed: ComputedPlan, verdict: PendingExplanation | None) -> Iterator[str]:
     built, solution = computed.built, computed.solution
-    yield from (f"left pending: {pod} of priority {pod.priority}" for pod in waiting(computed))
+    yield from (
+        f"left {'deferred' if pod.deferred else 'pending'}: {pod} of priority {pod.priority}"
+        for pod in waiting(computed)
+    )
     if built is not None:
         yield from (f"not placed: {one.message if one.rail == NOT_PLACED else one}" for one in built.left_out.values())
         yield from _stay(built)
@@ -397,4 +400,4 @@ def _stored_entry(entry: PlanEntry) -> dict[str, Any]:
         "to": entry.target,
         "workload": None if entry.workload is None else str(entry.workload),
         "reason": entry.reason,
-    }
+    } | ({"tie": entry.tie} if entry.tie else {})

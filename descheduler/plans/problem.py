@@ -31,6 +31,7 @@ from descheduler.plans.layout import (
 )
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.service_limits import ServiceLimits
+from descheduler.plans.tied_pods import reserve_tied_sites, with_tied_pods
 from descheduler.solver.problem import Item, Problem, Site
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_cluster
@@ -42,6 +43,7 @@ from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
 from policies.model.policy import move_cost
 from policies.plans.reservations import kind_of
+from policies.plans.ties import tied_node
 from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
@@ -153,6 +155,7 @@ class BuiltProblem:
     misplaced: Mapping[str, str] = field(default_factory=dict)
     contested: Mapping[str, Refusal] = field(default_factory=dict)  # by UID, the rival that keeps a pod off some nodes
     limits: ServiceLimits | None = None
+    tied: Mapping[str, Pod] = field(default_factory=dict)  # as in `PodPartition`
 
 
 def build(
@@ -182,11 +185,20 @@ def build(
             standing=(*partition.standing, *(pod for pod in placeholders if pod.node is not None)),
             left_out={},
         )
-    spare = find_placeholders(context, is_idle=measured.is_idle)
+    else:
+        partition = with_tied_pods(partition, context)
+    awaited = {*map(tied_node, partition.tied.values())}
+    if awaited:  # load keeps no tied pod off its node
+        measured = measured.with_use(
+            dict.fromkeys(context.policy.signals.resources, dict.fromkeys(partition.tied, 0.0))
+        )
+    spare = [pod for pod in find_placeholders(context, is_idle=measured.is_idle) if pod.node not in awaited]
     # The pods that the room is kept for are assumed to preempt.
     incoming = partition.leaving if placeholders else (*partition.leaving, *partition.pending)
     highest = max((pod.priority for pod in spare), default=None)
-    if highest is not None and all(pod.preempts and pod.priority > highest for pod in incoming):
+    if highest is not None and all(
+        pod.preempts and pod.priority > highest for pod in incoming if pod.uid not in partition.tied
+    ):
         partition = _without_requests_of(spare, partition)
     else:
         highest = None
@@ -202,7 +214,7 @@ def build(
     amounts = demand.amounts.plus(load_amounts(layout, measured))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
-    problem = _problem(layout, amounts, eligible, accepting(layout, measured))
+    problem = reserve_tied_sites(_problem(layout, amounts, eligible, accepting(layout, measured)), partition)
     known = (name for name in layout.rows.row if measured.load_of(name, CPU) is not None)
     return BuiltProblem(
         context=context,
@@ -217,6 +229,7 @@ def build(
         preempts_up_to=highest,
         surge_only=partition.surge_only,
         misplaced=misplaced or {},
+        tied=partition.tied,
         limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
     )
 

@@ -13,11 +13,11 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
+from policies.plans.ties import tie_of
 from policies.values import cluster
 from policies.values.plans import RELIEF, UNHELD
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from policies.values.workload_kinds import traits_of
 from sources.kube.informers import ObjectChange
 from sources.runtime import Clock
 
@@ -223,17 +223,20 @@ def pending(pods: Iterable[Pod]) -> frozenset[str]:
 
 
 def unschedulable_uids(pods: Mapping[str, Pod]) -> frozenset[str]:
-    """Return the UIDs of the pending pods that kube-scheduler has marked unschedulable."""
-    return frozenset(uid for uid in pending(pods.values()) if pods[uid].unschedulable_since is not None)
+    """Return the UIDs of the pods that kube-scheduler has marked unschedulable, or whose resize is deferred."""
+    refused = frozenset(uid for uid in pending(pods.values()) if pods[uid].unschedulable_since is not None)
+    return refused.union(uid for uid, pod in pods.items() if pod.deferred is not None)
+
+
+def _waits(pod: Pod, policy: Policy) -> bool:
+    return (pod.node is None or tie_of(pod, policy) is not None) and policy.plan.serves(pod.priority)
 
 
 def waiting_in_scope(pods: Mapping[str, Pod], policy: Policy) -> tuple[Pod, ...]:
     """Return the pods that are worth a search. Those that are tied to a node may be of any namespace."""
     stuck = (pods[uid] for uid in unschedulable_uids(pods))
-    covers, serves = policy.scope.namespaces.cover, policy.plan.serves
-    return tuple(
-        pod for pod in stuck if serves(pod.priority) and (covers(pod.namespace) or traits_of(pod.owner).per_node)
-    )
+    covers = policy.scope.namespaces.cover
+    return tuple(pod for pod in stuck if _waits(pod, policy) and (covers(pod.namespace) or tie_of(pod, policy)))
 
 
 def _holds_room(pod: Pod | None) -> bool:
@@ -280,11 +283,14 @@ class Triggers:
         pod, before = change.after, change.before
         if _holds_room(before) and not _holds_room(pod):
             self._failed_again.set()
-        if pod is None or pod.node is not None or pod.unschedulable_since is None:
+        if pod is None or (pod.unschedulable_since is None and pod.deferred is None):
             return
-        if not self.policy().policy.plan.serves(pod.priority):
+        if not _waits(pod, self.policy().policy):
             return
-        if before is not None and before.unschedulable_since == pod.unschedulable_since:
+        if before is not None and (before.unschedulable_since, before.deferred) == (
+            pod.unschedulable_since,
+            pod.deferred,
+        ):
             self._failed_again.set()
             return
         self.queue.cancel_background()
@@ -364,9 +370,9 @@ class Triggers:
             self._failed_again.set()
 
     def _waiting_pods(self) -> Mapping[str, Pod]:
-        """Return the unbound pods whose priority makes them eligible for a plan."""
-        serves = self.policy().policy.plan.serves
-        return {uid: pod for uid, pod in self.pods().items() if pod.node is None and serves(pod.priority)}
+        """Return the unbound or growing pods that are eligible for a plan."""
+        policy, pods = self.policy().policy, self.pods().items()
+        return {uid: pod for uid, pod in pods if (pod.node is None or pod.deferred) and _waits(pod, policy)}
 
     def _is_due(self, now: float) -> bool:
         """Return whether it is time to check for scheduling failures.

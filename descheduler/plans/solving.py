@@ -34,6 +34,7 @@ from policies.plans.barriers import Barrier
 from policies.plans.contests import find_contests
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.surges import order_surges
+from policies.plans.ties import tie_of
 from policies.values.cluster import NODES, PODS
 from policies.values.evictions import Refusal
 from policies.values.plans import Plan
@@ -352,7 +353,8 @@ class RequestSolver:
         context = deps.context(cluster, ledger, self.loaded.policy, deps.load, observing=observing)
         pending = sum(pod.node is None and not pod.ended for pod in cluster.pods.values())
         deps.metrics.pending.set(pending)
-        if not pending and self.request.trigger == PERIODIC:  # the usual case, and building the problem is expensive
+        idle = not pending and self.request.trigger == PERIODIC  # the usual case, and building the problem is expensive
+        if idle and not any(tie_of(pod, context.policy) for pod in cluster.pods.values() if pod.deferred is not None):
             return PlanningResult(outcome=NOTHING_PENDING, computed=ComputedPlan(why_none=NOTHING_PENDING))
         return SolveInput(
             context=context,

@@ -24,7 +24,7 @@ def waiting(computed: ComputedPlan) -> Iterator[Pod]:
     if built is not None and solution is not None:
         for pod, item, place in zip(built.pods, built.problem.items, solution.assignment, strict=True):
             if place is None and (item.node is None or item.must_leave):
-                yield pod
+                yield built.tied.get(pod.uid, pod)
 
 
 def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingExplanation | None:

@@ -16,6 +16,7 @@ from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
+from policies.plans.ties import describe_growth
 from policies.scope import workload_of
 from policies.values.cluster import Node, why_unusable
 from policies.values.evictions import EvictionRecord, RecordState
@@ -186,6 +187,7 @@ def describe_pod(pod: Pod) -> Json:
         if pod.node
         else "Pending",
         "unscheduled": pod.unscheduled,
+        **({} if pod.deferred is None else {"deferred": describe_growth(pod.deferred)}),
         "scheduler": pod.scheduler_name,
         "priority": pod.priority,
         "createdAt": pod.created_at,

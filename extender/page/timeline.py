@@ -162,6 +162,7 @@ def describe_plan(plan: Plan) -> Json:
                 "target": entry.target,
                 "surge": entry.surge,
             }
+            | ({"tie": entry.tie} if entry.tie else {})
             for entry in plan.entries
         ],
     }

@@ -27,6 +27,7 @@ from policies.plans.reservations import (
     terminating_predecessors,
     unbound_pins,
 )
+from policies.plans.ties import why_resizes_fail
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_quantity
@@ -169,6 +170,8 @@ def check_end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_S
     gone = next((pod for pod in state.coming if pod.node not in cluster.nodes), None)
     if gone is not None:
         return Refusal(NO_NODE, f"{gone.node}, the target of {gone}, no longer exists", Scope.NODE)
+    if (why := why_resizes_fail(plan, cluster)) is not None:
+        return Refusal(NO_ROOM, why, Scope.NODE)
     occupancy = Occupancy(ClusterIndex(state.cluster, ()), ignored=plan.ignored_resources)
     return _overfull(state, occupancy) or _unfit(state, occupancy) or _held_back(state, occupancy)
 

@@ -20,6 +20,7 @@ from policies.plans.reservations import (
     plan_victim_uids,
 )
 from policies.plans.tallies import ControllerTally, tallies
+from policies.plans.ties import needs_room, why_lost
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
@@ -185,8 +186,17 @@ def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Contro
     ways = _MoveGraph.of(plan, cluster)
     pins = [(entry, cluster.pods.get(uid)) for uid, entry in plan.pins.items()]
     strays = {entry.uid for entry, pod in pins if pod is not None and pod.node not in {None, entry.target}}
+    tied = {entry.uid: needs_room(entry, plan, cluster) for entry, _ in pins if entry.tie}
+    clearing = ways.sources | {step.source for step in plan.disruptions if _is_surging(step, cluster)} if tied else ()
+    for entry in (entry for entry, _ in pins if tied.get(entry.uid) is False):
+        if entry.target in clearing or why_lost(entry, cluster):
+            strays.add(entry.uid)
     gone = frozenset(entry.uid for entry, pod in pins if pod is None or pod.ended or entry.uid in strays)
-    pinned = {entry.target or "" for uid, entry in plan.pins.items() if uid not in gone and _waits(uid, cluster)}
+    pinned = {
+        entry.target or ""
+        for uid, entry in plan.pins.items()
+        if uid not in gone and tied.get(uid, _waits(uid, cluster))
+    }
     awaited = _awaited(counted, ways.standing)
     lost = bool(gone) or any(tally.excused for tally in counted.values())
     if not lost and not ways.standing:

@@ -154,7 +154,7 @@ class PlanInForce:
 
     def reservation_key(self, pod: Pod) -> PlannedPodKey | None:
         """Return the key under which the plan knows a pod (its `PodKind` or UID), or None."""
-        reservation_key = pod.uid if pod.owner is None else self._kinds.of(pod)
+        reservation_key = pod.uid if pod.owner is None or pod.uid in self._awaited else self._kinds.of(pod)
         return reservation_key if reservation_key in self._awaited else None
 
     def places(self, pod: Pod) -> Mapping[str, int]:

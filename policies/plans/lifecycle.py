@@ -177,7 +177,7 @@ def _pod(pod: Pod, memo: dict[int, str]) -> str:
     if key not in memo:
         memo[key] = _text(pod.constraints)
     labels, asks = sorted(pod.labels.items()), sorted(pod.requests.amounts.items())
-    state = (pod.node, pod.nominated_node, pod.terminating, pod.gated, pod.ready, pod.priority)
+    state = (pod.node, pod.nominated_node, pod.terminating, pod.gated, pod.ready, pod.priority, pod.deferred)
     return repr((pod.uid, state, labels, asks, pod.claims, pod.disks)) + memo[key]
 
 

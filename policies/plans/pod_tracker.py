@@ -101,7 +101,7 @@ def same_for_progress(before: Pod | None, after: Pod | None) -> bool:
 
 def _progress_key(pod: Pod) -> tuple[object, ...]:
     stands = pod.node, pod.nominated_node, pod.terminating, pod.ended, pod.gated, pod.detached
-    return *stands, pod.owner, pod.requests, pod.constraints.host_ports, pod.priority
+    return *stands, pod.owner, pod.requests, pod.deferred, pod.constraints.host_ports, pod.priority
 
 
 def node_of(pod: Pod) -> str | None:

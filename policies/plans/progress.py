@@ -22,10 +22,11 @@ from policies.plans.reservations import (
     wanted_counts,
 )
 from policies.plans.tallies import ControllerTally, detect_rollout, tallies
+from policies.plans.ties import needs_room, why_lost, why_resizes_fail
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef, why_unusable
 from policies.values.formatting import format_count, format_quantity
-from policies.values.plans import Plan, PlanEntry, PlanProgress
+from policies.values.plans import RELIEF, Plan, PlanEntry, PlanProgress
 from policies.values.pods import Pod
 from policies.values.resources import total
 from policies.values.workload_kinds import traits_of
@@ -191,7 +192,10 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
         ending=tuple(entry for entry in left.disruptions if _runs(entry, now, terminating=True)),
         waiting=(
             *(f"{entry} still runs on {entry.source}" for entry in standing),
-            *(f"{entry} is not bound to {entry.target}" for entry in _unbound(plan, now)),
+            *(
+                f"{one} {'has no room on' if one.tie else 'is not bound to'} {one.target}"
+                for one in _unbound(plan, now)
+            ),
             *(reason for tally in counted.values() if not tally.settled for reason in _unsettled(tally)),
         ),
         abort=next(_aborts(plan, left, counted, before=before, now=now), None),
@@ -219,10 +223,10 @@ def _runs(entry: PlanEntry, now: Cluster, *, terminating: bool) -> bool:
 
 
 def _unbound(plan: Plan, now: Cluster) -> Iterator[PlanEntry]:
-    """Yield the bare pods that are not bound. A pod that has finished counts as bound."""
+    """Yield the bare pods that are not bound, and the tied ones that wait. A pod that has finished counts as bound."""
     for uid, entry in plan.pins.items():
         pod = now.pods.get(uid)
-        if pod is None or pod.node is None:
+        if needs_room(entry, plan, now) if entry.tie else pod is None or pod.node is None:
             yield entry
 
 
@@ -249,7 +253,7 @@ def _counts(plan: Plan, now: Cluster, counted: Mapping[WorkloadRef, ControllerTa
         if entry.target is None:
             evicted += not _runs(entry, now, terminating=False)
         elif place is None:
-            placed += entry.uid not in unbound
+            placed += entry.uid not in unbound and not (entry.tie and why_lost(entry, now))
         else:
             arrived = left.get(place, 0) == 0
             if not arrived:
@@ -281,7 +285,7 @@ def _aborts(
     for tally in counted.values():
         if tally.misplaced > tally.may_wait:
             yield f"{tally.controller} has {format_count(tally.misplaced, 'pod')} on unplanned nodes"
-    taken = None if before is None else broken_reservation(left, before, now)
+    taken = None if before is None else broken_reservation(left, before, now) or why_resizes_fail(left, now)
     if taken is not None:
         yield taken
 
@@ -302,7 +306,10 @@ def _lost_nodes(plan: Plan, counted: Mapping[WorkloadRef, ControllerTally], now:
 
 
 def _lost_pods(plan: Plan, now: Cluster) -> Iterator[str]:
-    """Yield a reason for each bare pod that can no longer be placed on its planned node."""
+    """Yield a reason for each bare pod that can no longer be placed, and for tied pods if no other is left."""
+    lost = [why_lost(entry, now) if entry.tie else None for entry in plan.entries if not entry.disrupts]
+    if all(lost) and plan.trigger != RELIEF:
+        yield from filter(None, lost)
     for entry in _unbound(plan, now):
         pod = now.pods.get(entry.uid)
         if pod is None or pod.terminating or pod.ended:

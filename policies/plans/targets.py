@@ -132,7 +132,8 @@ class PlanTargets:
 
     def _placed_on(self, node: str) -> list[Pod]:
         pods = self._context.cluster.pods
-        placed = (pods.get(one.uid) for one in self._plan.entries if one.source is None and one.target == node)
+        free = (one for one in self._plan.entries if not one.tie)  # load keeps no tied pod off its node
+        placed = (pods.get(one.uid) for one in free if one.source is None and one.target == node)
         return [one for one in placed if one and one.node is None]
 
     def _arriving(self, node: str, steps: Iterable[PlanEntry]) -> Iterator[_Load]:

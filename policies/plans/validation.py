@@ -33,6 +33,7 @@ from policies.plans.reservations import (
 )
 from policies.plans.surges import check_target_is_free, why_order_fails
 from policies.plans.targets import PlanTargets
+from policies.plans.ties import needs_room, why_lost
 from policies.values import cluster
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim
@@ -146,7 +147,7 @@ def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose:
 
 def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
     """Yield the entries of the pending pods that are still to be placed, if the plan disrupts pods for them."""
-    pending = (entry for entry in plan.entries if entry.source is None) if plan.disruptions else ()
+    pending = (one for one in plan.entries if one.source is None and not one.tie) if plan.disruptions else ()
     return (entry for entry in pending if (pod := cluster.pods.get(entry.uid)) and pod.node is None)
 
 
@@ -180,7 +181,7 @@ def _unreadable(cluster: Cluster) -> Refusal | None:
 
 def _drifted(plan: Plan, cluster: Cluster) -> Refusal | None:
     steps = (_moved_on(entry, cluster) for entry in plan.disruptions)
-    pins = (_settled(entry, cluster) for entry in plan.pins.values())
+    pins = (_settled(entry, plan, cluster) for entry in plan.pins.values())
     found = next((refusal for refusal in (*steps, *pins) if refusal is not None), None)
     return found or next(_miscounted(plan, cluster), None)
 
@@ -211,8 +212,10 @@ def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
     return None
 
 
-def _settled(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
-    """Refuse if a planned bare pod is gone, or bound or nominated to another node."""
+def _settled(entry: PlanEntry, plan: Plan, cluster: Cluster) -> Refusal | None:
+    """Refuse if a planned bare pod is gone, or bound or nominated to another node, or if a tied pod needs no move."""
+    if entry.tie and not needs_room(entry, plan, cluster):
+        return Refusal(DRIFT, why_lost(entry, cluster) or f"{entry} no longer lacks room on {entry.target}")
     pod = cluster.pods.get(entry.uid)
     if pod is None or pod.ended or pod.terminating:
         return Refusal(DRIFT, f"{entry}, to be placed on {entry.target}, is gone")

@@ -48,13 +48,21 @@ class PlanAction(StrEnum):
     EVICT = "evict"
 
 
+class Tie(StrEnum):
+    """Why a pod waits for room on one particular node."""
+
+    DAEMON_SET = "daemon-set"
+    RESIZE = "resize"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlanEntry:
     """One step of a plan, which places, moves or evicts one pod.
 
     `source` is None for a placement, and `target` is None for an eviction. `controller` comes from the pod's
     `ownerReferences` and is None for a bare pod. `reason` is a human-readable sentence. With `surge`, the replacement
-    starts first.
+    starts first. A placement with a `tie` is for that very pod, so it names no controller; for a resize, the pod
+    already runs on `target`.
     """
 
     action: PlanAction
@@ -71,6 +79,7 @@ class PlanEntry:
     grace_seconds: float = 0.0
     reason: str = ""
     surge: bool = False
+    tie: Tie | None = None
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.pod}"
@@ -78,6 +87,8 @@ class PlanEntry:
     @property
     def verb(self) -> str:
         """The action as it is shown to people."""
+        if self.tie is Tie.RESIZE:
+            return "resize"
         return "surge" if self.surge else self.action.value
 
     @property
@@ -179,7 +190,7 @@ class Plan:
 
     @property
     def pins(self) -> Mapping[str, PlanEntry]:
-        """The bare pods that the plan places, by UID."""
+        """The bare and tied pods that the plan places, by UID."""
         return {entry.uid: entry for entry in self.entries if entry.controller is None and entry.target is not None}
 
     @property

@@ -312,6 +312,7 @@ class Pod:
     soft_spread: bool = False
     detached: Detachment | None = None
     health: PodHealth | None = None
+    deferred: Resources | None = None  # the part of `requests` that a resize adds and the kubelet has no room for yet
 
     def __str__(self) -> str:
         return f"{self.namespace}/{self.name}"

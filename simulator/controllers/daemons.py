@@ -2,13 +2,16 @@
 
 from typing import Final
 
+from policies.plans.ties import tied_node
 from simulator.controllers.standard import NODES
-from simulator.controllers.workloads import kind_named, owned, pod_from
-from simulator.kube.objects import Raw
+from simulator.controllers.workloads import active, kind_named, owned, pod_from
+from simulator.kube.objects import Raw, merged
 from simulator.kube.store import StoreChange, key_of
-from simulator.kube.writes import PODS, Writer
+from simulator.kube.writes import PODS, DeleteOptions, Writer, is_ready
+from sources.kube.decode_pods import decode_pod
 
 DAEMON_SETS: Final = kind_named("daemonsets")
+_REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 
 
 class DaemonSets:
@@ -26,10 +29,37 @@ class DaemonSets:
                     store.remove(PODS, key_of(pod))
         elif (change.kind, change.type) in {(NODES, "ADDED"), (DAEMON_SETS, "ADDED"), (PODS, "DELETED")}:
             for daemon_set in store.listed(DAEMON_SETS):
-                covered = {pod["spec"]["nodeName"] for pod in owned(store, PODS, daemon_set)}
+                covered = {*map(_node_of, owned(store, PODS, daemon_set))}
                 for name in (node["metadata"]["name"] for node in store.listed(NODES)):
                     if name not in covered:
-                        writer.create(PODS, daemon_pod(daemon_set, name), namespace=key_of(daemon_set)[0])
+                        writer.create(PODS, self._pod(daemon_set, name), namespace=key_of(daemon_set)[0])
+
+    def _pod(self, daemon_set: Raw, node: str) -> Raw:
+        return daemon_pod(daemon_set, node)
+
+
+class ScheduledDaemonSets(DaemonSets):
+    """Leaves the binding to kube-scheduler, so a pod may wait, and rolls out changed containers node by node."""
+
+    def react(self, change: StoreChange, writer: Writer) -> None:
+        """Also delete the outdated pods that are not Ready or, if all are Ready, one of them."""
+        super().react(change, writer)
+        for daemon_set in writer.store.listed(DAEMON_SETS) if change.kind in {PODS, DAEMON_SETS} else ():
+            pods, spec = [*owned(writer.store, PODS, daemon_set)], daemon_set["spec"]["template"]["spec"]
+            old = [pod for pod in active(pods) if pod["spec"]["containers"] != spec["containers"]]
+            available = sum(map(is_ready, active(pods))) == len(pods)
+            for pod in old[:1] if available else (pod for pod in old if not is_ready(pod)):
+                writer.delete(PODS, key_of(pod), DeleteOptions())
+
+    def _pod(self, daemon_set: Raw, node: str) -> Raw:
+        terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
+        spec = {"nodeName": None, "affinity": {"nodeAffinity": {_REQUIRED: {"nodeSelectorTerms": terms}}}}
+        pod: Raw = merged(daemon_pod(daemon_set, node), {"spec": spec})
+        return pod
+
+
+def _node_of(pod: Raw) -> str:
+    return pod["spec"].get("nodeName") or tied_node(decode_pod(pod))
 
 
 def daemon_pod(daemon_set: Raw, node: str) -> Raw:

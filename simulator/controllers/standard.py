@@ -5,6 +5,7 @@ from functools import partial
 from typing import Final
 
 from simulator.controllers.budgets import DisruptionController as DisruptionController  # noqa: PLC0414  # for callers
+from simulator.controllers.resizes import DeferredResizes
 from simulator.controllers.workloads import (
     Deployments,
     GarbageCollectorController,
@@ -44,10 +45,13 @@ class Kubelets:
     def __init__(self, *, start_after: float = 0.0, gets_ready: Callable[[Raw], bool] = bool) -> None:
         self._start_after = start_after
         self._gets_ready = gets_ready
+        self._resizes = DeferredResizes()
 
     def react(self, change: StoreChange, writer: Writer) -> None:
-        """Start a pod that has just been bound."""
+        """Start a pod that has just been bound, and grant the resizes that have come to fit."""
         pod = change.now
+        if change.kind is PODS:
+            self._resizes.react(change, writer)
         if change.kind is not PODS or change.type == "DELETED" or not _waits_for_start(pod):
             return
         if self._start_after:

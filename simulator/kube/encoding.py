@@ -177,7 +177,7 @@ def _containers(pod: Pod, first: Raw) -> Raw:
     If the parts do not add up to the pod's requests, as during a resize, one container requests everything.
     """
     parts, limits = pod.request_parts, {"limits": _quantities(pod.limits)} if pod.limits.amounts else {}
-    if not parts.containers or parts.total() != pod.requests:
+    if not parts.containers or parts.total() != pod.requests or pod.deferred is not None:
         return {"containers": [first | {"resources": {"requests": _quantities(pod.requests.without({PODS}))} | limits}]}
     encoded = [
         {"name": one.name, "image": first["image"], "resources": {"requests": _quantities(one.requests)}}
@@ -228,6 +228,10 @@ def _pod_status(pod: Pod) -> Raw:
         status["nominatedNodeName"] = pod.nominated_node
     if pod.health is not None:
         _add_health(status, pod.health)
+    if pod.deferred is not None:
+        held = _quantities((pod.requests - pod.deferred).without({PODS}))
+        status.setdefault("containerStatuses", []).append({"name": "main", "allocatedResources": held})
+        status["resize"] = "Deferred"
     return status
 
 

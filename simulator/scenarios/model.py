@@ -42,6 +42,8 @@ _ACTIONS: Final = (
     "drain",
     "rollOut",
     "slowDown",
+    "resize",
+    "daemonSet",
 )
 
 
@@ -171,6 +173,27 @@ class _SlowDown(Section):
     by: Number = Field(gt=0, le=1000, examples=[3])
 
 
+class ResizeAction(Section):
+    """Sets the requests of some running pods of a workload in place."""
+
+    workload: Name = Field(examples=["web"])
+    pods: Count = Field(default=1, gt=0)
+    cpu: Quantity | None = None
+    memory: Quantity | None = None
+
+    def conflicts(self) -> Iterator[Remark]:
+        """Require a request."""
+        if self.cpu is None and self.memory is None:
+            yield Remark(at=(), message="expected cpu or memory, got neither", about=(("cpu",), ("memory",)))
+
+
+class DaemonSetAction(Section):
+    """Adds an idle DaemonSet to `kube-system`, or rolls it out with other requests."""
+
+    name: Name = Field(examples=["logs"])
+    requests: PodRequests = Field(default_factory=PodRequests)
+
+
 class NodeChange(Section):
     """Adds a NoSchedule taint to a node, sets its labels, or makes a condition True."""
 
@@ -208,6 +231,8 @@ class ScenarioEvent(Section):
     drain: DrainAction | None = None
     roll_out: Name | None = None
     slow_down: _SlowDown | None = None
+    resize: ResizeAction | None = None
+    daemon_set: DaemonSetAction | None = None
 
     def conflicts(self) -> Iterator[Remark]:
         """Require exactly one action, and allow `for` only with actions that can end."""
@@ -215,7 +240,9 @@ class ScenarioEvent(Section):
         if len(given) != 1:
             message = f"expected exactly one of {', '.join(_ACTIONS)}, got {' and '.join(given) or 'no action'}"
             yield Remark(at=(), message=message, about=tuple((key,) for key in _ACTIONS))
-        elif self.lasts is not None and (self.scale or self.lose_node or self.roll_out):
+        elif self.lasts is not None and (
+            self.scale or self.lose_node or self.roll_out or self.resize or self.daemon_set
+        ):
             yield Remark(at=("for",), message=f"cannot be used with {given[0]}, which cannot be undone")
 
 
@@ -271,7 +298,12 @@ class ScenarioSpec(Section):
             end = duration_text(self.duration)
             message = f"expected a time before the scenario ends ({end}), got {duration_text(event.at)}"
             yield Remark(at=(*here, "at"), message=message, about=((*here, "at"), ("duration",)))
-        actions = ("scale", event.scale), ("surge", event.surge), ("slowDown", event.slow_down)
+        actions = (
+            ("scale", event.scale),
+            ("surge", event.surge),
+            ("slowDown", event.slow_down),
+            ("resize", event.resize),
+        )
         named: dict[Location, str | None] = {(*here, key, "workload"): one.workload for key, one in actions if one}
         named[*here, "rollOut"] = event.roll_out
         for at, name in named.items():

@@ -9,11 +9,13 @@ from policies.model.objectives import LatencyGoal
 from policies.model.policy import Policy
 from policies.values.pods import LATENCY
 from simulator import cluster
-from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS
+from simulator.controllers.resizes import resize_pod
+from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS, active
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
 from simulator.kube.server import ApiServer
-from simulator.scenarios.model import ScenarioSpec, WorkloadSpec
+from simulator.kube.store import key_of
+from simulator.scenarios.model import DaemonSetAction, ResizeAction, ScenarioSpec, WorkloadSpec
 
 _KINDS: Final = {kind.name: kind for kind in (DEPLOYMENTS, STATEFUL_SETS)}
 
@@ -31,6 +33,24 @@ def change_workload(server: ApiServer, workload: WorkloadSpec, spec: Raw) -> Non
     """Patch a workload's `spec`."""
     with server.writing() as writer:
         writer.patch(_KINDS[workload.kind], (workload.namespace, workload.name), {"spec": spec})
+
+
+def resize_pods(server: ApiServer, action: ResizeAction) -> None:
+    """Ask the kubelets to resize a workload's first running pods."""
+    pods = (pod for pod in active(server.peek("pods")) if pod["metadata"]["labels"].get("app") == action.workload)
+    with server.writing() as writer:
+        for key in sorted(key_of(pod) for pod in pods if pod["spec"].get("nodeName"))[: action.pods]:
+            resize_pod(key, action.model_dump(include={"cpu", "memory"}, exclude_none=True), writer)
+
+
+def apply_daemon_set(server: ApiServer, action: DaemonSetAction) -> None:
+    """Create or change a DaemonSet. Its pods lack the label `app`, so they have no load."""
+    labels = {"daemon": action.name}
+    container = {"name": "main", "resources": {"requests": action.requests.model_dump()}}
+    pod = {"containers": [container], "tolerations": [{"operator": "Exists"}]}
+    spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+    known = server.find("daemonsets", action.name, "kube-system")
+    server.put((known or manifest("daemonsets", name=action.name, namespace="kube-system")) | {"spec": spec})
 
 
 def is_annotated(workload: WorkloadSpec, policy: Policy) -> bool:

@@ -18,6 +18,7 @@ from policies.values.pods import Pod
 from policies.values.resources import milli, whole
 from simulator import cluster, loads
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
+from simulator.controllers.daemons import ScheduledDaemonSets
 from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import Deployments, ReplicaSets, StatefulSets, active
 from simulator.kube.objects import Raw, merged
@@ -29,9 +30,17 @@ from simulator.scenarios.drains import ScenarioDrains
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
 from simulator.scenarios.nodes import NodeChanges, describe_change
-from simulator.scenarios.objects import change_workload, is_annotated, pool_node, populate
+from simulator.scenarios.objects import (
+    apply_daemon_set,
+    change_workload,
+    is_annotated,
+    pool_node,
+    populate,
+    resize_pods,
+)
 from simulator.shards import Shard, Shards
 from simulator.trials.outcome import selection_warnings
+from sources.kube.decode_pods import decode_pod
 from sources.recordings.format import with_queries
 
 SCENARIO_NOTES: Final = (
@@ -111,6 +120,10 @@ class ScenarioTrial:
         workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets()
         controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
         self.cluster.server.replace_controllers(*controllers, self.cluster.kube_scheduler)
+        if any(event.daemon_set for event in scenario.events):
+            self.cluster.server.join(ScheduledDaemonSets())
+        if any(event.resize for event in scenario.events):
+            self.measures["deferredResizePodSeconds"] = 0.0
         populate(self.cluster.server, scenario, policy)
         self.cluster.run(_WARM_UP + max(one.readiness.after for one in scenario.workloads))
         self._gaps.take()
@@ -178,6 +191,9 @@ class ScenarioTrial:
             template = {"metadata": {"annotations": {"release": duration_text(event.at)}}}
             change_workload(self.cluster.server, self._workloads[event.roll_out], {"template": template})
             return f"{event.roll_out} is rolled out"
+        if event.resize is not None:
+            resize_pods(self.cluster.server, event.resize)
+            return f"{event.resize.pods} pod(s) of {event.resize.workload} ask to be resized"
         if event.slow_down is not None:
             slowdown = event.slow_down.workload, event.slow_down.by
             self._slow_down(slowdown, begins=True)
@@ -208,6 +224,9 @@ class ScenarioTrial:
         elif event.drain is not None:
             self._drains.start(event.drain, lasts)
             text = f"{event.drain.node} is drained and cordoned"
+        elif event.daemon_set is not None:
+            apply_daemon_set(self.cluster.server, event.daemon_set)
+            text = f"the DaemonSet {event.daemon_set.name} is rolled out"
         elif event.throttle_api:
             self.cluster.throttle(lasts)
             text = "the API server throttles Bayplan (HTTP 429)"
@@ -264,6 +283,9 @@ class ScenarioTrial:
             log = self._autoscaler.log
             self.measures |= {"nodeSeconds": log.node_seconds, "nodesAdded": len(log.ordered)}
             self.measures |= {"nodesRemoved": len(log.deleted), "autoscalerEvictions": len(log.evicted)}
+        if "deferredResizePodSeconds" in self.measures:
+            deferred = sum(decode_pod(raw).deferred is not None for raw in self.cluster.server.peek("pods"))
+            self.measures["deferredResizePodSeconds"] += seconds * deferred
         if "misplacedPodSeconds" in self.measures:
             self.measures["misplacedPodSeconds"] += seconds * self._nodes.count_misplaced()
         for pod in pods:

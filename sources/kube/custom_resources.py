@@ -25,6 +25,7 @@ from policies.values.plans import (
     PlanProgress,
     PlanSlot,
     Quota,
+    Tie,
 )
 from policies.values.pods import HostPort
 from policies.values.resources import CPU, Resources
@@ -336,6 +337,7 @@ def _encode_entry(entry: PlanEntry) -> dict[str, Any]:
             "priority": entry.priority,
             "graceSeconds": entry.grace_seconds,
             "surge": entry.surge or None,
+            "tie": entry.tie and entry.tie.value,
             "reason": entry.reason,
         }
     )
@@ -440,6 +442,7 @@ def _decode_entry(raw: Mapping[str, Any]) -> PlanEntry:
         priority=int(raw.get("priority") or 0),
         grace_seconds=float(raw.get("graceSeconds") or 0),
         surge=bool(raw.get("surge")),
+        tie=Tie(raw["tie"]) if raw.get("tie") else None,
         reason=raw.get("reason") or "",
     )
 

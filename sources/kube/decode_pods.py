@@ -116,7 +116,14 @@ def _resize_is_infeasible(status: _Raw) -> bool:
     for condition in status.get("conditions") or ():
         if condition.get("type") == "PodResizePending" and condition.get("reason") == "Infeasible":
             return True
-    return False
+    return status.get("resize") == "Infeasible"  # before Kubernetes 1.33
+
+
+def _deferred_growth(requests: Resources, spec: _Raw, status: _Raw) -> Resources | None:
+    """Return what a deferred resize adds. The kubelet's answer may outlast a resize that was withdrawn."""
+    held = pod_requests(spec, {**status, "resize": "Infeasible"})  # which counts only what the kubelet has granted
+    growth = {name: more for name in (CPU, MEMORY) if (more := requests[name] - held[name]) > 0}
+    return Resources(growth) if growth else None
 
 
 def _total_requests(
@@ -350,6 +357,9 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         containers = (*spec["containers"], *(spec.get("initContainers") or ()))
         pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
+    resize = conditions.get("PodResizePending")
+    if (resize.get("reason") if resize else status.get("resize")) == "Deferred" and pod.node:
+        pod.deferred = _deferred_growth(pod.requests, spec, status)
     return pod
 
 

@@ -55,7 +55,7 @@ _POD: Final = {
         volumes=[_VOLUME],
     ),
     "status": _keep(
-        "phase reason startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
+        "phase reason resize startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
         conditions=[_keep("type status reason message lastTransitionTime")],
         containerStatuses=[_CONTAINER_STATUS],
         initContainerStatuses=[_CONTAINER_STATUS],

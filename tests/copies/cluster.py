@@ -140,6 +140,7 @@ PODS = {
     },
     "claiming": {"claims": ("shared",), "disks": (Attachment(DRIVER, "vol-1"),)},
     "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
+    "growing": {"deferred": Resources({"cpu": 50})},
     "storing": {"data_store": "redis"},
     "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
     "device": {"devices": ("gpu",)},

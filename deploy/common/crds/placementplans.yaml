@@ -97,6 +97,7 @@ spec:
                     priority: {type: integer, description: The pod's priority.}
                     graceSeconds: {type: number, description: The pod's termination grace period.}
                     surge: {type: boolean, description: The replacement is Ready before the pod is evicted.}
+                    tie: {type: string, description: "Why the pod can use only this node: daemon-set or resize."}
                     reason: {type: string, description: Human-readable reason for this step.}
               quotas:
                 type: array

@@ -103,6 +103,7 @@ function PodDetails({ id }) {
     Service: serviceOf(objectives, pod.workload)?.message,
     Slack: workloads.length > 0 && signed(podSlack(workloads, pod)),
     Requests: Object.entries(pod.requests).map(([name, amount]) => `${name} ${quantity(name, amount)}`).join(", "),
+    "Waits to grow by": pod.deferred,
     Priority: pod.priority,
     Scheduler: pod.scheduler,
     Age: duration(at - pod.createdAt),

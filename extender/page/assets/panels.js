@@ -222,8 +222,8 @@ function PlanMoves({ plan }) {
     </div>`)}
   </div>`;
   const pod = (step) => html`<li class=${tone(step)}>
-    ${link("pod", step.pod)}${step.surge ? " (surge)" : ""}
-    <span class="route">${step.action} from ${step.source ?? "Pending"} to ${step.target ?? "no node"}</span>
+    ${link("pod", step.pod)}${step.surge ? " (surge)" : step.tie ? ` (${step.tie})` : ""}
+    <span class="route">${step.tie === "resize" ? "resize on" : `${step.action} from ${step.source ?? "Pending"} to`} ${step.target ?? "no node"}</span>
   </li>`;
   const curve = (step, row) => {
     const [from, to] = [row + 0.5, right.indexOf(step) + 0.5];
