@@ -270,7 +270,7 @@ class _PendingEviction:
         if isinstance(name, Refusal):
             return name
         state = RecordState.OBSERVED if observing else RecordState.INTENT
-        draft = self._draft(victim)
+        draft = self._draft(victim, ledger)
         if isinstance(draft, Refusal):
             return draft
         try:
@@ -280,14 +280,14 @@ class _PendingEviction:
         except api.ApiError as error:
             return Refusal(LEDGER, f"failed to write record {name}, so the pod is not evicted: {error}")
 
-    def _draft(self, victim: Victim) -> EvictionRecord | Refusal:
+    def _draft(self, victim: Victim, ledger: Ledger) -> EvictionRecord | Refusal:
         draft, mover = self._options.draft(victim), self._options.mover
         if not victim.candidate.surge:
             return draft
         # The rails that a surge waives must never be waived for a plain eviction.
         if mover is None:
             return Refusal(NO_SURGE, "this run cannot detach pods")
-        prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan)
+        prepared = mover.prepare(draft, victim.candidate, plan=self._options.plan, records=ledger.records)
         # A plan may be observed while single evictions are enforced.
         if self._options.observing and not isinstance(prepared, Refusal):
             return surge_steps.in_phase(prepared, SurgePhase.OBSERVED)

@@ -18,7 +18,7 @@ from sources.kube.api import ApiError, KubeApi, may_patch_pods
 from sources.kube.autoscalers import read_autoscalers
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.fence import has_extended_fence, runs_cilium
-from sources.kube.surroundings import find_scaled_budget, read_surroundings
+from sources.kube.surroundings import find_full_quota, find_scaled_budget, read_surroundings
 from sources.runtime import Clock
 
 _CACHED_FOR: Final = 60.0  # seconds; a surge that starts is checked again
@@ -87,6 +87,14 @@ class ObstacleFinder:
         if around.has_network_policies and runs_cilium(self._api) and not has_extended_fence(self._api):
             return _NEW_IDENTITY
         return None
+
+    def check_quotas(self, pod: Pod, *, copies: int) -> str | None:
+        """Return why a pod's namespace may lack the quota for so many more like it, or None."""
+        try:
+            raw = detaching.read_pod(self._api, pod)
+            return f"{pod} is gone" if raw is None else find_full_quota(self._api, raw, copies=copies)
+        except (ApiError, MalformedObject) as error:
+            return f"the quotas could not be read: {error}"
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""

@@ -4,7 +4,7 @@ A surge takes the same steps whether a rule or a plan started it; `policies/evic
 step. All of a surge's state is in its eviction record and in its pod's labels and annotations.
 """
 
-from collections.abc import Callable, Container, Iterable
+from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import replace
 from typing import Final, TypeAlias
 
@@ -16,15 +16,15 @@ from descheduler.moves.rereading import ControlsReader
 from descheduler.moves.undoing import Undoer
 from policies.drains.deadlines import deadline_of
 from policies.drains.eligibility import find_drain_halt
-from policies.eviction import surge_steps
-from policies.eviction.context import live_context
+from policies.eviction import pace, surge_steps
+from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
 from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.surge import NO_SURGE
 from policies.eviction.surge_steps import EVICTION_API, MoveState, surge_of
-from policies.eviction.verdict.copies import why_unavailable
+from policies.eviction.verdict.copies import is_only_busy_with, why_unavailable
 from policies.model.loading import LoadedPolicy
-from policies.values.cluster import WorkloadRef
+from policies.values.cluster import Workload, WorkloadRef
 from policies.values.drains import mark_of
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
@@ -81,19 +81,35 @@ class Mover(Undoer):
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
         return self._obstacles.find_autoscaler(ref)
 
-    def prepare(self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "") -> EvictionRecord | Refusal:
+    def prepare(
+        self, draft: EvictionRecord, candidate: Candidate, *, plan: str = "", records: Iterable[EvictionRecord] = ()
+    ) -> EvictionRecord | Refusal:
         """Return the eviction record for a new surge, or a refusal if the surge must not start."""
         if (why := self.obstacle(candidate.pod, fresh=True)) is not None:
             return Refusal(NO_SURGE, why)
-        context = self._read(draft).context
+        context = self._read(draft, records=tuple(one for one in records if one.surging)).context
         if context.cluster.unreadable:
             kind, cause = next(iter(context.cluster.unreadable.items()))
             return Refusal(READABLE, f"{kind} could not be read: {cause}")
         workload = context.workload(candidate)
+        if workload is not None and (wave := pace.open_surges(candidate, context)):  # the rails have let it join them
+            if (why := self._why_not_beside(wave, candidate.pod, workload, context)) is not None:
+                return Refusal(NO_SURGE, why)
         # The generation that is stored must be one that the rails have seen at rest.
-        if workload is None or workload.rollout is not None or why_unavailable(workload, context.view):
+        elif workload is None or workload.rollout is not None or why_unavailable(workload, context.view):
             return Refusal(NO_SURGE, f"{draft.workload} has changed since the decision")
         return replace(draft, surge=surge_steps.begin(candidate, context, plan=plan))
+
+    def _why_not_beside(
+        self, wave: Sequence[EvictionRecord], pod: Pod, workload: Workload, context: EvictionContext
+    ) -> str | None:
+        if not is_only_busy_with(wave, workload, context.view):
+            return f"{workload.ref} has changed since the decision"
+        if pace.scales_up_for(len(wave) + 1, workload, context):
+            return f"the autoscaler of {workload.ref} would add a replica for {len(wave) + 1} extra pods"
+        # Read after the pods, so that each replacement is either missing here or charged there.
+        attached = sum(not (one.detached or one.terminating) for one in context.view.pods_in(workload.ref))
+        return self._obstacles.check_quotas(pod, copies=1 + max(0, (workload.wanted or 0) - attached))
 
     def start(
         self, record: EvictionRecord, candidate: Candidate, *, barred: Callable[[], Refusal | None]

@@ -15,9 +15,12 @@ from typing import Final, NamedTuple
 import numpy as np
 
 from descheduler.plans.layout import ProblemLayout, ResourceDemand, grouped
+from descheduler.plans.outright import OutrightBudgets, without_members
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
+from policies.eviction import pace
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
+from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
@@ -347,7 +350,31 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
     workload's minimum of Ready pods and its eviction limit need no budget: a rail has already excluded the pods that
     have no allowance left.
     """
-    found = (*_pdbs(layout), *_workloads(layout), *_limits(layout))
+    return all_budgets(layout)[0]
+
+
+def all_budgets(layout: ProblemLayout) -> tuple[tuple[Budget, ...], OutrightBudgets]:
+    """Return the problem's budgets, and those that a paced plan is checked against once its surges are known."""
+    context, refs = layout.context, layout.cluster.workload_of
+    in_all, at_once, fixed, surging = [*_pdbs(layout)], list[Budget](), list[Budget](), set[int]()
+    for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
+        candidate = _candidate(layout.cluster.pods[layout.pods[members[0]].uid])
+        if not pace.is_paced(candidate, context) or _sizes_differ(members, layout):
+            fixed += _fixed_pace(ref, members, layout)
+            continue
+        evictable = tuple(at for at in members if layout.pods[at].uid not in layout.partition.surge_only)
+        in_all.append(_floor(ref, members, layout))
+        at_once.append(Budget(name=f"pods of {ref}", members=evictable, allowed=pace.most_at_once(candidate, context)))
+        if evictable and find_obstacle(candidate, context) is None:
+            surging.update(members)
+    outright = OutrightBudgets(
+        in_all=_within_reach(in_all, layout) if surging else (), at_once=_within_reach(at_once, layout)
+    )
+    found = (*(without_members(one, surging) for one in in_all), *fixed, *_limits(layout))
+    return _within_reach(found, layout), outright
+
+
+def _within_reach(found: Iterable[Budget], layout: ProblemLayout) -> tuple[Budget, ...]:
     most = most_disruptions(layout)
     return tuple(budget for budget in found if budget.allowed < min(len(budget.members), most))
 
@@ -381,17 +408,20 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
         yield Budget(name=f"PDB {name}", members=members, allowed=max(0, pdb.disruptions_allowed or 0))
 
 
-def _workloads(layout: ProblemLayout) -> Iterator[Budget]:
-    refs, most = layout.cluster.workload_of, layout.context.per_workload
-    for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
-        if most == 1 or traits_of(ref).ordered or _sizes_differ(members, layout):
-            yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
-            continue
-        if most < math.inf:
-            yield Budget(name=f"pods of {ref}", members=members, allowed=_free(members, layout))
-        evictable = (at for at in members if layout.pods[at].uid not in layout.partition.surge_only)
-        ready = tuple(at for at in evictable if layout.pods[at].ready)
-        yield Budget(name=f"ready floor of {ref}", members=ready, allowed=_above_floor(ref, layout))
+def _fixed_pace(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) -> Iterator[Budget]:
+    most = layout.context.per_workload
+    if most == 1 or traits_of(ref).ordered or _sizes_differ(members, layout):
+        yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
+        return
+    if most < math.inf:
+        yield Budget(name=f"pods of {ref}", members=members, allowed=_free(members, layout))
+    yield _floor(ref, members, layout)
+
+
+def _floor(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) -> Budget:
+    evictable = (at for at in members if layout.pods[at].uid not in layout.partition.surge_only)
+    ready = tuple(at for at in evictable if layout.pods[at].ready)
+    return Budget(name=f"ready floor of {ref}", members=ready, allowed=_above_floor(ref, layout))
 
 
 def _sizes_differ(members: tuple[int, ...], layout: ProblemLayout) -> bool:
@@ -408,18 +438,24 @@ def _free(members: tuple[int, ...], layout: ProblemLayout) -> int:
 
 
 def _above_floor(ref: WorkloadRef, layout: ProblemLayout) -> int:
-    ready = len(layout.context.view.ready_of.get(ref, ()))
+    ready = len(layout.context.view.ready_in(ref))
     return max(0, ready - layout.context.policy.eviction.min_ready_replicas)
 
 
 def _limits(layout: ProblemLayout) -> Iterator[Budget]:
     context = layout.context
-    scopes = {"node", "namespace"} | ({"workload"} if context.per_workload > 1 else set())
+    scopes = {"node", "namespace"} | (
+        {"workload"} if context.per_workload > 1 or pace.is_paced_plan(context) else set()
+    )
     limits = (*(one.limit for one in allowances(_NOBODY, context)), *context.single_limits)
     for scope, limit in {one.scope: one for one in limits if one.scope in scopes}.items():
         members = grouped((str(limit_key_of(_candidate(pod), limit, context)), at) for at, pod in _running(layout))
+        least = min(one.max for one in limits if one.scope == scope)
         for name, group in members.items():
             candidate = _candidate(layout.pods[group[0]])
+            unused = scope == "workload" and not context.view.workload_records(context.ref(candidate))
+            if unused and len(group) <= least and pace.is_paced_plan(context):
+                continue  # most workloads, and sizing their limits takes time
             own = (one for one in allowances(candidate, context) if one.limit.scope == scope)  # sized for this group
             yield Budget(
                 name=f"{scope} limit of {name}",

@@ -12,6 +12,8 @@ from descheduler.plans.guard import EVICTION_REFUSED, YIELDED, AbortWatcher, Pla
 from descheduler.plans.outcome import FAILED, PlanEnd, PlanStatusWriter, StopReason, aborted, overtaken
 from descheduler.plans.surges import PlanSurges
 from policies.eviction.known_load import UNKNOWN_LOAD
+from policies.eviction.rails.history import IN_FLIGHT
+from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
@@ -28,6 +30,7 @@ from sources.kube import api
 _LOG: Final = logging.getLogger("descheduler.planning.stepping")
 _SPOILED: Final = frozenset({NO_HEADROOM, NO_NODE})
 _STEP_POLL: Final = 0.25
+_TURN_POLL: Final = 5.0  # each attempt reads the workload anew
 _MEASURED_WITHIN: Final = 120.0  # seconds; several cycles, and two new measurements of a single run
 _SEEN_WITHIN: Final = 2.0
 _CONTROLS_EVERY: Final = 2.0
@@ -163,10 +166,28 @@ class DisruptionRunner:
 
     def _evict_outright(self, step: PlanEntry) -> StopReason | None:
         """Evict a step's pod. Its target may have headroom only once the earlier victims have gone."""
-        stop_reason = self._persist(step)
+        stop_reason = self._evict_in_turn(step)
         if stop_reason is not None and stop_reason.word == NO_HEADROOM and self._watch.evicted_at:
             return self._await_victims() or self._persist(step)
         return stop_reason
+
+    def _evict_in_turn(self, step: PlanEntry) -> StopReason | None:
+        """Evict a step's pod once enough replacements of its workload's earlier steps are available."""
+        eviction = self._watch.loaded.policy.eviction
+        ends = self._deps.clock.monotonic() + eviction.landing_timeout + eviction.ready_for
+        while (why := self._persist(step)) is not None and why.word == IN_FLIGHT and self._follows_sibling(step):
+            if self._deps.clock.monotonic() >= ends or self._deps.pause(_TURN_POLL):
+                break
+            if (stop_reason := self._watch.check(self._watch.look()[1])) is not None:
+                return stop_reason
+        return why
+
+    def _follows_sibling(self, step: PlanEntry) -> bool:
+        """Return whether a paced plan has begun to move another pod of a step's workload."""
+        watch = self._watch
+        begun = (one for one in watch.plan.disruptions if one.uid in watch.evicted_at or one in self._surges.open)
+        paced = watch.loaded.policy.plan.eviction.follows_rolling_update
+        return paced and any(one.workload == step.workload for one in begun)
 
     def _await_measurement(self) -> StopReason | None:
         """Measure the pods that are yet to move. A plan that has begun waits a while for a query that fails."""
@@ -192,7 +213,10 @@ class DisruptionRunner:
         If that is refused, wait for the earlier steps and try again, since they may free capacity or quota.
         """
         if self._surges.open or self._watch.evicted_at:
-            stop_reason = self._evict(step)
+            in_wave = self._follows_sibling(step)  # then the last replacement may be a moment away
+            stop_reason = self._persist(step) if in_wave else self._evict(step)
+            if in_wave and self._surges.open and stop_reason and stop_reason.word in rails_with(Trait.BEHIND_A_SURGE):
+                return self._await_surges() or self._begin_surge(step)  # the next wave need not await the old pods' end
             if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED, UNKNOWN_LOAD}:
                 return stop_reason
             if stop_reason.word in _SPOILED and self._watch.guard.purpose.indivisible:

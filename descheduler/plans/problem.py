@@ -11,8 +11,8 @@ from typing import Final
 from descheduler.plans.constraints import (
     Eligibility,
     affinity_constraints,
+    all_budgets,
     anti_affinity_constraints,
-    budgets,
     eligibility,
     host_port_constraints,
     most_disruptions,
@@ -30,6 +30,7 @@ from descheduler.plans.layout import (
     replacement_amounts,
 )
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.outright import OutrightBudgets
 from descheduler.plans.service_limits import ServiceLimits
 from descheduler.plans.tied_pods import reserve_tied_sites, with_tied_pods
 from descheduler.solver.problem import Item, Problem, Site
@@ -156,6 +157,7 @@ class BuiltProblem:
     contested: Mapping[str, Refusal] = field(default_factory=dict)  # by UID, the rival that keeps a pod off some nodes
     limits: ServiceLimits | None = None
     tied: Mapping[str, Pod] = field(default_factory=dict)  # as in `PodPartition`
+    outright: OutrightBudgets = field(default_factory=OutrightBudgets)
 
 
 def build(
@@ -214,7 +216,9 @@ def build(
     amounts = demand.amounts.plus(load_amounts(layout, measured))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
-    problem = reserve_tied_sites(_problem(layout, amounts, eligible, accepting(layout, measured)), partition)
+    budgets, outright = all_budgets(layout)
+    problem = replace(_problem(layout, amounts, eligible, accepting(layout, measured)), budgets=budgets)
+    problem = reserve_tied_sites(problem, partition)
     known = (name for name in layout.rows.row if measured.load_of(name, CPU) is not None)
     return BuiltProblem(
         context=context,
@@ -230,6 +234,7 @@ def build(
         surge_only=partition.surge_only,
         misplaced=misplaced or {},
         tied=partition.tied,
+        outright=outright,
         limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
     )
 
@@ -273,7 +278,6 @@ def _problem(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility, acc
         ),
         eligibility=eligible.sets,
         tiers=len(priorities),
-        budgets=budgets(layout),
         exclusives=host_port_constraints(layout),
         separations=anti_affinity_constraints(layout),
         attractions=affinity_constraints(layout),

@@ -23,7 +23,7 @@ from descheduler.plans.preferred_targets import with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
-from descheduler.plans.surge_limits import NARROWINGS
+from descheduler.plans.surge_limits import NARROWINGS, within_outright_budgets
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
@@ -110,7 +110,7 @@ class PlanSolver:
             began = self.clock.monotonic()
             limits = built.limits
             within = built if limits is None else replace(built, problem=limits.applied_to(built.problem))
-            may_repeat = narrowings or (limits and limits.brought and not limits.final)
+            may_repeat = narrowings or built.outright.at_once or (limits and limits.brought and not limits.final)
             limit = max(MIN_SOLVE_SECONDS, left * _FIRST_SHARE) if may_repeat else left
             solution = self.solver().solve(within.problem, replace(options, time_limit=limit), stop)
             solution = with_preferred_targets(within, solution, options)
@@ -128,6 +128,9 @@ class PlanSolver:
                     return built, solution, contests[0].refusal
                 built = without_contests(built, contests)
                 left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+                continue
+            if not stuck and (narrower := within_outright_budgets(built, answer)):
+                built, left = narrower, max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
                 continue
             if not stuck:
                 return built, solution, answer

@@ -11,10 +11,11 @@ from typing import Final
 
 import numpy as np
 
+from descheduler.plans.outright import OutrightBudgets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.solver.problem import Budget
 from policies.plans.surges import can_surge
-from policies.values.plans import PlanEntry
+from policies.values.plans import Plan, PlanEntry
 
 
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
@@ -62,6 +63,16 @@ def _pin(built: BuiltProblem, uids: Collection[str]) -> BuiltProblem:
     members = tuple(at for at, item in enumerate(problem.items) if item.key in uids)
     budgets = (Budget(name="pods that cannot surge", members=members, allowed=0),) if members else ()
     return replace(built, problem=replace(problem, budgets=problem.budgets + budgets))
+
+
+def within_outright_budgets(built: BuiltProblem, plan: Plan) -> BuiltProblem | None:
+    """Return a narrower problem if a plan evicts too many pods outright. The second time, none is left that could."""
+    problem, outright = built.problem, built.outright
+    if not (broken := outright.broken_by(plan, problem, built.context)):
+        return None
+    more = (*outright.in_all, *outright.at_once) if outright.broken_before else broken
+    left = OutrightBudgets() if outright.broken_before else replace(outright, broken_before=True)
+    return replace(built, problem=replace(problem, budgets=problem.budgets + more), outright=left)
 
 
 # Applied in turn, each after a solution with stuck steps. The last leaves none possible.

@@ -322,13 +322,23 @@ def _objections(
 def _find_replacement(record: EvictionRecord, old: Pod, context: EvictionContext) -> Pod | None:
     """Return the replacement that the ReplicaSet created for this move."""
     known, since = record.verification.replacement_uid, surge_of(record).started_at
-    taken = {other.verification.replacement_uid for other in context.records if other.name != record.name}
-    new = (
-        pod
-        for pod in context.view.pods_in(record.workload)
-        if pod.owner == old.owner and pod.detached is None and not pod.terminating
-        if pod.uid == known or pod.uid not in taken
-    )
+    others = [one for one in context.records if one.name != record.name]
+    live = (pod for pod in context.view.pods_in(record.workload) if pod.detached is None and not pod.terminating)
+    pods = [pod for pod in live if pod.owner == old.owner]
+    wave = [one for one in others if one.surging and one.controller == record.controller]
+    if wave and record.verification.node is None:
+        # A wave's replacements are alike until they are bound. Then each belongs to the move that chose its node.
+        since = min(since, *(surge_of(one).started_at for one in wave))
+        unbound = [one for one in wave if one.verification.node is None]
+        settled = {one.verification.replacement_uid for one in others if one not in unbound}
+        awaited = {one.destination for one in unbound} - {record.destination, None}
+        pods = [pod for pod in pods if pod.uid not in settled and pod.node not in awaited]
+        arrived = (pod for pod in pods if pod.node and pod.node == record.destination)
+        if (found := choose_replacement(arrived, known=None, since=since)) is not None:
+            return found
+        known = known if any(pod.uid == known for pod in pods) else None
+    taken = {one.verification.replacement_uid for one in others}
+    new = (pod for pod in pods if pod.uid == known or pod.uid not in taken)
     return choose_replacement(new, known=known, since=since, destination=record.destination)
 
 

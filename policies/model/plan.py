@@ -4,7 +4,7 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Annotated, Final, Literal
 
-from pydantic import Field
+from pydantic import BeforeValidator, Field
 
 from policies.model.eviction import CoolDown, Limit, duplicate_limits, limit_warnings
 from policies.model.fields import (
@@ -20,6 +20,7 @@ from policies.model.fields import (
     Section,
     Share,
     duration_text,
+    shown,
 )
 from policies.model.scope import Selector
 from policies.values.plans import BLOCKS_FOR
@@ -41,6 +42,12 @@ DEFAULT_LIMITS: Final = (
 )
 
 
+def _victims(value: object) -> object:
+    if value in ("any", "rolling-update") or (type(value) is int and value >= 0):
+        return value
+    raise ValueError(f"expected a positive integer, 'any' or 'rolling-update', got {shown(value)}")
+
+
 class PlanEviction(Section):
     """Overrides of `eviction` for the moves and evictions of a plan."""
 
@@ -49,11 +56,13 @@ class PlanEviction(Section):
         description="Evictions allowed per rolling window, counting single evictions too. Your list replaces the "
         "whole default. Default limits are higher than for single evictions, as a plan is checked as a whole.",
     )
-    victims_per_workload: CountOrAny = Field(
+    victims_per_workload: Annotated[int | Literal["any", "rolling-update"], BeforeValidator(_victims)] = Field(
         default=1,
         description="How many pods of one workload may be moving at once, including earlier evictions. With `any`, "
         "the only bounds are `limits`, `minReadyReplicas` and PodDisruptionBudgets. Above 1, a pending replica does "
-        "not block its siblings. StatefulSet pods always move one at a time. Default 1.",
+        "not block its siblings. With `rolling-update`, plans for waiting pods follow a Deployment's `maxSurge` and "
+        "`maxUnavailable` and do not use up `eviction.limits`; other plans move one. "
+        "StatefulSet pods always move one at a time. Default 1.",
     )
     min_ready_replicas: Count = Field(
         default=1,
@@ -69,6 +78,17 @@ class PlanEviction(Section):
         default_factory=CoolDown,
         description="The cool-down after an eviction, and for the moves of a failed plan.",
     )
+
+    @property
+    def follows_rolling_update(self) -> bool:
+        """Whether plans for waiting pods move a Deployment's pods at the pace of its rolling update."""
+        return self.victims_per_workload == "rolling-update"
+
+    @property
+    def fixed_victims(self) -> float:
+        """How many pods of a workload may be moving where no rolling update decides that."""
+        most = self.victims_per_workload
+        return most if isinstance(most, int) else math.inf if most == "any" else 1
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate limits and a `victimsPerWorkload` of 0."""
@@ -89,7 +109,7 @@ class PlanEviction(Section):
     def _beyond_workload_limit(self) -> Iterator[Remark]:
         most = self.victims_per_workload
         for limit in self.limits:
-            if limit.scope == "workload" and most != 1 and 0 < limit.max < (math.inf if most == "any" else most):
+            if limit.scope == "workload" and 0 < limit.max < self.fixed_victims:
                 yield Remark(
                     at=("victimsPerWorkload",),
                     message=f"set to {most}, but plan.eviction.limits allow {limit.max} per workload in "

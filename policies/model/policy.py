@@ -26,7 +26,7 @@ from policies.model.signals import DEFAULT_RATE_WINDOW, ResourceSignal, Signals,
 from policies.model.slos import Slo
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Urgency
-from policies.values.plans import CONSOLIDATION, KEEP_ROOM, VIOLATIONS
+from policies.values.plans import CONSOLIDATION, KEEP_ROOM, RULE, VIOLATIONS
 from policies.values.pods import Pod, asks_to_go_last, is_stateful
 from policies.values.resources import CPU, MEMORY
 
@@ -228,6 +228,8 @@ class Policy(Section):
 
     def own_limits_of(self, name: str) -> str | None:
         """Return the section whose limits alone count the moves of the named rule or purpose; None if all limits do."""
+        if name == RULE and self.plan.eviction.follows_rolling_update:
+            return "plan.eviction"  # or one plan would hold up its namespace's moves for load
         return _PLANS_WITH_OWN_LIMITS.get(name)
 
     def conflicts(self) -> Iterator[Remark]:

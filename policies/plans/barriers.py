@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any, Final, TypeVar
 
+from policies.eviction import pace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
@@ -141,8 +142,9 @@ class _BarrierFinder:
         elif bound is BarrierKind.FLOOR:
             yield from _below("plan.eviction.minReadyReplicas", plan.eviction.min_ready_replicas, self._left_ready())
         elif bound is BarrierKind.TOGETHER:
-            most = plan.eviction.victims_per_workload
-            yield from _above("plan.eviction.victimsPerWorkload", most, self._together())
+            most, needed = plan.eviction.victims_per_workload, self._together()
+            if needed > plan.eviction.fixed_victims:
+                yield Barrier(name="plan.eviction.victimsPerWorkload", allowed=str(most), enough=str(needed))
         elif bound is BarrierKind.SIZE:
             yield from _above("plan.maxDisruptions", plan.max_disruptions, len(victims))
         elif bound is BarrierKind.PRICE:
@@ -209,6 +211,8 @@ class _BarrierFinder:
         for victim in self.victims:
             ref = self.context.ref(victim)
             if ref is None or traits_of(ref).ordered:
+                continue
+            if victim.surge and pace.is_paced(victim, self.context):
                 continue
             moving = max(sum(1 for _ in history.in_flight(ref, freely)), len(history.starting_siblings(victim, freely)))
             pinned = bool(history.starting_siblings(victim, replace(self.context, per_workload=1)))

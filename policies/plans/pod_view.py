@@ -1,5 +1,6 @@
 """How the active plan affects one pod: where it should go, whether it must wait, and which nodes it may not use."""
 
+from collections import Counter
 from collections.abc import Collection, Container, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
@@ -165,6 +166,7 @@ class PodPlanView:
         """Return the node that a planned pod should go to; None if kube-scheduler offers none of its planned nodes.
 
         A node that the pod has claimed or is nominated to comes first, so that repeated calls agree. Next comes the
+        target of the first surge that lacks its replacement, since later ones check that theirs is free. Last comes the
         node that expects the most pods, which spreads out concurrent requests.
         """
         among = [name for name in self.open if name in offered]
@@ -173,7 +175,19 @@ class PodPlanView:
         for name in (claimed, self.pod.nominated_node):
             if name in among:
                 return name
-        return min(among, key=lambda name: (-self.open[name], name), default=None)
+        in_turn = self._next_target(among) if len(among) > 1 else None
+        return in_turn or min(among, key=lambda name: (-self.open[name], name), default=None)
+
+    def _next_target(self, among: Collection[str]) -> str | None:
+        if self.kind is None or not self.is_replacement:
+            return None
+        own = [one for one in self.plan.entries if one.controller == self.kind.controller and one.target in among]
+        later = Counter(one.target for one in own)
+        for entry in own:
+            later[entry.target] -= 1
+            if entry.surge and self.open[entry.target or ""] > later[entry.target]:
+                return entry.target
+        return None
 
     def left_out(self, offered: int) -> str | None:
         """Return a planned node that has room for the pod but that kube-scheduler may have skipped while sampling.

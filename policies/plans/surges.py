@@ -4,9 +4,10 @@ A move can surge once its target node has room for the replacement while the old
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from policies.eviction import pace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.surge import NO_SURGE, ask_for_obstacle, why_evict_instead, why_no_surge
 from policies.feasibility.occupancy import Occupancy
@@ -79,7 +80,7 @@ def order_surges(
     if not able and not tight:
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
     room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
-    waiting = sorted(plan.disruptions, key=lambda step: step.uid not in surge_only)
+    waiting = sorted(_by_waves(plan, context), key=lambda step: step.uid not in surge_only)
     steps: list[PlanEntry] = []
     while waiting:
         # A workload that has just lost a pod is not fully available.
@@ -101,6 +102,18 @@ def order_surges(
         return replace(plan, entries=(*steps, *placements)) if tight else plan, ()
     # A replacement may take minutes to start, which is too long to hold every other pod.
     return replace(plan, entries=(*steps, *placements), hold="reservations"), ()
+
+
+def _by_waves(plan: Plan, context: EvictionContext) -> Sequence[PlanEntry]:
+    """Return the steps with every workload's first wave first, so that a step that must wait holds up no other."""
+    if not pace.is_paced_plan(context):
+        return plan.disruptions
+    earlier, wave = Counter[WorkloadRef | None](), dict[str, int]()
+    for step in plan.disruptions:
+        most = pace.most_at_once(replace(_candidate_of(step, context), surge=True), context)
+        wave[step.uid] = earlier[step.workload] // most
+        earlier[step.workload] += 1
+    return sorted(plan.disruptions, key=lambda step: wave[step.uid])
 
 
 def can_surge(step: PlanEntry, context: EvictionContext) -> bool:

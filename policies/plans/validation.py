@@ -11,7 +11,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.placeholders import only_placeholders_up_to
-from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal
+from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, refusal_in_turn
 from policies.eviction.verdict.intents import PLACE_PENDING
 from policies.eviction.verdict.nodes import why_closed
 from policies.feasibility.replacement import Replacements
@@ -123,7 +123,7 @@ def validate_later_steps(
     )
     for step in later:
         candidate = purpose.candidate(step, cluster.pods[step.uid])
-        refusal = first_plan_refusal(candidate, context)
+        refusal = refusal_in_turn(candidate, context)
         if refusal is None and (spoiled := targets.check(step)) is not None:
             # A plan that has not begun is better solved again.
             refusal = None if begun and entry in without_steps(plan, [step], evicted=()).entries else spoiled
@@ -379,7 +379,7 @@ def _refused(
     context = replace(context, proposed=proposed)
     for entry in plan.disruptions:
         candidate = purpose.candidate(entry, context.cluster.pods[entry.uid])
-        refusal = first_plan_refusal(candidate, context, resting=resting)
+        refusal = refusal_in_turn(candidate, context, resting=resting)
         if refusal is not None:
             return refusal
         context = context.plus(Victim(candidate=candidate, destination=entry.target))

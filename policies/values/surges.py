@@ -106,12 +106,13 @@ class Surge:
 class Strategy:
     """The rollout settings of a workload that affect a surge.
 
-    `max_surge` is a number of pods, with percentages already resolved. It is 0 for the `Recreate` strategy.
+    `max_surge` and `max_unavailable` are numbers of pods, with percentages resolved. They are 0 for `Recreate`.
     `plain` is false for a Rollout that selects pods by their hash, or takes its template from another object.
     """
 
     recreate: bool = False
     max_surge: int = 1
+    max_unavailable: int = 0
     paused: bool = False
     min_ready_seconds: float = 0.0
     generation: int = 0
@@ -126,10 +127,10 @@ class Autoscaler:
     max_replicas: int
     memory_ratio: float = 0.0
 
-    def keeps_extra_pod(self, replicas: int) -> bool:
-        """Return whether one more pod would make it add a replica for good.
+    def keeps_extra_pod(self, replicas: int, *, extra: int = 1) -> bool:
+        """Return whether `extra` more pods would make it add a replica for good.
 
         It multiplies the ratio by the number of pods, and memory per pod does not fall when there are more. Its
         tolerance is no protection, because a young pod pulls the average out of it.
         """
-        return replicas < self.max_replicas and self.memory_ratio * (replicas + 1) > replicas
+        return replicas < self.max_replicas and self.memory_ratio * (replicas + extra) > replicas

@@ -171,7 +171,8 @@ def _workload(workload: Workload) -> Raw:
 def _strategy(strategy: Strategy | None) -> Raw:
     if strategy is None:
         return {}
-    how = {"type": "Recreate"} if strategy.recreate else {"rollingUpdate": {"maxSurge": strategy.max_surge}}
+    rolling = {"maxSurge": strategy.max_surge, "maxUnavailable": strategy.max_unavailable}
+    how = {"type": "Recreate"} if strategy.recreate else {"rollingUpdate": rolling}
     return {"strategy": how, "paused": strategy.paused, "minReadySeconds": int(strategy.min_ready_seconds)}
 
 

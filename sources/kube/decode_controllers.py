@@ -55,6 +55,7 @@ _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 _LABEL_KEYS: Final = (("matchLabelKeys", "In"), ("mismatchLabelKeys", "NotIn"))
 
 _DEFAULT_MAX_SURGE: Final = "25%"
+_DEFAULT_MAX_UNAVAILABLE: Final = "25%"
 # With any of these, Argo Rollouts writes the hash into a selector, which would lose a detached pod.
 _BY_HASH: Final = ("stableService", "canaryService", "pingPong", "trafficRouting", "antiAffinity")
 
@@ -223,9 +224,13 @@ def _strategy(raw: _Raw, section: str) -> Strategy:
     extra = (strategy.get(section) or {}).get("maxSurge", _DEFAULT_MAX_SURGE)
     if isinstance(extra, str):
         extra = math.ceil(int(extra.removesuffix("%")) * _wanted(raw) / 100)
+    down = (strategy.get(section) or {}).get("maxUnavailable", _DEFAULT_MAX_UNAVAILABLE)
+    if isinstance(down, str):
+        down = int(down.removesuffix("%")) * _wanted(raw) // 100
     return Strategy(
         recreate=recreate,
         max_surge=0 if recreate else int(extra),
+        max_unavailable=0 if recreate else int(down),
         paused=bool(spec.get("paused")),
         min_ready_seconds=float(spec.get("minReadySeconds") or 0),
         generation=int(raw["metadata"].get("generation") or 0),

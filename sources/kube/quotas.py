@@ -11,8 +11,8 @@ _Raw = Mapping[str, Any]
 _PREFIXES: Final = {"requests.": "requests", "limits.": "limits", "count/": "requests"}
 
 
-def quota_shortfall(quota: _Raw, pod: _Raw) -> str | None:
-    """Return a message if one more copy of a pod would exceed a ResourceQuota, or None if it fits.
+def quota_shortfall(quota: _Raw, pod: _Raw, *, copies: int = 1) -> str | None:
+    """Return a message if more copies of a pod would exceed a ResourceQuota, or None if they fit.
 
     Raises:
         KeyError, TypeError, ValueError, AttributeError: the object is malformed.
@@ -26,7 +26,7 @@ def quota_shortfall(quota: _Raw, pod: _Raw) -> str | None:
     for key, hard in (status.get("hard") or spec.get("hard") or {}).items():
         prefix = next((one for one in _PREFIXES if key.startswith(one)), "")
         name, used = key.removeprefix(prefix), (status.get("used") or {}).get(key, "0")
-        needed = needs[_PREFIXES.get(prefix, "requests")][name]
+        needed = copies * needs[_PREFIXES.get(prefix, "requests")][name]
         if needed and resources({name: used})[name] + needed > resources({name: hard})[name]:
             return (
                 f"ResourceQuota {quota['metadata']['name']} has no room for another pod: {key} is at {used} of {hard}"

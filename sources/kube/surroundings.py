@@ -54,14 +54,23 @@ def read_surroundings(api: KubeApi, pod: _Raw) -> Surroundings:
     for raw in network_policies:
         selectors |= decode_checked(lambda policy: dict(_network_selectors(policy)), raw)
     sets = listing.list_kind(api, listing.REPLICA_SETS, path=ObjectQuery(listing.REPLICA_SETS, namespace).path)
-    quotas = items("/api/v1", "resourcequotas")
-    shortfalls = (decode_checked(lambda quota: quota_shortfall(quota, pod), raw) for raw in quotas)
     return Surroundings(
         selectors=selectors,
         controllers={str(one.workload.ref): one.selector for one in sets.values.values() if one.selector is not None},
-        full_quota=next(filter(None, shortfalls), None),
+        full_quota=find_full_quota(api, pod),
         has_network_policies=bool(network_policies),
     )
+
+
+def find_full_quota(api: KubeApi, pod: _Raw, *, copies: int = 1) -> str | None:
+    """Describe a ResourceQuota that has no room for so many more copies of a pod.
+
+    Raises:
+        ApiError, MalformedObject: the quotas could not be read.
+    """
+    quotas = listing.list_raw(api, f"/api/v1/namespaces/{pod['metadata']['namespace']}/resourcequotas").items
+    shortfalls = (decode_checked(lambda quota: quota_shortfall(quota, pod, copies=copies), raw) for raw in quotas)
+    return next(filter(None, shortfalls), None)
 
 
 def find_scaled_budget(api: KubeApi, pod: Pod) -> str | None:

@@ -157,7 +157,7 @@ PODS = {
 }
 NODE_STORAGE = NodeStorage(node_terms=(IN_ZONE,), host_path=True, claims=("own",))
 WORKLOADS = {
-    "pausing": {"strategy": Strategy(paused=True, max_surge=2, min_ready_seconds=5.0, generation=3)},
+    "pausing": {"strategy": Strategy(paused=True, max_surge=2, max_unavailable=1, min_ready_seconds=5.0, generation=3)},
     "recreating": {"strategy": Strategy(recreate=True, max_surge=0, generation=1)},
     "rolling": {"rollout": "under way", "node_storage": (NODE_STORAGE,)},
     "vetoed": {"annotations": {marks.NO_EVICT: "true"}},

@@ -6,6 +6,7 @@ next one would probably fail too, so its workload gets a cool-down.
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
+from itertools import pairwise
 from typing import Final
 
 from policies.eviction.context import EvictionContext
@@ -286,7 +287,8 @@ def find_rest(ref: WorkloadRef | None, context: EvictionContext) -> Rest | None:
     if not failed:
         return None
     record, surge = failed[-1]
-    left = record.at + cool_down_seconds(context.policy.eviction.cool_down, times=len(failed)) - context.now
+    times = 1 + sum(later.started_at >= one.at for (one, _), (_, later) in pairwise(failed))  # a wave counts once
+    left = record.at + cool_down_seconds(context.policy.eviction.cool_down, times=times) - context.now
     return Rest(record=record, message=surge.message, left=left) if left > 0 else None
 
 

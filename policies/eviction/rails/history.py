@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from policies.eviction import pace
 from policies.eviction.benefit import is_for_load, is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
 from policies.model.eviction import CoolDown
@@ -69,14 +70,23 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
     """A workload's next eviction waits until the last replacement has been Ready for `eviction.readyFor`.
 
     The wait restarts if the replacement flaps, and ends after `eviction.landingTimeout`. Plans may have
-    `plan.eviction.victimsPerWorkload` evictions in flight.
+    `plan.eviction.victimsPerWorkload` evictions in flight, and [paced moves](../design/moves.md#pace) as many as their
+    Deployment's rolling update allows.
     """
     ref = context.ref(candidate)
     others = tuple(in_flight(ref, context))
     if len(others) < context.per_workload:
         return None
+    if pace.is_paced(candidate, context):
+        if pace.may_join(candidate, context, _flying(candidate, context)):
+            return None
+        return Refusal(IN_FLIGHT, f"{others[0]}; no more of its pods may move at once", Scope.WORKLOAD)
     most = f", {context.section}.victimsPerWorkload is {context.per_workload}" if len(others) > 1 else ""
     return Refusal(IN_FLIGHT, f"{others[0]}{most}", Scope.WORKLOAD)
+
+
+def _flying(candidate: Candidate, context: EvictionContext) -> list[EvictionRecord]:
+    return [one for one in context.view.workload_records(context.ref(candidate)) if is_in_flight(one, context)]
 
 
 def in_flight(ref: WorkloadRef | None, context: EvictionContext) -> Iterator[str]:
@@ -126,6 +136,8 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
     starting = starting_siblings(candidate, context)
     if len(starting) < context.per_workload:
         return None
+    if pace.is_paced(candidate, context) and len(starting) <= len(_flying(candidate, context)):
+        return None  # they are replacements, which `in-flight` counts
     more = len(starting) - 1
     who = f"{starting[0]} and {more} more" if more else starting[0]
     message = f"{who} of {context.ref(candidate)} {'have' if more else 'has'} not become Ready yet"
@@ -156,6 +168,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
 
     It starts at `eviction.coolDown.initial` and is multiplied by `factor`, up to `max`, for each consecutive move whose
     replacement came back, found no node or did no better. A helpful move resets it; a restart does not.
+    Paced moves do not wait for each other, unless one of them did not help.
     """
     records = context.view.workload_records(context.ref(candidate))
     together = context.chosen.uids  # one plan's victims don't block each other
@@ -168,6 +181,8 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
     if not pair:
         return None
     streak = unhelpful_streak(pair)
+    if not streak and pace.is_paced(candidate, context) and (context.purpose or pair[-1].rule == candidate.rule):
+        return None
     rest = cool_down_seconds(context.policy.eviction.cool_down, times=max(1, streak))
     left = pair[-1].at + rest - context.now
     if left <= 0:
@@ -227,10 +242,11 @@ JUST_MOVED: Final = "just-moved"
 def check_just_moved(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """A replacement pod is in cool-down too, so a pod that overloads every node is not passed around.
 
-    `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`.
+    `eviction.coolDown.initial` is multiplied by `factor` for each further move, up to `max`. A paced plan may move a
+    pod a second time without that wait.
     """
     moves = _moves(candidate.pod.uid, context)
-    if not moves:
+    if not moves or (len(moves) == 1 and context.purpose and pace.is_paced(candidate, context)):
         return None
     landed = max(moves[0].at, moves[0].verification.ready_at or 0.0)
     rest = cool_down_seconds(context.policy.eviction.cool_down, times=len(moves))

@@ -280,7 +280,8 @@ def kept_places(most: int, candidate: Candidate, context: EvictionContext) -> in
     """Return how many places of a shared limit of `most` a candidate leaves to more urgent moves."""
     policy, urgency = context.policy, context.urgency(candidate)
     # Urgent moves need the extender, and share no limit with clean-ups or moves that have limits of their own.
-    if not policy.needs_steering or policy.own_limits_of(candidate.rule) or candidate.action is Action.CLEAN_UP:
+    apart = policy.own_limits_of(context.purpose or candidate.rule)
+    if not policy.needs_steering or apart or candidate.action is Action.CLEAN_UP:
         return 0
     part = urgent_part(most)
     if urgency.can_wait:

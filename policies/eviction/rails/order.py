@@ -17,6 +17,7 @@ from functools import cache
 from types import MappingProxyType
 from typing import Final, TypeAlias
 
+from policies.eviction import pace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails import (
     cluster,
@@ -33,7 +34,7 @@ from policies.eviction.surge_history import why_constraint_is_at_risk
 from policies.model.policy import Policy
 from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
-from policies.values.evictions import Action, Candidate, Refusal
+from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal
 from policies.values.formatting import format_duration
 from policies.values.pods import Pod
 from policies.values.status import State
@@ -406,13 +407,12 @@ def under_plan_rules(policy: Policy) -> Policy:
 
 def under_plan(context: EvictionContext) -> EvictionContext:
     """Return a copy of the context that applies the `plan.eviction` settings and names them in refusals."""
-    most = context.policy.plan.eviction.victims_per_workload
     return replace(
         context,
         policy=under_plan_rules(context.policy),
         section="plan.eviction",
         single_limits=context.policy.eviction.limits if context.section == "eviction" else context.single_limits,
-        per_workload=math.inf if most == "any" else most,
+        per_workload=context.policy.plan.eviction.fixed_victims,
     )
 
 
@@ -425,6 +425,20 @@ def first_plan_refusal(
     """
     refusal = first_refusal(candidate, context) or check_max_grace(candidate, context)
     return refusal or check_failed_plan(candidate, context, resting) or check_needs_surge(candidate, context)
+
+
+def refusal_in_turn(
+    candidate: Candidate, context: EvictionContext, *, resting: Mapping[WorkloadOnNode, float] = _NO_COOL_DOWNS
+) -> Refusal | None:
+    """Return why a plan's step will be refused in its turn. A paced step waits for its workload's earlier ones."""
+    if not (context.chosen.of_workload(context.ref(candidate)) and pace.is_paced(candidate, context)):
+        return first_plan_refusal(candidate, context, resting=resting)
+    obstacle = surge.find_obstacle(candidate, context) if candidate.surge else None
+    if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
+        return Refusal(surge.NO_SURGE, obstacle.message)
+    passing = rails_with(Trait.BEHIND_A_SURGE) - {workload.READY_FLOOR}
+    refusals = (rail.check(candidate, context) for rail in PLAN_RAILS if rail.name not in passing)
+    return next(filter(None, refusals), None) or check_failed_plan(candidate, context, resting)
 
 
 def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal | None:

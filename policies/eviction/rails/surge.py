@@ -33,7 +33,7 @@ def find_obstacle(candidate: Candidate, context: EvictionContext) -> SurgeObstac
     """Return what keeps a pod from surging, or None if the snapshot shows nothing. What passes by itself comes last."""
     if not context.policy.eviction.surge.enabled:
         return SurgeObstacle(ObstacleKind.UNSUITED, "eviction.surge.enabled is false")
-    return check_copies(candidate, context, waived=Copies.GATEWAY_MISSES_ALL)  # BUSY allows one pod at a time
+    return check_copies(candidate, context, waived=Copies.GATEWAY_MISSES_ALL)  # its pods surge one at a time
 
 
 def why_no_surge(candidate: Candidate, context: EvictionContext) -> str | None:

@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from policies.eviction import pace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import is_single, opts_in
 from policies.feasibility.replacement import replacement_scheduler
@@ -44,7 +45,8 @@ def check_rollout(candidate: Candidate, context: EvictionContext) -> Refusal | N
     if workload is None:
         ref = context.ref(candidate)
         return Refusal(ROLLOUT, f"the state of {ref} is unknown{_cause(ref, context)}", Scope.WORKLOAD)
-    if workload.rollout is None:
+    # A Deployment seems to be scaling until it has replaced a detached pod.
+    if workload.rollout is None or pace.wave_of(candidate, context):
         return None
     return Refusal(ROLLOUT, f"{workload.ref} is in a rollout: {workload.rollout}", Scope.WORKLOAD)
 
@@ -126,6 +128,9 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
         return None
     floor = context.policy.eviction.min_ready_replicas
     left = context.ready_siblings(candidate)
+    if left < floor and pace.is_paced_plan(context):  # its outright evictions wait until its surges have succeeded
+        ready = context.view.ready_in(context.ref(candidate))
+        left += sum(one.candidate.surge and one.candidate.pod.uid in ready for one in context.victims)
     if left >= floor or candidate.surge:
         return None
     ref = context.ref(candidate)

@@ -4,18 +4,19 @@ A row applies to every surge whose intent does not waive it. What only the API s
 `descheduler/moves/obstacles.py`.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from enum import Flag, auto
 from functools import cache
 from typing import Final, TypeAlias
 
+from policies.eviction import pace
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.state import find_second_writer, why_store_runs_alone
 from policies.eviction.rails.workload import why_gateway_misses_all, why_gateway_misses_one
 from policies.eviction.surge_history import why_grown, why_leader_only
 from policies.values.cluster import Pdb, Workload
-from policies.values.evictions import Candidate, ObstacleKind, SurgeObstacle
+from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, ObstacleKind, SurgeObstacle
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
@@ -58,7 +59,9 @@ def check_copies(candidate: Candidate, context: EvictionContext, *, waived: Copi
         return SurgeObstacle(ObstacleKind.UNSUITED, why_not_covered(candidate, context))
     for row, kind in _rows_without(waived):
         if why := row(candidate.pod, workload, context):
-            return SurgeObstacle(kind, why)
+            wave = pace.wave_of(candidate, context) if kind is ObstacleKind.BUSY else ()
+            if not wave or not is_only_busy_with(wave, workload, context.view):
+                return SurgeObstacle(kind, why)
     return None
 
 
@@ -168,6 +171,15 @@ def _state_objections(workload: Workload, view: ClusterIndex) -> Iterator[str]:
     if why := why_unavailable(workload, view):
         yield why
     yield from (f"{pod} is detached" for pod in view.pods_in(workload.ref) if pod.detached and not pod.terminating)
+
+
+def is_only_busy_with(wave: Sequence[EvictionRecord], workload: Workload, view: ClusterIndex) -> bool:
+    """Return whether these open surges explain all of a workload's detached and unavailable pods."""
+    own, began = {one.pod_uid for one in wave}, min(one.surge.started_at for one in wave if one.surge)
+    others = (pod for pod in view.pods_in(workload.ref) if not pod.terminating and pod.uid not in own)
+    if any(pod.detached or (not pod.ready and pod.created_at < began - CLOCKS_APART) for pod in others):
+        return False
+    return why_unavailable(replace(workload, wanted=(workload.wanted or 0) - len(wave)), view) is None
 
 
 def why_never_evicted(pod: Pod, context: EvictionContext) -> str | None:

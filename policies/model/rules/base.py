@@ -71,6 +71,8 @@ class RuleSettings(Section):
     needs_destination: ClassVar[bool] = False
     # True if its trouble may pass by itself, so that it waits for `eviction.misplacedFor`.
     must_last: ClassVar[bool] = False
+    # True if as many pods of a Deployment may move at once as its rolling update allows.
+    in_waves: ClassVar[bool] = False
     urgency: ClassVar[Urgency] = Urgency.REPAIR
 
     type: str = Field(default="", description="Which rule it is. Default: the rule's name.")

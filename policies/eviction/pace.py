@@ -1,0 +1,89 @@
+"""How many pods of one Deployment may move at once, where that follows its own rolling update.
+
+The moves of one rule that overlap are a wave. Moves for load come one at a time, as each must show whether it helped.
+"""
+
+from collections.abc import Sequence
+
+from policies.eviction.context import EvictionContext
+from policies.values.cluster import Workload
+from policies.values.evictions import Candidate, EvictionRecord
+from policies.values.plans import RULE
+from policies.values.surges import Strategy, SurgePhase
+from policies.values.workload_kinds import traits_of
+
+
+def is_paced_plan(context: EvictionContext) -> bool:
+    """Return whether the context is that of a plan for waiting pods that follows rolling updates."""
+    return context.purpose == RULE and context.policy.plan.eviction.follows_rolling_update
+
+
+def is_paced(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether a move follows its workload's rolling update."""
+    return _rolling_update(candidate, context) is not None
+
+
+def _rolling_update(candidate: Candidate, context: EvictionContext) -> Strategy | None:
+    rule = None if context.purpose else context.policy.rules.get(candidate.rule)
+    workload = context.workload(candidate) if (rule.in_waves if rule else is_paced_plan(context)) else None
+    strategy = workload.strategy if workload else None
+    return strategy if strategy and strategy.plain and not strategy.recreate else None
+
+
+def most_at_once(candidate: Candidate, context: EvictionContext) -> int:
+    """Return how many pods of a workload may be moving by the candidate's method. For a surge, this may ask the API."""
+    strategy, workload = _rolling_update(candidate, context), context.workload(candidate)
+    # Only a Deployment's generation proves that no rollout has begun, and a gateway counts the attached pods.
+    if strategy is None or workload is None or workload.gateway or not traits_of(workload.ref).native:
+        return 1
+    if not candidate.surge:
+        return max(1, strategy.max_unavailable)
+    most = min(strategy.max_surge, (workload.wanted or 0) - 1)
+    if most <= 1 or candidate.pod.constraints.spread:  # kube-scheduler would count all the old pods in the skew
+        return 1
+    while most > 1 and scales_up_for(most, workload, context):
+        most -= 1
+    return most
+
+
+def scales_up_for(extra: int, workload: Workload, context: EvictionContext) -> bool:
+    """Return whether a workload's autoscaler would add a replica for so many extra pods. This may ask the API."""
+    autoscaler = context.autoscaler_of(workload.ref)
+    return autoscaler is not None and autoscaler.keeps_extra_pod(workload.wanted or 0, extra=extra)
+
+
+def wave_of(candidate: Candidate, context: EvictionContext) -> Sequence[EvictionRecord]:
+    """Return the open surges that a paced move would join."""
+    return open_surges(candidate, context) if context.records and is_paced(candidate, context) else ()
+
+
+def open_surges(candidate: Candidate, context: EvictionContext) -> Sequence[EvictionRecord]:
+    """Return a workload's open surges, unless it was edited since, or one is another rule's or is being undone."""
+    workload = context.workload(candidate)
+    if workload is None or workload.strategy is None or not traits_of(workload.ref).native:
+        return ()
+    found = [one for one in context.view.workload_records(workload.ref) if one.surging]
+    for one in found:
+        if one.surge is None or one.rule != candidate.rule or one.surge.phase is SurgePhase.GIVING_BACK:
+            return ()
+        if one.surge.generation != workload.strategy.generation:
+            return ()
+    return found
+
+
+def may_join(candidate: Candidate, context: EvictionContext, flying: Sequence[EvictionRecord]) -> bool:
+    """Return whether a paced move may begin beside its workload's records in flight and this cycle's victims."""
+    workload, strategy = context.workload(candidate), _rolling_update(candidate, context)
+    if workload is None or strategy is None:
+        return False
+    chosen = [one.candidate for one in context.chosen.of_workload(workload.ref) if not context.is_recorded(one)]
+    moves = [*((one.rule, one.surging) for one in flying), *((one.rule, one.surge) for one in chosen)]
+    if any(one != (candidate.rule, candidate.surge) for one in moves):
+        return False
+    if candidate.surge:
+        return len(moves) < most_at_once(candidate, context)
+    # As in a rollout, a pod that is unavailable for any other reason counts too.
+    since = context.now - max(context.policy.eviction.ready_for, strategy.min_ready_seconds)
+    staying = context.view.ready_in(workload.ref) - context.chosen.uids - {one.pod_uid for one in flying}
+    available = sum((context.cluster.pods[uid].ready_since or 0.0) <= since for uid in staying)
+    return (workload.wanted or 0) - available < most_at_once(candidate, context)

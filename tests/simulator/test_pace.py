@@ -1,0 +1,82 @@
+"""Under `recommended-v2`, plans move several pods of a Deployment at the pace of its rolling update."""
+
+import pytest
+
+from policies.values.surges import DETACHED
+from simulator.kube.objects import merged
+from simulator.kube.writes import is_ready
+from sources.kube.custom_resources import decode_plan
+from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
+
+pytestmark = pytest.mark.slow
+
+
+def crowd(shop, *, strategy=None, **spec):
+    """Run four replicas on n1. Three must leave for the pod `large`, each to a node of its own."""
+    shop.deploy("web", *["n1"] * 4, uses=0.2, spec=pod_spec(requests={"cpu": "1500m"}, **spec))
+    shop.deploy("stays", "n2", "n3", "n4", uses=0.2, requests=6, annotations=PINNED)
+    if strategy:
+        shop.server.put(merged(shop.server.find("deployments", "web", "shop"), {"spec": {"strategy": strategy}}))
+    shop.enforce(preset="recommended-v2")
+    shop.wait(30)
+    shop.deploy("large", None, uses=0.2, requests=6)
+
+
+def rolling(surge, unavailable=0):
+    return {"rollingUpdate": {"maxSurge": surge, "maxUnavailable": unavailable}}
+
+
+def detached(shop):
+    return sum(DETACHED in pod["metadata"]["labels"] for pod in shop.pods("web"))
+
+
+def watch(shop, seconds):
+    """Return whether `large` is seated in time, the most pods that `web` had, and the fewest Ready ones."""
+    most, fewest = 0, 4
+    for _ in range(seconds):
+        shop.run(1)
+        most, fewest = max(most, len(shop.pods("web"))), min(fewest, sum(map(is_ready, shop.pods("web"))))
+        if None not in shop.places("large"):
+            break
+    return None not in shop.places("large"), most, fewest
+
+
+def reasons(shop):
+    return [(one.phase, one.reason) for one in map(decode_plan, shop.server.all("placementplans"))]
+
+
+@pytest.mark.parametrize(("surge", "within"), [(1, 200), (2, 150), (3, 100)])
+def test_surges_go_in_waves_of_max_surge(surge, within):
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(surge))
+
+        assert watch(shop, within) == (True, 4 + surge, 4), reasons(shop)
+        assert len(reasons(shop)) == 1
+        assert [one.verification.node for one in shop.records()] == [one.destination for one in shop.records()]
+
+
+@pytest.mark.parametrize("unavailable", [0, 2])
+def test_outright_evictions_go_in_waves_of_max_unavailable(unavailable):
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(1, unavailable), probe=False)
+
+        assert watch(shop, 200) == (True, 4, 4 - max(1, unavailable)), reasons(shop)
+
+
+def test_recreate_stays_at_one_pod():
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy={"type": "Recreate"})
+
+        assert watch(shop, 40) == (False, 4, 4)
+
+
+def test_a_wave_is_undone_without_losing_an_old_pod():
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(3))
+        before = {pod["metadata"]["name"] for pod in shop.pods("web")}
+        assert shop.until(lambda: sum(map(is_ready, shop.pods("web"))) == 7, 60)
+
+        shop.server.put(merged(shop.server.all("placementplans")[0], {"spec": {"abort": "by hand"}}))
+        shop.wait(15)
+
+        assert ({pod["metadata"]["name"] for pod in shop.pods("web")}, detached(shop)) == (before, 0)
