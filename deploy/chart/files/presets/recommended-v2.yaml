@@ -16,3 +16,10 @@ plan:  # room for pods that wait
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
   alsoFor: [other-schedulers]  # whom else room is made for
+  maxGrace: 10m  # a pod that waits is better seated late than never
+  eviction:  # how fast room is made
+    victimsPerWorkload: rolling-update  # as many of a Deployment's pods at once as its maxSurge or maxUnavailable
+    limits:  # none is below the price of one pod, 8
+    - {scope: workload, max: 8, orShare: 100%, window: 10m}  # no more than a rollout replaces
+    - {scope: node, max: 16, window: 10m}  # two pods at the full price
+    - {scope: cluster, max: 40, window: 10m}  # two plans of the largest size
