@@ -47,7 +47,7 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
         yield f"preset: standalone  # {layout.why}"
         return
     minor, preset = minor_of(layout.version), preset_to_write(assessment.judged_by)
-    if layout.signals.metrics_server:
+    if layout.signals.metrics_server or assessment.waiting:  # it also makes room
         preset = KEEPING_PRESET
     yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
     yield from _layout_lines(layout)

@@ -145,7 +145,7 @@ def _choose(
         (
             pods_wait and _can_enrol(inputs.server_version) and not evaded,
             Layout.BASE,
-            "some pods wait for room, and only the extender lets plans make it",
+            "some pods wait for room, and only the extender holds it for them",
         ),
     )
     otherwise = Layout.WEBHOOK, "no kube-scheduler was found that you could give the extender"

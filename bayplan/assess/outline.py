@@ -45,7 +45,7 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
     yield Section(f"Kubernetes {layout.version}. {schedulers}" if layout.version else schedulers)
     remarks = [*layout.warnings]
     if layout.name is Layout.WEBHOOK:
-        plans = ", and makes no plans for waiting pods" * bool(assessment.waiting)
+        plans = ", and holds no room for waiting pods" * bool(assessment.waiting)
         remarks.insert(0, f"it steers only the pods that it moves: it keeps no new pod off overloaded nodes{plans}")
     yield Section(f"Layout {layout.name}: {layout.why}", [Detail("", one) for one in remarks], is_whole=True)
 

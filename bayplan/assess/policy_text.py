@@ -31,9 +31,8 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
 
 
 def _plan_lines(assessment: Assessment) -> Iterator[str]:
-    if assessment.waiting and assessment.layout.name.has_extender:
+    if assessment.waiting:
         yield f"  trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
-        yield "  mode: observe  # review the plans, then set enforce"
     if (fewer := assessment.consolidation) is not None and fewer.moves:
         gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
         yield f"  consolidation: {{mode: observe}}  # would free {gain}"

@@ -329,8 +329,12 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
         return
     # `policy check` cannot know how the descheduler runs; here such a warning is either an error or irrelevant.
     needs_loop = [one for one in loaded.warnings if one.only_with == "single-run"]
-    if needs_loop and all("--once" in one.words for one in installation.containers if one.service == DESCHEDULER):
+    once = ["--once" in one.words for one in installation.containers if one.service == DESCHEDULER]
+    if needs_loop and all(once):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
+    elif loaded.policy.paces_plans and once and all(once):
+        seen = "a Pending pod waits for the CronJob's next run, and every run searches for its room anew"
+        yield note(seen, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [one for one in loaded.warnings if one.only_with is None]
     for finding, problems, advice in (

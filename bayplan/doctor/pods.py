@@ -80,7 +80,8 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
 def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
     """Report pods that could take capacity reserved by a plan, because their scheduler is not in scope."""
     scope = PodScope.of(installation.policy.scope, installation.namespace)
-    if not installation.policy.plan.active or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
+    policy = installation.policy
+    if not policy.plan.active or policy.expects_rivals or _DEFAULT_SCHEDULER in scope.scope.scheduler_names:
         return
     if others := [
         pod
@@ -143,7 +144,7 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
             f"before you enforce, {_fix(installation, pods, context)}",
         )
         return
-    if policy.plan.active:
+    if policy.plan.active and not policy.plans_on_demand:  # a preset's plans say why on the pod, once one waits
         found.append(_none_evictable(installation, pods, order.under_plan(context), "moved by a plan"))
     for finding in filter(None, found):
         # Allowing only plans, only single evictions, or only drains may be intended.

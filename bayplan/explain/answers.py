@@ -241,7 +241,9 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
             plans.append("plans are paused by eviction.paused")
         if policy.plan.trigger == "off":
             plans.append("plan.trigger is off, so pending pods do not trigger a plan")
-        if not policy.carries_out_plans:
+        if policy.plan.mode == "enforce" and not policy.carries_out_plans:
+            plans.append("plans are only shown while eviction.mode is observe")
+        elif not policy.carries_out_plans:
             plans.append("plans are carried out only if plan.mode and eviction.mode are both enforce")
     return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
 

@@ -401,9 +401,9 @@ class LiveInputs:
 
     def planning(self, pod: Pod) -> list[str]:
         """Describe the descheduler's latest solver result for a pending pod."""
-        own = [f"{one['at']}: {one['message']}" for one in self.events(pod) if one["reason"] == "NoPlan"]
-        if own:
-            return own
+        if own := [one for one in self.events(pod) if one["reason"] in {"NoPlan", "WouldPlan"}]:
+            newest = max(own, key=lambda one: one["at"])
+            return [f"{newest['at']}: {'only observed: ' * (newest['reason'] == 'WouldPlan')}{newest['message']}"]
         if found := self.report.get("noPlan"):
             return [f"{found['at']}: no plan for the pods that were pending: {found['reason']}"]
         self.missing["plan"] = "no solver result for this pod; run `bayplan plan solve --live` to get one"

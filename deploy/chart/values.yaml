@@ -17,7 +17,7 @@ kubelets: ""
 
 # The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace unless
 # written as {add: [...]}, and null drops an entry. RBAC is derived from the result.
-# Begin with recommended, or with recommended-v2 to protect services; `bayplan policy preset` lists all.
+# Begin with recommended, or with recommended-v2 to protect services and make room; `bayplan policy preset` lists all.
 preset: ""  # default: standalone in the layout descheduler, recommended in webhook and with `kubelets`, else kubelet-psi
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
@@ -42,7 +42,7 @@ extender:  # in layout base these also apply to the scheduler's pod; in webhook,
   priorityClassName: ""  # default: a system class, since scheduling depends on these pods
 
 descheduler:
-  kind: CronJob  # or Deployment, which runs continuously and is always used for a history in memory and in the layout webhook
+  kind: CronJob  # or Deployment, which runs continuously and is always used for a history in memory, for the plans of recommended-v2 and in the layout webhook
   schedule: "*/2 * * * *"  # CronJob
   activeDeadlineSeconds: 300  # CronJob
   replicas: 2  # Deployment

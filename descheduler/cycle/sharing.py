@@ -22,20 +22,13 @@ class SharedSignals:
 
     def __init__(self, signals: CycleSignals, deps: CycleDependencies) -> None:
         self.signals, self.deps = signals, deps
-        self._offered: tuple[CycleState, LoadedPolicy, float] | None = None
-        self._demanded = self._shares = False
-
-    def offer(self, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
-        """Keep a cycle's state for `demand`. Nothing is queried or computed."""
-        self._offered = (state, loaded, at) if loaded.policy.plans_on_demand else None
-
-    def withdraw(self) -> None:
-        """Let go of that state, so that two are never in memory."""
-        self._offered = None
+        # The last cycle's state, its policy and when it began. Nothing is queried for it until `demand`.
+        self.offered: tuple[CycleState, LoadedPolicy, float] | None = None
+        self._demanded = self.shares = False
 
     def cluster(self) -> Cluster | None:
-        """Return the cluster of that state, if there is one."""
-        return offered[0].cluster if (offered := self._offered) else None
+        """Return the cluster of the offered state, if there is one."""
+        return offered[0].cluster if (offered := self.offered) else None
 
     @contextmanager
     def demand(self, loaded: LoadedPolicy) -> Iterator[bool]:
@@ -48,17 +41,16 @@ class SharedSignals:
             self._demanded = False
 
     def _tell_offered(self, loaded: LoadedPolicy) -> None:
-        if (offered := self._offered) and offered[1].hash == loaded.hash:
-            self._demanded = self._shares = True
+        if (offered := self.offered) and offered[1].hash == loaded.hash:
+            self._demanded = self.shares = True
             self.tell_plans(offered[0], loaded, at=offered[2])
 
     def end_cycle(
-        self, state: CycleState, loaded: LoadedPolicy, *, at: float, swaps: bool
+        self, state: CycleState, loaded: LoadedPolicy, *, at: float, wanted: bool
     ) -> tuple[CycleState, Mapping[str, Grid]]:
-        """Call `tell_plans` if a plan runs or may follow."""
-        wanted = bool(state.policy.keeps_planner_ready or swaps or self.deps.gate.plan)
-        shared, self._shares = self._shares, wanted or self._demanded
-        if shared and not self._shares:
+        """Call `tell_plans` if that is `wanted`, or else take back the load that no attempt needs."""
+        shared, self.shares = self.shares, wanted or self._demanded
+        if shared and not self.shares:
             self.deps.tell_plans(NOTHING_MEASURED, at=at)  # or the planner would keep an old snapshot alive
         return self.tell_plans(state, loaded, at=at) if wanted and state.analysis is not None else (state, {})
 

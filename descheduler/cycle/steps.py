@@ -202,13 +202,13 @@ class Cycle:
         began = self._deps.clock.monotonic()
         # Everything read here lives until the cycle ends, so garbage collection would free nothing.
         with self._signals.turn(), COLLECTOR.paused():
-            self.shared.withdraw()
+            self.shared.offered = None  # so that two states are never in memory
             state = self._observe(loaded)
             with self._timed("verify"):
                 state, landed = self._verify(state)
                 state, judged = self._judge(state, loaded)
             state, outcomes, swaps = self._decide(state, loaded)
-            self.shared.offer(state, loaded, at=began)
+            self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
@@ -455,8 +455,10 @@ class Cycle:
 
         `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
         """
-        plan = state.policy.plan
-        known, workloads = self.shared.end_cycle(state, loaded, at=at, swaps=bool(swaps))
+        plan, wanted = state.policy.plan, bool(state.policy.keeps_planner_ready or swaps or self._deps.gate.plan)
+        if not wanted and not self.shared.shares:
+            return
+        known, workloads = self.shared.end_cycle(state, loaded, at=at, wanted=wanted)
         if swaps:
             self._deps.ask(swapping.swap_request(swaps, state, at=at))
         if plan.violations:

@@ -139,7 +139,7 @@ class CycleRunner:
             self.metrics.cycles.labels("standby").inc()
             self.metrics.show_state(None)
             self._standing_by.set()
-            self.cycle.shared.withdraw()
+            self.cycle.shared.offered = None
             return None
         try:
             result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))

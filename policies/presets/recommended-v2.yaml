@@ -2,7 +2,8 @@
 # tolerates, places pods by that, and cures a lasting miss by moving the pod or a neighbour.
 # It also makes room for pods that fit on no node.
 #
-# Needs what recommended needs. For all settings, run `bayplan policy check recommended-v2 --effective`.
+# Needs what recommended needs, and for prompt plans the descheduler as a Deployment.
+# For all settings, run `bayplan policy check recommended-v2 --effective`.
 preset: recommended  # only what differs follows
 signals:  # where values come from
   calmStep: 1m  # ask Prometheus at every step only about nodes that are near a threshold, or whose load has just risen

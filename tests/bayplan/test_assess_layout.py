@@ -75,7 +75,7 @@ def test_policy_and_commands_match_the_chosen_layout(assess, version, objects, l
     assert why in found["layout"]["why"]
     assert f"--set layout={layout} " in commands
     assert ("label namespace" in commands) == (layout != "control-plane-host")
-    assert (policy.plan.trigger == "off") == (layout == "webhook")
+    assert (policy.plan.trigger != "off") == (policy.plan.mode == "enforce") == (WAITING[0] in objects)
     written, has_packer = yaml.safe_load(found["policy"]), "packer" in str(found["schedulers"])
     assert "steering" not in written
     assert written.get("scope") == ({"schedulerNames": {"add": ["packer"]}} if has_packer else None)
@@ -85,7 +85,7 @@ def test_the_screen_names_gkes_scheduler_and_what_the_webhook_does_not_do(assess
     text = assess("v1.35.1-gke.100", [*workload(scheduler=GKE_SCHEDULER, cpu=2000), *WAITING])
 
     assert f"Kubernetes v1.35.1-gke.100. Schedulers: {GKE_SCHEDULER} (3 pods), default-scheduler (1 pod)\n" in text
-    assert "keeps no new pod off overloaded nodes, and makes no plans for waiting pods" in text
+    assert "keeps no new pod off overloaded nodes, and holds no room for waiting pods" in text
     assert f"GKE gave 3 pods the scheduler {GKE_SCHEDULER}, which defeats enrolment in the layout base" in text
 
 

@@ -321,6 +321,8 @@ def test_a_pending_pod_gets_the_deschedulers_own_finding(api):
     }
     api.answers["events"] = {"items": [event]}
     assert "T: a PDB" in explain("pod", "default/large-0")
+    api.answers["events"]["items"].append(event | {"reason": "WouldPlan", "message": "to n1", "lastTimestamp": "U"})
+    assert "U: only observed: to n1" in explain("pod", "default/large-0")
 
 
 def test_a_plan_is_shown_with_its_own_evictions(api):

@@ -41,6 +41,7 @@ def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(k
     prefix = "preset: " if key == "policyText" else ""
     scheduler = ("ConfigMap", values.get("namespace", NAMESPACE), "bayplan-scheduler-configuration")
     added = {"rules": {"objectives"}, "objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
+    added, values = added | {"plan": True}, values | {"descheduler": {"kind": "Deployment"}}
 
     old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
 
@@ -74,3 +75,21 @@ def test_switch_of_layout_names_an_installed_preset_with_a_digit(tmp_path):
 
     with pytest.raises(RuntimeError, match="Choose with --set preset=recommended-v2 or"):
         helm("template", "bayplan", chart, "--is-upgrade", "--kube-version=1.37.2", "--set=layout=webhook")
+
+
+@pytest.mark.parametrize(
+    ("values", "kind", "plans"),
+    [
+        ({}, "Deployment", True),
+        ({"layout": "webhook"}, "Deployment", True),
+        ({"layout": "control-plane-host"}, "Deployment", True),
+        ({"layout": "descheduler"}, "CronJob", False),
+        ({"policy": {"plan": {"trigger": False}}}, "CronJob", False),
+        ({"preset": "recommended", "policy": {"plan": {"trigger": "scheduling-failure"}}}, "CronJob", True),
+    ],
+)
+def test_plans_of_recommended_v2_get_the_loop(values, kind, plans):
+    objects = render(**{"preset": "recommended-v2"} | values)
+
+    assert (kind, NAMESPACE, "bayplan-descheduler") in objects
+    assert take_policy(objects).policy.plan.active == plans

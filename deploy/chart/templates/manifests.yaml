@@ -25,7 +25,10 @@
 {{- end -}}
 {{- if include "bayplan.gates" . }}{{ $folders = append $folders "components/steering-gates" }}{{ end -}}
 {{- /* A single run could never move a pod for load, as the kubelets and metrics-server keep no history. It closes no node and serves no drain. */ -}}
-{{- if or $kubelets (include "bayplan.keepsUsage" (dict "root" . "policy" $policy)) $consolidation $drains $steers (eq .Values.descheduler.kind "Deployment") -}}
+{{- /* A waiting pod would have to wait for the next run, and each run would search anew for one that never fits. */ -}}
+{{- $trigger := dig "plan" "trigger" "off" $policy | default "off" -}}
+{{- $makesRoom := and (ne $trigger "off") (or ($policy.plan).alsoFor (eq (include "bayplan.preset" .) "recommended-v2")) -}}
+{{- if or $makesRoom $kubelets (include "bayplan.keepsUsage" (dict "root" . "policy" $policy)) $consolidation $drains $steers (eq .Values.descheduler.kind "Deployment") -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
