@@ -221,8 +221,8 @@ e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests 
 ##@ On real nodes
 
 .PHONY: e2e-nodes-short
-e2e-nodes-short: build-nodes ## run CI's test on real nodes: one move relieves CPU contention (90 s)
-	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move
+e2e-nodes-short: build-nodes ## run CI's tests on real nodes: one move relieves CPU contention, another lets a pod grow (3 min)
+	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py
 
 .PHONY: e2e-nodes
 e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD

@@ -24,6 +24,7 @@ from policies.eviction.rule_reasons import why_not_proposed
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import soft_limit
 from policies.eviction.what_if import nearest_changes
+from policies.plans.ties import describe_growth, tie_of
 from policies.plans.unheld import is_unheld, why_out_of_reach
 from policies.scope import PodScope
 from policies.scoring.resource_scores import above
@@ -57,6 +58,8 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
     case = inputs.case([pod], [pod.node], placement)
     answer |= _placing(inputs, pod, placement, case)
+    if pod.deferred is not None:
+        answer["deferredResize"] = {"adds": describe_growth(pod.deferred), "plans": _plans_for(inputs, pod, None)}
     if inputs.loaded.policy.plan.consolidation.enabled:
         from bayplan.explain.consolidation import explain_pin  # noqa: PLC0415  # imports the solver, which is slow
 
@@ -225,15 +228,22 @@ def _placing(inputs: Inputs, pod: Pod | None, placement: Json | None, case: Evic
 
 
 def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
+    plans = _plans_for(inputs, pod, placement)
+    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
+
+
+def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     policy, active = inputs.loaded.policy, (placement or {}).get("plan")
     scope = PodScope.of(policy.scope, inputs.namespace)
     if exempt := why_out_of_reach(pod, policy, scope):
         plans = [f"plans leave it alone: {exempt}"]
+    elif tie_of(pod, policy) and (plan := inputs.active_plan()) and pod.uid in plan.pins:
+        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {plan.pins[pod.uid].reason}"]
     elif active and active["planned"]:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:
         plans = inputs.planning(pod)
-        if is_unheld(pod, policy, scope):
+        if pod.node is None and is_unheld(pod, policy, scope):
             plans.append("no extender holds room for it, so its plans move pods only by surges, and may lose the room")
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
@@ -245,7 +255,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
             plans.append("plans are only shown while eviction.mode is observe")
         elif not policy.carries_out_plans:
             plans.append("plans are carried out only if plan.mode and eviction.mode are both enforce")
-    return {"pod": str(pod), "scheduler": inputs.scheduling(pod), "plans": plans}
+    return plans
 
 
 def _evictions(case: EvictionCase, pods: Sequence[Pod], findings: ServiceFindings) -> list[Json]:

@@ -56,6 +56,7 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
         )
         yield from _section("Rules of its scheduler", answer.get("schedulerRules", ()))
         yield from _section("Plans", pending["plans"])
+    yield from _deferred_resize(answer.get("deferredResize"))
     if hold := _own_hold(answer):  # no rule or rail has a say
         yield from _section("What comes next", _AFTER_HOLD if hold["held"] else ())
     elif eviction:
@@ -86,6 +87,12 @@ def render(answer: _Json, *, everything: bool) -> Iterator[str]:
     list_records = _record_titles if answer["kind"] == "node" and not everything else _records
     yield from _section("Evictions", list_records(answer.get("records", ()), most))
     yield from _section("Not known", (f"{what}: {why}" for what, why in answer["missing"].items()))
+
+
+def _deferred_resize(found: _Json | None) -> list[str]:
+    return _section(
+        "Deferred resize", [f"the kubelet has yet to add {found['adds']}", *found["plans"]] if found else ()
+    )
 
 
 def _objectives(found: _Json | None, most: int | None) -> list[str]:

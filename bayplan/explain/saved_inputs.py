@@ -187,10 +187,12 @@ class SavedInputs:
         )
         computed = runner.attempt(stop)
         entries = () if computed.plan is None else computed.plan.entries
-        if target := next((one.target for one in entries if one.uid == pod.uid), None):
-            return [f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would place it on {target}"]
+        if target := next((one.target for one in entries if one.uid == pod.uid and not one.disrupts), None):
+            does = "place it" if pod.node is None else "let it grow"
+            return [f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would {does} on {target}"]
         why = runner.explain(computed, stop) or computed.refusal or computed.why_none
-        return [f"no plan places it: {why or 'the best plan found places other pods'}"]
+        does = "places it" if pod.node is None else "lets it grow"
+        return [f"no plan {does}: {why or 'the best plan found places other pods'}"]
 
     def active_plan(self) -> Plan | None:
         """Return None: a snapshot has no plans."""

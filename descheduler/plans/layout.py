@@ -33,7 +33,6 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.gains import GangNeed, gang_needs
-from policies.plans.ties import tie_of, why_tie_is_ignored
 from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
@@ -153,9 +152,7 @@ def _mistakable(bound: Iterable[Pod], waiting: Iterable[Pod], cluster: Cluster) 
 
 def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal | None:
     """Return why a plan cannot place this pending pod, if there is a reason."""
-    why = _state(pod, context.now) or why_tie_is_ignored(pod, context.policy)
-    if why is None and not tie_of(pod, context.policy):
-        why = why_out_of_reach(pod, context.policy, scope)
+    why = _state(pod, context.now) or why_out_of_reach(pod, context.policy, scope)
     if why is not None:
         return Refusal(NOT_PLACED, f"{pod}: {why}")
     records = context.view.records_of.get(context.cluster.workload_of.get(pod.uid), ())

@@ -188,7 +188,7 @@ def build(
             left_out={},
         )
     else:
-        partition = with_tied_pods(partition, context)
+        partition = with_tied_pods(partition, context, resting or {})
     awaited = {*map(tied_node, partition.tied.values())}
     if awaited:  # load keeps no tied pod off its node
         measured = measured.with_use(

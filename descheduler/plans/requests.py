@@ -293,6 +293,8 @@ class Triggers:
         ):
             self._failed_again.set()
             return
+        if pod.deferred is not None:
+            self.pace.forget()  # another resize of a pod that was searched for is a new question
         self.queue.cancel_background()
         self._failed.set()
         self.nudged.set()

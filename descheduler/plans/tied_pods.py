@@ -4,14 +4,16 @@ Each becomes a pending item that cannot preempt, so its neighbours are only ever
 the growth alone, and the pod itself stays where it is.
 """
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
 from descheduler.plans.layout import NOT_PLACED, PodPartition
 from descheduler.solver.problem import Problem
 from policies.eviction.context import EvictionContext
+from policies.eviction.rails.order import WorkloadOnNode
 from policies.plans.ties import granted, room_at_kubelet, tie_of, tied_node, why_tie_is_ignored
+from policies.plans.unheld import left_out_of_turn
 from policies.values.cluster import why_unusable
 from policies.values.evictions import Refusal
 from policies.values.pods import Pod
@@ -24,7 +26,9 @@ _TURN: Final = 60.0  # seconds; the trigger asks again that often
 _STUCK_AFTER: Final = 60.0  # seconds past its grace period, after which a pod's room is no longer counted on
 
 
-def with_tied_pods(partition: PodPartition, context: EvictionContext) -> PodPartition:
+def with_tied_pods(
+    partition: PodPartition, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
+) -> PodPartition:
     """Return the partition with an item for each tied pod that moves could help."""
     daemons = {pod.uid: pod for pod in partition.pending if tie_of(pod, context.policy)}
     bound = (pod for pod in (*partition.movable, *partition.standing) if pod.deferred is not None)
@@ -33,7 +37,8 @@ def with_tied_pods(partition: PodPartition, context: EvictionContext) -> PodPart
         return partition
     found = sorted((*growing, *daemons.values()), key=str)
     reasons = {pod.uid: why for pod in found if (why := _why_left_out(pod, context))}
-    waiting = [pod for pod in found if pod.uid not in reasons]
+    later = dict(left_out_of_turn([pod for pod in growing if pod.uid not in reasons], context, resting))
+    waiting = [pod for pod in found if pod.uid not in reasons and pod.uid not in later]
     staying = {*partition.fixed, *(pod.uid for pod in growing)}
     hopeful = {
         pod.uid for pod in waiting if _fits(pod, [x for x in _beside(pod, context) if x.uid in staying], context)
@@ -55,7 +60,7 @@ def with_tied_pods(partition: PodPartition, context: EvictionContext) -> PodPart
         pending=(*(pod for pod in partition.pending if pod.uid not in daemons), *items),
         standing=tuple(replace(pod, requests=granted(pod)) if pod.node in resizing else pod for pod in standing),
         fixed={**partition.fixed, **fixed},
-        left_out={**partition.left_out, **left_out},
+        left_out={**partition.left_out, **later, **left_out},
         surge_only=partition.surge_only.difference(fixed),
         tied={item.uid: pod for item, pod in zip(items, waiting, strict=True)},
         resizing=resizing,

@@ -11,12 +11,14 @@ from policies.eviction.steering import why_plans_would_miss
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
 from policies.model.policy import Policy
+from policies.plans.ties import tie_of, why_tie_is_ignored
 from policies.scope import PodScope
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal
 from policies.values.formatting import format_duration
 from policies.values.plans import UNHELD
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
+from policies.values.workload_kinds import traits_of
 
 OTHER_TURN: Final = "other-turn"
 _HAS_ROOM: Final = "has-room"
@@ -24,11 +26,14 @@ _HAS_ROOM: Final = "has-room"
 
 def is_unheld(pod: Pod, policy: Policy, scope: PodScope) -> bool:
     """Return whether a pending pod is placed without the extender, and so are the pods that may take its room."""
-    return policy.steers_by_webhook or scope.exemption(pod) is not None
+    # kube-scheduler itself holds the room of a resize.
+    return policy.steers_by_webhook or (pod.deferred is None and scope.exemption(pod) is not None)
 
 
 def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
     """Return why no plan is made for a pending pod, going by the scope and the pod's scheduler."""
+    if (why := why_tie_is_ignored(pod, policy)) or tie_of(pod, policy):
+        return why
     if "other-schedulers" in policy.plan.also_for:
         return scope.explained(pod, any_scheduler=True) or why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
@@ -70,6 +75,8 @@ def _without_terminating(context: EvictionContext) -> Occupancy:
 
 def _has_room(pod: Pod, occupancy: Occupancy) -> Refusal | None:
     """Leave a pod to its scheduler if it fits as it is. If it waits all the same, moves would not help either."""
+    if pod.node is not None or traits_of(pod.owner).per_node:
+        return None  # a tied pod is judged by its own node alone
     nodes = occupancy.rows.nodes
     fits = run_predicates(pod, occupancy, among=np.ones(len(nodes), np.bool_)).open
     return Refusal(_HAS_ROOM, f"{pod}: needs no move to fit on {nodes[fits.argmax()].name}") if fits.any() else None

@@ -149,6 +149,18 @@ def test_recommended_moves_a_pod_off_a_tainted_node_without_a_gap():
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0
 
 
+@pytest.mark.slow
+def test_recommended_v2_makes_room_on_full_nodes_without_a_gap():
+    trial = shipped("full-node", _enforcing(load_preset("recommended-v2").policy), duration=285)
+
+    outcome = run(trial)
+
+    assert {one.rule for one in outcome.evictions} == {"plan"}
+    assert 0 < outcome.measures["deferredResizePodSeconds"] <= 90
+    assert outcome.measures["belowWantedWorkloadSeconds"] == 0
+    assert all(pod["spec"].get("nodeName") for pod in trial.cluster.server.peek("pods"))
+
+
 def test_changes_of_a_node_overlap_and_end():
     changes = [
         {"at": "0s", "for": "30s", "changeNode": {"node": "node-1", "taint": "repair", "labels": {"disk": "hdd"}}},

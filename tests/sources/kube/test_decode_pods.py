@@ -518,3 +518,19 @@ def test_malformed_pod_raises_nothing_else(path: tuple[Any, ...], odd: Any, lean
 def test_message_names_object_and_fault(raw: object, text: str) -> None:
     with pytest.raises(MalformedObject, match=text):
         decode_checked(decode_pod, raw)
+
+
+@pytest.mark.parametrize("as_condition", [True, False])
+@pytest.mark.parametrize(
+    ("answer", "wanted", "counted", "growth"),
+    [("Deferred", "3", 3000, {"cpu": 2000}), ("Deferred", "1", 1000, None), ("Infeasible", "99", 1000, None)],
+)
+def test_only_a_deferred_resize_that_is_still_wanted_waits_for_room(as_condition, answer, wanted, counted, growth):
+    condition = {"type": "PodResizePending", "status": "True", "reason": answer}
+    status = {"conditions": [condition]} if as_condition else {"resize": answer}
+    status["containerStatuses"] = [{"name": "main", "resources": {"requests": {"cpu": "1", "memory": "2Gi"}}}]
+    spec = {"containers": [{"name": "main", "resources": {"requests": {"cpu": wanted, "memory": "1Gi"}}}]}
+
+    pod = decode_pod(raw_pod(patch={"spec": spec, "status": status}))
+
+    assert (pod.requests["cpu"], pod.deferred and pod.deferred.amounts) == (counted, growth)
