@@ -23,6 +23,8 @@ _GROWING: Final = "growing"
 # A new DaemonSet may wait on thousands of nodes, and no plan may move pods on more than a few of them.
 _MOST_TIED: Final = 100
 _TURN: Final = 60.0  # seconds; the trigger asks again that often
+# Seconds of grace. VPA evicts a pod whose resize has been deferred for five minutes, and a surge takes some of them.
+_IN_TIME: Final = 180.0
 _STUCK_AFTER: Final = 60.0  # seconds past its grace period, after which a pod's room is no longer counted on
 
 
@@ -68,14 +70,20 @@ def with_tied_pods(
 
 
 def reserve_tied_sites(problem: Problem, partition: PodPartition) -> Problem:
-    """Return the problem with the nodes that can take only their tied pods open to these, and closed to others."""
+    """Return the problem with the nodes that can take only their tied pods open to these, and closed to others.
+
+    A neighbour that may end too late for a resize costs double.
+    """
     awaited = {*map(tied_node, partition.tied.values())}
     sites = [*enumerate(problem.sites)]
     only = {at for at, one in sites if one.name in awaited and (one.name in partition.resizing or not one.accepts)}
     if not only:
         return problem
     sets, items = [tuple(at for at in each if at not in only) for each in problem.eligibility], [*problem.items]
+    slow = {pod.uid for pod in partition.movable if pod.node in partition.resizing and pod.grace_seconds > _IN_TIME}
     for at, item in enumerate(problem.items):
+        if item.key in slow:
+            items[at] = replace(item, weight=2 * item.weight)
         pod = partition.tied.get(item.key)
         # kube-scheduler counts every resize, so a DaemonSet's pod comes after them.
         if pod is not None and (pod.node or tied_node(pod) not in partition.resizing):

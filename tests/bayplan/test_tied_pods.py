@@ -32,11 +32,11 @@ def test_a_dump_gives_the_plan_and_its_explanation(tmp_path, tie, words):
             shop.server.put(daemon_set("logs", namespace="kube-system", cores=1))
         shop.wait(6)
         (tmp_path / "dump").write_text(json.dumps(raw_dump([one for kind in KINDS for one in shop.server.all(kind)])))
-    given = f"--snapshot {tmp_path / 'dump'} --policy recommended-v2"
+    given = f"{tmp_path / 'dump'} --policy recommended-v2"
 
     solved = CliRunner().invoke(main, f"plan solve {given} -o json")
 
     assert solved.exit_code == 0, solved.output
     steps = json.loads(solved.stdout)["plan"]
     assert [(one["to"], one.get("tie")) for one in steps] == [("n2", None), ("n1", tie)], solved.output
-    assert words in CliRunner().invoke(main, f"explain pod {steps[1]['pod']} {given}").output
+    assert words in CliRunner().invoke(main, f"explain pod {steps[1]['pod']} --snapshot {given}").output

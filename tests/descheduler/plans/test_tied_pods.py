@@ -18,7 +18,7 @@ from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.plans.problems.paper import make_policy, make_situation
 
-POLICY = make_policy(also_for=("daemon-sets", "resizes"), solver="heuristic")
+POLICY = make_policy(also_for=("daemon-sets", "resizes"), max_grace=600)
 
 
 def pod(name, cpu, node="n1", **more):
@@ -56,6 +56,8 @@ CASES = {
     "beside a hopeless resize": ([DB, WEB, growing("huge", 500, 3000)], "move web, resize db"),
     "one move for two": ([DB, WEB, growing("more", 500, 500)], "move web, resize db, resize more"),
     "its room goes to no other pod": ([DB, WEB, pod("full", 4000, "n2", owner=None), pod("new", 500, None)], ""),
+    "the quicker neighbour": ([DB, pod("a", 1000, grace_seconds=300), pod("b", 1000)], "move b, resize db"),
+    "in either order": ([DB, pod("a", 1000), pod("b", 1000, grace_seconds=300)], "move a, resize db"),
     "stuck terminating": (
         [DB, pod("web", 1000), pod("old", 1000, terminating=True, grace_ends_at=NOW - 99)],
         "move web, resize db",
@@ -76,8 +78,8 @@ def test_the_plan_for_a_resize(pods, steps):
 @pytest.mark.parametrize(
     ("cluster", "policy", "why"),
     [
-        (cluster_of(DB, WEB), make_policy(solver="heuristic"), "plan.alsoFor lacks resizes"),
-        (cluster_of(daemon(), pod("web", 3000)), make_policy(solver="heuristic"), "plan.alsoFor lacks daemon-sets"),
+        (cluster_of(DB, WEB), make_policy(), "plan.alsoFor lacks resizes"),
+        (cluster_of(daemon(), pod("web", 3000)), make_policy(), "plan.alsoFor lacks daemon-sets"),
         (cluster_of(DB), POLICY, "n1 has room for its resize"),
         (cluster_of(DB, replace(WEB, terminating=True), pod("other", 500)), POLICY, "that are leaving it have gone"),
         (cluster_of(DB, WEB, cordoned=True), POLICY, "its node n1 is cordoned"),

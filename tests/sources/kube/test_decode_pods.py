@@ -531,6 +531,6 @@ def test_only_a_deferred_resize_that_is_still_wanted_waits_for_room(as_condition
     status["containerStatuses"] = [{"name": "main", "resources": {"requests": {"cpu": "1", "memory": "2Gi"}}}]
     spec = {"containers": [{"name": "main", "resources": {"requests": {"cpu": wanted, "memory": "1Gi"}}}]}
 
-    pod = decode_pod(raw_pod(patch={"spec": spec, "status": status}))
+    pod = decode_pod(raw_pod() | {"spec": spec | {"nodeName": "n1"}, "status": status})
 
     assert (pod.requests["cpu"], pod.deferred and pod.deferred.amounts) == (counted, growth)
