@@ -37,7 +37,9 @@ def change_workload(server: ApiServer, workload: WorkloadSpec, spec: Raw) -> Non
 
 def resize_pods(server: ApiServer, action: ResizeAction) -> None:
     """Ask the kubelets to resize a workload's first running pods."""
-    pods = (pod for pod in active(server.peek("pods")) if pod["metadata"]["labels"].get("app") == action.workload)
+    pods = (
+        pod for pod in active(server.peek("pods")) if pod["metadata"].get("labels", {}).get("app") == action.workload
+    )
     with server.writing() as writer:
         for key in sorted(key_of(pod) for pod in pods if pod["spec"].get("nodeName"))[: action.pods]:
             resize_pod(key, action.model_dump(include={"cpu", "memory"}, exclude_none=True), writer)

@@ -20,9 +20,10 @@ KINDS = ("nodes", "namespaces", "pods", "deployments", "replicasets", "daemonset
 @pytest.mark.parametrize(("tie", "words"), [("resize", "would let it grow on n1"), ("daemon-set", "place it on n1")])
 def test_a_dump_gives_the_plan_and_its_explanation(tmp_path, tie, words):
     with RecommendedShop(nodes=2) as shop:
-        shop.cluster.enrol("shop")
         shop.deploy("db", "n1", uses=0.1, spec=pod_spec(requests={"cpu": "5"}), annotations=PINNED)
-        shop.deploy("web", "n1", uses=0.1, spec=pod_spec(requests={"cpu": "3"}))
+        shop.deploy(
+            "web", "n1", uses=0.1, spec=pod_spec(requests={"cpu": "3"}) | {"schedulerName": "bayplan-scheduler"}
+        )
         shop.wait(600)
         if tie == "resize":
             with shop.server.writing() as writer:

@@ -1,0 +1,41 @@
+"""A resize that a real kubelet defers is granted once a neighbour has moved."""
+
+import json
+import time
+
+from tests.e2e.components import component
+from tests.e2e.tied import recommended_v2
+from tests.nodes.sites import wait, watched
+
+
+def test_a_neighbour_moves_and_the_pod_grows_in_place(start_cluster, record_property):
+    cluster = start_cluster(2, scheduler=None)
+    with watched(cluster, record_property) as site, component(cluster.plane, "surge"):
+        site.deploy("database", ["node-1"], cpu="400m")
+        site.deploy("web", ["node-1"], cpu="400m")
+        site.wait_ready()
+        (growing,), (neighbour,) = site.names("database", "node-1"), site.names("web", "node-1")
+        policy = recommended_v2(site.plans)
+        site.start_extender(policy)
+
+        def container():
+            return site.scene.pods("database")[0]["status"]["containerStatuses"][0]
+
+        with site.descheduler(policy) as descheduler:
+            patch = json.dumps({"spec": {"containers": [{"name": "main", "resources": {"requests": {"cpu": "800m"}}}]}})
+            cluster.plane.kubectl(
+                "-n", site.scene.namespace, "patch", "pod", growing, "--subresource=resize", "-p", patch
+            )
+            asked = time.monotonic()
+            wait(
+                lambda: container()["resources"]["requests"]["cpu"] == "800m",
+                "the resize",
+                seen=descheduler.program.tail,
+            )
+            record_property("seconds_until_resized", round(time.monotonic() - asked))
+            plan = site.plans.wait_end()
+
+        assert site.plans.told_of(plan) == ("Completed", {"place": ["node-1"], "move": ["node-2"]})
+        assert [entry.get("tie") for entry in plan["spec"]["entries"]] == [None, "resize"]
+        assert site.scene.evicted() == [neighbour]
+        assert (site.names("database", "node-1"), container()["restartCount"]) == ([growing], 0)
