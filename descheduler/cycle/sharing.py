@@ -30,6 +30,11 @@ class SharedSignals:
         """Return the cluster of the offered state, if there is one."""
         return offered[0].cluster if (offered := self.offered) else None
 
+    def await_decision(self) -> None:
+        """Wait while a cycle reads and decides."""
+        with self.signals.turn():
+            return
+
     @contextmanager
     def demand(self, loaded: LoadedPolicy) -> Iterator[bool]:
         """Hand the planner the load for one attempt. Yield False if no cycle has measured under this policy."""
@@ -100,5 +105,9 @@ class _Meter:
         shared = self.shared
         at, loaded = shared.deps.clock.monotonic(), shared.deps.policy()
         with shared.signals.turn():
-            state = shared.signals.evaluate(cluster, ledger, loaded, age=shared.deps.clock.monotonic() - at)
+            last, now = shared.offered, shared.deps.clock.monotonic()
+            if last and last[1].hash == loaded.hash and now - last[2] < loaded.policy.signals.stale_after / 2:
+                state, _, at = last  # cycles came during a long search
+            else:
+                state = shared.signals.evaluate(cluster, ledger, loaded, age=now - at)
             shared.tell_plans(state, loaded, at=at)

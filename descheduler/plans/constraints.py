@@ -24,7 +24,7 @@ from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
-from policies.feasibility.occupancy import Mask, PodIndex, term_matches_pod
+from policies.feasibility.occupancy import Mask, Occupancy, PodIndex, term_matches_pod
 from policies.feasibility.pod_filters import ANTI_AFFINITY, CSI_DRIVERS, VOLUMES, eligible_nodes
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
@@ -107,6 +107,16 @@ def schedulable_nodes(layout: ProblemLayout) -> Callable[[Pod], Mask]:
         return known[key]
 
     return of
+
+
+def fits_an_empty_node(pod: Pod, occupancy: Occupancy) -> bool:
+    """Return whether some node might take a pod if all others left it."""
+    open_ = np.ones(len(occupancy.rows.nodes), np.bool_)
+    for closure in (one for predicate in _NODE_PREDICATES for one in predicate.closures(pod, occupancy)):
+        open_ &= ~closure.rows
+    needs = [(name, amount) for name, amount in pod.requests.amounts.items() if name not in occupancy.ignored]
+    nodes = compress(occupancy.rows.nodes, open_.tolist())
+    return any(all(node.allocatable.amounts.get(name, 0) >= amount for name, amount in needs) for node in nodes)
 
 
 def _eligibility_key(pod: Pod) -> Hashable:

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from itertools import tee
 from typing import Final, TypeAlias, TypeVar
 
 import numpy as np
@@ -54,6 +55,11 @@ GANG: Final = "gang"
 
 _ALWAYS: Final = (CPU, MEMORY)
 
+_NOT_JUDGED: Final = Refusal("not-judged", "the search ended before it came to this pod")
+
+PodsToJudge: TypeAlias = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
+"""Given the bound and the pending pods, returns those of the bound ones that are put before the rails."""
+
 _Counts: TypeAlias = NDArray[np.int64]
 
 
@@ -86,6 +92,7 @@ def partition_pods(
     relief: Collection[str] = (),
     resting: Mapping[WorkloadOnNode, float] | None = None,
     rule: str | None = None,
+    to_judge: PodsToJudge | None = None,
 ) -> PodPartition:
     """Group the live pods by their role in a plan.
 
@@ -96,17 +103,20 @@ def partition_pods(
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
-    fixed, surge_only = _held(bound, context, resting or {}, rule=rule or (RELIEF if relief else RULE))
-    fixed = _mistakable(bound, waiting, context.cluster) | fixed
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
     left_out.update(left_out_of_turn([pod for pod in waiting if pod.uid not in left_out], context, resting or {}))
+    pending = [pod for pod in waiting if pod.uid not in left_out]
+    judged, again = tee(bound if to_judge is None else to_judge(bound, pending, context))
+    fixed, surge_only = _held(judged, context, resting or {}, rule=rule or (RELIEF if relief else RULE))
+    skipped = {pod.uid for pod in bound}.difference(pod.uid for pod in again)
+    fixed = _mistakable(bound, waiting, context.cluster) | fixed | dict.fromkeys(skipped, _NOT_JUDGED)
     movable = [pod for pod in bound if pod.uid not in fixed]
     standing = [pod for pod in bound if pod.uid in fixed]
     standing += [replace(pod, node=pod.nominated_node) for pod in waiting if pod.nominated_node is not None]
     return PodPartition(
         movable=tuple(pod for pod in movable if pod.uid not in relief),
         leaving=tuple(pod for pod in movable if pod.uid in relief),
-        pending=tuple(pod for pod in waiting if pod.uid not in left_out),
+        pending=tuple(pending),
         standing=(*standing, *expected_replacements(context)),
         fixed=fixed,
         left_out=left_out,

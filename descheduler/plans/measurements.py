@@ -41,6 +41,10 @@ class LastCycle(Protocol):
         """Return its cluster, or None while there is no such cycle."""
         ...
 
+    def await_decision(self) -> None:
+        """Wait while a cycle reads and decides."""
+        ...
+
     def demand(self, loaded: LoadedPolicy) -> AbstractContextManager[bool]:
         """Hand the planner its load for one attempt, and provide whether that was possible."""
         ...

@@ -402,6 +402,7 @@ class Planner:
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
         if purpose.name == RULE and loaded.policy.paces_plans:
             ledger = replace(ledger, records=without_observed_plans(ledger.records))
+        unhurried = purpose.name == RULE and loaded.policy.paces_plans and not loaded.policy.plan.blocking
         inquiry = RequestSolver(
             deps=self.deps,
             solver=self.solver,
@@ -410,12 +411,18 @@ class Planner:
             loaded=loaded,
             ledger=ledger,
             queue=queue,
+            give_way=partial(self._give_way, queue) if unhurried else None,
         )
         if (serve := self.controllers.get(request.trigger)) is not None:
             return serve(inquiry)
         attempt = PlanRun(inquiry)
         blocks = loaded.policy.plan.blocking and not observing and purpose.may_hold
         return attempt.blocking() if blocks else attempt.plain()
+
+    def _give_way(self, queue: PlanRequestQueue) -> None:
+        """Leave the interpreter to a running cycle, unless a request waits for this search to end."""
+        if self.last_cycle is not None and not queue.waits:
+            self.last_cycle.await_decision()
 
     def _why_resting(self, request: PlanRequest, *, observing: bool) -> str | None:
         recovery, now, purpose = self.memory.recovery, self.deps.reader.now(), request.purpose

@@ -6,6 +6,7 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
+from descheduler.plans.layout import PodsToJudge
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
@@ -56,6 +57,8 @@ class SolveInput:
     only_if_quiet: bool = True
     start: Plan | None = None
     named: frozenset[str] = frozenset()  # the UIDs of pods that were measured for this solve alone
+    give_way: Callable[[], None] | None = None  # waits for more urgent work; such a search also skips what it can
+    to_judge: PodsToJudge | None = None
 
     def __post_init__(self) -> None:
         """Translate `for_room`."""
@@ -157,6 +160,7 @@ def _placement_problem(question: SolveInput) -> Posed:
         measured=question.measured,
         relief=question.relief,
         resting=question.resting,
+        to_judge=question.to_judge,
     )
     settled = all(item.node is not None and not item.must_leave for item in built.problem.items)
     return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built

@@ -22,6 +22,7 @@ from descheduler.plans.layout import (
     NOT_PLACED,
     Amounts,
     PodPartition,
+    PodsToJudge,
     ProblemLayout,
     ResourceDemand,
     gangs,
@@ -160,7 +161,7 @@ class BuiltProblem:
     outright: OutrightBudgets = field(default_factory=OutrightBudgets)
 
 
-def build(
+def build(  # noqa: PLR0913  # all but one are optional keywords
     context: EvictionContext,
     *,
     measured: LoadMeasurements = NOTHING_MEASURED,
@@ -168,6 +169,7 @@ def build(
     resting: Mapping[WorkloadOnNode, float] | None = None,
     placeholders: Collection[Pod] = (),
     misplaced: Mapping[str, str] | None = None,
+    to_judge: PodsToJudge | None = None,
 ) -> BuiltProblem:
     """Build the problem for a context prepared by `policies.eviction.rails.order.under_plan`.
 
@@ -178,7 +180,7 @@ def build(
     """
     context, intent = replace(context, standings=measured.standings), KEEP_ROOM if placeholders else MAKE_ROOM
     partition = partition_pods(
-        context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None
+        context, relief=misplaced or relief, resting=resting, rule=VIOLATIONS if misplaced else None, to_judge=to_judge
     )
     if placeholders or misplaced:
         partition = replace(

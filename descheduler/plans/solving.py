@@ -13,6 +13,7 @@ from descheduler.ledger.keeper import Ledger, on_one_clock
 from descheduler.plans import outcome
 from descheduler.plans.contested import without_contests
 from descheduler.plans.context import PlanDependencies
+from descheduler.plans.effort import pods_to_judge
 from descheduler.plans.from_solution import to_plan
 from descheduler.plans.given import plan_given_moves
 from descheduler.plans.measurements import NOTHING_MEASURED
@@ -37,7 +38,7 @@ from policies.plans.surges import order_surges
 from policies.plans.ties import tie_of
 from policies.values.cluster import NODES, PODS
 from policies.values.evictions import Refusal
-from policies.values.plans import Plan
+from policies.values.plans import RULE, Plan
 from sources.kube import api
 from sources.runtime import Clock
 
@@ -74,12 +75,15 @@ class PlanSolver:
         if (given := given_moves(question)) is not None:
             return given if isinstance(given, ComputedPlan) else plan_given_moves(given, question, template)
         began = self.clock.monotonic()
-        posed = problem_to_solve(question)
+        to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
+        posed = problem_to_solve(replace(question, to_judge=to_judge))
         if isinstance(posed, ComputedPlan):
             return posed
         built, state = posed
         options = options_of(built.context.policy.plan, seed=self.seed)
         left = max(MIN_SOLVE_SECONDS, question.time_limit - (self.clock.monotonic() - began))
+        if question.give_way is not None:  # or a large cluster's build would leave the search no time
+            left = max(left, question.time_limit / 2)
         if question.start is not None:
             # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
             options, left = replace(options, start=_assignment_of(question.start, built)), question.time_limit
@@ -265,6 +269,7 @@ class RequestSolver:
     loaded: LoadedPolicy
     ledger: Ledger
     queue: PlanRequestQueue
+    give_way: Callable[[], None] | None = None
 
     def first_plan(
         self, template: Plan, *, within: float = math.inf, stop: Stop | None = None
@@ -306,6 +311,7 @@ class RequestSolver:
             solved=SolvedStates(),
             measured=first.measured if self._fresh else NOTHING_MEASURED,
             start=plan,
+            give_way=None,
         )
         computed = self._solve_and_judge(question, replace(plan, revision=plan.revision + 1, conditions=()), stop)
         self.memory.learn(computed, again=True)
@@ -368,6 +374,7 @@ class RequestSolver:
             measured=self.request.measured if self._fresh else NOTHING_MEASURED,
             resting=self.memory.recovery.resting(self.loaded, cluster.now),
             purpose=self.request.purpose,
+            give_way=self.give_way if self.request.purpose.name == RULE else None,
         )
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:
