@@ -23,7 +23,7 @@ from policies.plans.gains import left_by_itself
 from policies.plans.progress import Progress, deadline
 from policies.plans.validation import NO_GAIN
 from policies.values.cluster import Cluster
-from policies.values.plans import Plan, PlanEntry, PlanPhase
+from policies.values.plans import UNHELD, Plan, PlanEntry, PlanPhase
 from policies.values.surges import NOT_STARTING, Surge
 from sources.kube import api
 
@@ -160,7 +160,7 @@ class DisruptionRunner:
 
     def _ends_only_its_step(self, why: StopReason) -> bool:
         """Return whether the rest of a plan goes on. One that has not begun is better solved again."""
-        if why.word == EVICTION_REFUSED:
+        if why.word == EVICTION_REFUSED or (self._is_unheld and why.word != NO_GAIN and self._surges.open):
             return bool(self._surges.open)
         return why.word in _SPOILED and self._has_begun
 
@@ -201,6 +201,10 @@ class DisruptionRunner:
             self._deps.pause(_CONTROLS_EVERY)
 
     @property
+    def _is_unheld(self) -> bool:
+        return self._watch.plan.trigger == UNHELD
+
+    @property
     def _has_begun(self) -> bool:
         return self._surges.begun or bool(self._watch.evicted_at)
 
@@ -219,6 +223,8 @@ class DisruptionRunner:
                 return self._await_surges() or self._begin_surge(step)  # the next wave need not await the old pods' end
             if stop_reason is None or stop_reason.word in {NO_GAIN, EVICTION_REFUSED, UNKNOWN_LOAD}:
                 return stop_reason
+            if self._is_unheld and self._surges.open:  # awaiting them would free only a part of the room
+                return self._persist(step) if self._watch.plan.entries else stop_reason
             if stop_reason.word in _SPOILED and self._watch.guard.purpose.indivisible:
                 return stop_reason
             if (stop_reason := self._await_surges() or self._await_victims()) is not None:
@@ -231,15 +237,22 @@ class DisruptionRunner:
             cluster, progress = self._watch.look()
             self._status.show(progress)
             self._surges.spare(progress.needless)
-            if (stop_reason := overtaken(progress)) is not None:
-                steps = overtaken_steps(self._watch.plan, cluster, before=self._watch.validated)
-                stop_reason = self._drop(steps, stop_reason) if steps else stop_reason
+            if progress.abort is not None:
+                stop_reason = self._drop_overtaken()
             else:
                 stop_reason = self._watch.check(progress) or self._surges.advance(cluster)
             if stop_reason is not None:
                 return stop_reason
             self._deps.pause(_STEP_POLL)
         return None
+
+    def _drop_overtaken(self) -> StopReason | None:
+        """End the steps that changes in the cluster have overtaken. Return why the whole plan must stop, if it must."""
+        cluster, progress = self._watch.look()
+        if (why := overtaken(progress)) is None:
+            return None
+        steps = overtaken_steps(self._watch.plan, cluster, before=self._watch.validated)
+        return self._drop(steps, why) if steps else why
 
     def _surge_failed(self, step: PlanEntry, surge: Surge, why: StopReason) -> StopReason | None:
         # The cause may be shared, so no pod goes before its replacement has started.
@@ -273,6 +286,8 @@ class DisruptionRunner:
             self._deps.pause(_STEP_POLL)
 
     def _evict(self, step: PlanEntry) -> StopReason | None:
+        if self._is_unheld and self._has_begun and (stop_reason := self._drop_overtaken()) is not None:
+            return stop_reason
         if step in self._watch.plan.entries and (stop_reason := self._await_measurement()) is not None:
             return stop_reason
         if step not in self._watch.plan.entries:

@@ -372,10 +372,11 @@ class PlanEvictions:
             return context
         context, cluster = replace(context, victims=tuple(self._done)), context.cluster
         step = self._steps[victim.candidate.pod.uid]
+        plan = self._purpose.part_with(self.plan, step)
         refusal = (
-            validation.validate_step(self.plan, step, context, purpose=self._purpose)
-            or gains.check_absent_pods(self.plan, cluster)
-            or validation.validate_later_steps(self.plan, step, context, purpose=self._purpose)
+            validation.validate_step(plan, step, context, purpose=self._purpose)
+            or gains.check_absent_pods(plan, cluster)
+            or validation.validate_later_steps(plan, step, context, purpose=self._purpose)
         )
         pod = cluster.pods.get(victim.candidate.pod.uid)
         if refusal is not None or pod is None:

@@ -39,11 +39,23 @@ def overtaken_steps(plan: Plan, now: Cluster, *, before: Cluster | None) -> list
     Unheld room is lost node by node, so there a pending pod is judged with all that would end with it.
     """
     if plan.trigger == UNHELD:
-        rests = ((one, {*without_steps(plan, [one], evicted=()).entries}) for one in plan.entries if not one.disrupts)
-        own = ((step, [one for one in plan.entries if one not in rest]) for step, rest in rests)
-    else:
-        own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
+        placed = (entry for entry in plan.entries if not entry.disrupts)
+        return [one for one in placed if progress(part_for(plan, one.target), now, before=before).abort is not None]
+    own = ((step, [one for one in plan.entries if one.controller == step.controller]) for step in plan.disruptions)
     return [step for step, entries in own if progress(_only(plan, entries), now, before=before).abort is not None]
+
+
+def part_for(plan: Plan, node: str | None) -> Plan:
+    """Return the part of a plan that stands or falls with the pending pods of one node.
+
+    That is all of it if a step frees no such node, as it may clear a topology domain for any of them.
+    """
+    placed = [entry for entry in plan.entries if not entry.disrupts]
+    if not {step.source for step in plan.disruptions} <= {entry.target for entry in placed}:
+        return plan
+    rest = without_steps(plan, (entry for entry in placed if entry.target == node), evicted=())
+    others = {entry.uid for entry in rest.entries}
+    return _only(plan, [entry for entry in plan.entries if entry.uid not in others])
 
 
 def _only(plan: Plan, entries: Collection[PlanEntry]) -> Plan:

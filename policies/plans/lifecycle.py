@@ -27,6 +27,7 @@ FINISHED_PLANS_KEPT: Final = 20
 VALIDATED: Final = "Validated"
 _FAILED: Final = frozenset({PlanPhase.ABORTED, PlanPhase.TIMED_OUT})
 _COMPLETED: Final = "the next leader found all planned pods bound"
+_AFTER_BAD_LUCK: Final = 0.1  # of the first cool-down, for a pending pod: one lost room says little about the next
 
 MOST_SOLVES_PER_STATE: Final = 3
 _REMEMBERED: Final = 64  # arbitrary: few states recur, and a forgotten one only costs a solve
@@ -68,13 +69,16 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
     streaks: dict[WorkloadOnNode, int] = {}
     ends: dict[WorkloadOnNode, float] = {}
     for plan in _oldest_first(plans):
+        pending = _unheld_pods(plan)
         for pair in disruption_pairs(plan):
             if plan.phase is PlanPhase.COMPLETED:
                 streaks.pop(pair, None)
                 ends.pop(pair, None)
             elif plan.phase in _FAILED and passed_validation(plan):
                 streaks[pair] = streaks.get(pair, 0) + 1
-                ends[pair] = _end(plan) + cool_down_seconds(cool_down, times=streaks[pair])
+                times = streaks[pair] - (pair in pending)
+                rest = cool_down_seconds(cool_down, times=times) if times else cool_down.initial * _AFTER_BAD_LUCK
+                ends[pair] = _end(plan) + rest
     return {pair: end for pair, end in ends.items() if end > now}
 
 
@@ -86,8 +90,12 @@ def disruption_pairs(plan: Plan) -> Iterator[WorkloadOnNode]:
     """
     for entry in () if plan.observing or plan.trigger == CONSOLIDATION else plan.disruptions:
         yield entry.workload, entry.source or ""
-    if plan.trigger == UNHELD and not plan.observing:
-        yield from {back_off_key(entry.workload, entry.uid) for entry in plan.entries if not entry.disrupts}
+    yield from _unheld_pods(plan)
+
+
+def _unheld_pods(plan: Plan) -> set[WorkloadOnNode]:
+    entries = plan.entries if plan.trigger == UNHELD and not plan.observing else ()
+    return {back_off_key(entry.workload, entry.uid) for entry in entries if not entry.disrupts}
 
 
 def plans_to_prune(plans: Sequence[Plan], policy: Policy, *, now: float) -> tuple[Plan, ...]:

@@ -96,6 +96,10 @@ class PlanPurpose:
         """Return why the rest of a plan is no longer worth its disruptions, or None. Called before each step."""
         return None
 
+    def part_with(self, plan: Plan, step: PlanEntry) -> Plan:
+        """Return the part of a plan that must still be possible for a step to begin."""
+        return plan
+
     def leaving_together(self, plan: Plan, node: str) -> tuple[PlanEntry, ...]:
         """Return the steps whose open surges must all be ready to evict before a pod leaves this node."""
         return ()

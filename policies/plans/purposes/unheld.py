@@ -5,6 +5,7 @@ from dataclasses import replace
 from policies.eviction.context import EvictionContext
 from policies.plans.contests import RIVAL, find_contests
 from policies.plans.end_state import check_end_state
+from policies.plans.failures import part_for
 from policies.plans.gains import NOBODY, still_wanted
 from policies.plans.purposes.base import PlacePendingPods
 from policies.plans.reservations import kind_of
@@ -29,25 +30,21 @@ class PlaceUnheldPods(PlacePendingPods):
         """Refuse if a pod that is waiting already would take the room."""
         return next((contest.refusal for contest in find_contests(plan, context)), None)
 
+    def part_with(self, plan: Plan, step: PlanEntry) -> Plan:
+        """Leave out the other nodes, each of which may lose its room by itself."""
+        return part_for(plan, step.source)
+
     def leaving_together(self, plan: Plan, node: str) -> tuple[PlanEntry, ...]:
         """Return the steps off the node: room that is freed bit by bit goes to smaller pods."""
-        return _part_for(plan, node).disruptions
+        return part_for(plan, node).disruptions
 
     def check_room(self, plan: Plan, node: str, context: EvictionContext) -> Refusal | None:
         """Refuse if the pods are gone, or if the room would not suffice or would go to a rival."""
         cluster = context.cluster
-        part = _part_for(still_wanted(plan, cluster), node)
-        if all(_is_gone(entry, cluster) for entry in _part_for(plan, node).entries if not entry.disrupts):
+        part = still_wanted(part_for(plan, node), cluster)
+        if all(_is_gone(entry, cluster) for entry in part_for(plan, node).entries if not entry.disrupts):
             return Refusal(UNHELD, NOBODY, Scope.NODE)
         return check_end_state(part, cluster, scheduler=context.policy.scheduler) or self.check_plan(part, context)
-
-
-def _part_for(plan: Plan, node: str) -> Plan:
-    """Return the part of a plan that frees a node. That is all of it if a step clears a topology domain instead."""
-    freed = {entry.target for entry in plan.entries if not entry.disrupts}
-    if any(step.source not in freed for step in plan.disruptions):
-        return plan
-    return replace(plan, entries=tuple(entry for entry in plan.entries if node == (entry.source or entry.target)))
 
 
 def _is_gone(entry: PlanEntry, cluster: Cluster) -> bool:
