@@ -128,7 +128,8 @@ def _eligibility_key(pod: Pod) -> Hashable:
 
 def _mask(pod: Pod, layout: ProblemLayout) -> Mask:
     open_ = np.ones(len(layout.rows.nodes), np.bool_)
-    for predicates, occupancy in ((_NODE_PREDICATES, layout.occupancy), (_FIXED_POD_PREDICATES, layout.ground)):
+    of_fixed = () if layout.partition.cut_short else _FIXED_POD_PREDICATES
+    for predicates, occupancy in ((_NODE_PREDICATES, layout.occupancy), (of_fixed, layout.ground)):
         for predicate in predicates:
             for closure in predicate.closures(pod, occupancy):
                 open_ &= ~closure.rows

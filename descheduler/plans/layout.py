@@ -82,6 +82,7 @@ class PodPartition:
     fixed: Mapping[str, Refusal] = field(default_factory=dict)
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
     surge_only: frozenset[str] = frozenset()
+    cut_short: bool = False  # whether some pods stand only because they were not judged; no plan comes of that
     tied: Mapping[str, Pod] = field(default_factory=dict)
     resizing: frozenset[str] = frozenset()
 
@@ -120,6 +121,7 @@ def partition_pods(
         standing=(*standing, *expected_replacements(context)),
         fixed=fixed,
         left_out=left_out,
+        cut_short=bool(skipped),
         surge_only=frozenset(surge_only - fixed.keys()),
     )
 

@@ -77,6 +77,8 @@ class PlanSolver:
         began = self.clock.monotonic()
         to_judge = partial(pods_to_judge, give_way=question.give_way, stop=stop) if question.give_way else None
         posed = problem_to_solve(replace(question, to_judge=to_judge))
+        if to_judge is not None and stop.is_set():
+            return ComputedPlan(why_none=CANCELLED)
         if isinstance(posed, ComputedPlan):
             return posed
         built, state = posed

@@ -7,8 +7,12 @@ import pytest
 import yaml
 
 from descheduler.cycle.signals import CycleSignals
+from descheduler.process.service import DeschedulerConfig, Process
 from simulator import services
 from simulator.cluster import deployment
+from simulator.prometheus import simulated_reader
+from simulator.services import OWN, policy_file
+from tests.simulator.handover import rights_with
 from tests.simulator.shop import Shop
 
 pytestmark = pytest.mark.slow
@@ -122,3 +126,28 @@ def test_without_a_solver_the_report_says_what_to_install(monkeypatch, costs):
 
         assert "bayplan[optimiser]" in report(shop)["noPlan"]["reason"]
         assert not costs
+
+
+def test_a_single_run_plans_only_if_a_pod_waits():
+    def run_once(cluster):
+        config = DeschedulerConfig(
+            api=cluster.server.connect("once", rights_with("surge")),
+            policy=policy_file(policy("observe")),
+            open_signals=lambda given, seen: simulated_reader(given, cluster.scraper, seen, cluster.clock),
+            namespace=OWN,
+            holder="once",
+            clock=cluster.clock,
+            open_solver=lambda section: services.open_solver(section, resident=False),
+        )
+        (process := Process(config)).run_once()
+        return process.planned and process.planned.outcome
+
+    with Shop() as shop:
+        shop.deploy("web", "n1", "n2", "n3", uses=0.5, requests=3)
+        shop.run(320)
+        assert run_once(shop.cluster) is None
+
+        shop.deploy("large", None, uses=1, requests=6)
+        shop.run(5)
+
+        assert [run_once(shop.cluster), run_once(shop.cluster)] == ["observed", "same-state"]
