@@ -21,7 +21,7 @@ from policies.eviction import pace
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
 from policies.eviction.rails.surge import find_obstacle
-from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
+from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING, Intent
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import ALL_ADDRESSES, HOST_PORTS, NODE_AFFINITY, NODE_FEATURES, TAINTS, USABLE
 from policies.feasibility.occupancy import Mask, Occupancy, PodIndex, term_matches_pod
@@ -68,6 +68,7 @@ def eligibility(
     *,
     within: Mapping[str, Sequence[Mask]] | None = None,
     allowed: Callable[[Pod], Mask] | None = None,
+    placing: Intent = PLACE_PENDING,
 ) -> Eligibility:
     """Return the nodes (sites) on which each pod (item) may be placed.
 
@@ -76,11 +77,11 @@ def eligibility(
     The predicates are kube-scheduler's, from `policies.feasibility`. Free capacity is left to the solver, except that a
     node overcommitted on a resource is closed to the items that request it (see `ResourceDemand`). `within`
     has further masks, by UID, that a pod's nodes must be in. `allowed` returns the nodes that the verdict allows a pod
-    that moves.
+    that moves, and `placing` is the intent for a pending one.
     """
     shelf, schedulable = _SiteSets(tuple(range(len(layout.rows.nodes)))), schedulable_nodes(layout)
     numbers = []
-    placed = allowed_nodes(PLACE_PENDING, layout.forecast)
+    placed = allowed_nodes(placing, layout.forecast)
     moved = allowed or allowed_nodes(MAKE_ROOM, layout.forecast)
     for at, pod in enumerate(layout.pods):
         if (tied := layout.partition.tied.get(pod.uid)) is not None:  # it has no choice, however busy its node is

@@ -2,7 +2,7 @@
 
 import logging
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
@@ -38,7 +38,7 @@ from descheduler.plans.solving import (
 )
 from descheduler.plans.store import closed
 from descheduler.plans.turns import first_turn, has_other_turn, leaves_unheld_pods
-from descheduler.plans.why_not import explain, waiting
+from descheduler.plans.why_not import explain, left_out_among, waiting
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
@@ -349,7 +349,7 @@ class Planner:
 
         A new plan request interrupts the search for the explanation.
         """
-        if result.computed is None or result.outcome not in _NOTHING:
+        if result.computed is None or result.outcome not in {*_NOTHING, REFUSED}:
             return result
         # The last solve of a state is always explained, because there may be no later one.
         state, proven = result.computed.state, result.computed.proven
@@ -485,7 +485,10 @@ class Planner:
     def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
         """Explain in events and in the report why there is no plan, or clear an outdated explanation."""
         deps = self.deps
-        if result.outcome == NOTHING_PENDING and not has_other_turn(result.computed):
+        left_out = [*left_out_among(request.waiting, result.computed)] if result.plan is None else []
+        if left_out and deps.policy().policy.paces_plans:  # other policies try too often to tell each time
+            self._report_left_out(left_out, request, alone=result.outcome == NOTHING_PENDING)
+        elif result.outcome == NOTHING_PENDING and not has_other_turn(result.computed):
             self._withdraw_no_plan()
         if result.plan is not None:
             self.memory.why_none = ""
@@ -495,6 +498,16 @@ class Planner:
         if deps.leads():
             deps.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
             deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
+
+    def _report_left_out(self, pods: Sequence[tuple[Pod, str]], request: PlanRequest, *, alone: bool) -> None:
+        """Say why these pods are not planned at all. The report says so too if no other pod waits."""
+        deps, why = self.deps, pods[0][1]
+        if deps.leads():
+            deps.events.tell(event for pod, text in pods for event in outcome.no_plan_events([pod], text))
+            if alone and why != self.memory.why_none:
+                deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
+        if alone:
+            self.memory.why_none, self._unplanned = why, tuple(pod for pod, _ in pods)
 
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
         """Clear the reported reason for having no plan once the affected pods are bound or gone.

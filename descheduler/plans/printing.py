@@ -251,7 +251,11 @@ def _answer(computed: ComputedPlan, verdict: PendingExplanation | None) -> Itera
         pending = f"; {left} left pending" if left else ""
         yield f"{done}{pending}{f': {verdict}' if verdict else ''}"
     elif verdict or _why(computed):
-        unasked = "; the time limit was reached before the cause was found" if left and verdict is None else ""
+        unasked = (
+            "; the time limit was reached before the cause was found"
+            if left and not (verdict or computed.refusal)
+            else ""
+        )
         yield f"no plan: {verdict or _why(computed)}{unasked}"
 
 

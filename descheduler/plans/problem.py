@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
+from descheduler.plans.admission import Admission
 from descheduler.plans.constraints import (
     Eligibility,
     affinity_constraints,
@@ -40,7 +41,7 @@ from policies.eviction.forecast import forecast_cluster
 from policies.eviction.placeholders import PLACEHOLDER, find_placeholders
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.verdict.headroom import spare_load
-from policies.eviction.verdict.intents import KEEP_ROOM, MAKE_ROOM, PLACE_PENDING
+from policies.eviction.verdict.intents import KEEP_ROOM, MAKE_ROOM, PLACE_AFTER_MOVES, PLACE_PENDING
 from policies.eviction.verdict.nodes import allowed_nodes
 from policies.feasibility.node_filters import EXTENDED_RESOURCES
 from policies.model.policy import move_cost
@@ -50,7 +51,7 @@ from policies.scoring.assumed_load import full_capacity
 from policies.scoring.resource_scores import Anchors, per_unit
 from policies.values.cluster import Node
 from policies.values.evictions import Refusal
-from policies.values.plans import VIOLATIONS
+from policies.values.plans import RULE, VIOLATIONS
 from policies.values.pods import Pod
 from policies.values.resources import CPU, NOTHING, Resources
 
@@ -158,6 +159,7 @@ class BuiltProblem:
     contested: Mapping[str, Refusal] = field(default_factory=dict)  # by UID, the rival that keeps a pod off some nodes
     limits: ServiceLimits | None = None
     tied: Mapping[str, Pod] = field(default_factory=dict)  # as in `PodPartition`
+    admission: Admission | None = None
     outright: OutrightBudgets = field(default_factory=OutrightBudgets)
 
 
@@ -207,20 +209,23 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
     else:
         highest = None
     layout = ProblemLayout.of(context, partition)
+    admits = context.purpose == RULE  # a congested site accepts nothing until `Admission` opens it
+    placing = PLACE_AFTER_MOVES if admits else PLACE_PENDING
     demand, allowed = ResourceDemand.of(layout), allowed_nodes(intent, layout.forecast)
-    eligible = eligibility(layout, demand, allowed=allowed)
+    eligible = eligibility(layout, demand, allowed=allowed, placing=placing)
     unplaceable = _too_large(layout, demand.amounts, eligible)
     unplaceable |= incomplete_gangs(layout.without(unplaceable))
     if unplaceable:
         layout = layout.without(unplaceable)
         demand = ResourceDemand.of(layout)
-        eligible = eligibility(layout, demand, allowed=allowed)
+        eligible = eligibility(layout, demand, allowed=allowed, placing=placing)
     amounts = demand.amounts.plus(load_amounts(layout, measured))
     if layout.arriving:
         amounts = amounts.plus(replacement_amounts(layout))
     budgets, outright = all_budgets(layout)
     problem = replace(_problem(layout, amounts, eligible, accepting(layout, measured)), budgets=budgets)
     problem = reserve_tied_sites(problem, partition)
+    columns = {name.removesuffix(_IN_USE): at for at, name in enumerate(problem.resources) if name.endswith(_IN_USE)}
     known = (name for name in layout.rows.row if measured.load_of(name, CPU) is not None)
     return BuiltProblem(
         context=context,
@@ -237,6 +242,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
         misplaced=misplaced or {},
         tied=partition.tied,
         outright=outright,
+        admission=Admission(layout=layout, measured=measured, columns=columns) if admits else None,
         limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
     )
 

@@ -24,6 +24,7 @@ from descheduler.plans.preferred_targets import with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
+from descheduler.plans.second_solves import solve_in_stages
 from descheduler.plans.surge_limits import NARROWINGS, within_outright_budgets
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
@@ -89,7 +90,13 @@ class PlanSolver:
         if question.start is not None:
             # A repair's limit is shorter than the build of a large problem, so only the search counts against it.
             options, left = replace(options, start=_assignment_of(question.start, built)), question.time_limit
-        built, solution, answer = self._solve(built, replace(options, time_limit=left), template, stop)
+        whole, ends = built, self.clock.monotonic() + left
+
+        def solve(one: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
+            limit = left if one is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
+            return self._solve(one, replace(options, time_limit=limit), template, stop)
+
+        built, solution, answer = solve_in_stages(built, solve)
         took = self.clock.monotonic() - began
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
         if isinstance(answer, Plan) and answer.entries:
@@ -174,15 +181,19 @@ class PendingExplanation:
     """An explanation of why pods stay pending.
 
     A plan with this many `moves` and `evictions` would place `pods`, but the limits and budgets in `barriers` forbid
-    it. If `barriers` is empty, either the cluster is too small or immovable pods occupy the capacity.
+    it. Or `cause` says what else does, such as load.
+    If both are empty, either the cluster is too small or immovable pods occupy the capacity.
     """
 
     pods: tuple[str, ...] = ()
     moves: int = 0
     evictions: int = 0
     barriers: tuple[Barrier, ...] = ()
+    cause: str = ""
 
     def __str__(self) -> str:
+        if self.cause:
+            return self.cause
         if not self.barriers:
             return "not blocked by a limit, floor or budget: there is too little room, or immovable pods occupy it"
         counts = (("move", self.moves), ("eviction", self.evictions))

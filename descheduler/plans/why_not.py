@@ -5,17 +5,23 @@ time runs out before such a plan is found, no barrier is reported.
 """
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Final
 
 from descheduler.plans.posing import ComputedPlan, SolveInput
 from descheduler.plans.solving import MIN_SOLVE_SECONDS, PendingExplanation, PlanSolver
 from descheduler.solver.solution import Proof, Stop
+from policies.eviction.known_load import KnownLoad
+from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.barriers import Barrier, BarrierKind, barriers, lift
 from policies.plans.lifecycle import SolvedStates
+from policies.plans.targets import PlanTargets
+from policies.plans.unheld import OTHER_TURN
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
+
+_BY_LOAD: Final = "there is room by requests, but measured load forbids the plan"
 
 
 def waiting(computed: ComputedPlan) -> Iterator[Pod]:
@@ -23,8 +29,16 @@ def waiting(computed: ComputedPlan) -> Iterator[Pod]:
     built, solution = computed.built, computed.solution
     if built is not None and solution is not None:
         for pod, item, place in zip(built.pods, built.problem.items, solution.assignment, strict=True):
-            if place is None and (item.node is None or item.must_leave):
+            if (place is None or computed.refusal is not None) and (item.node is None or item.must_leave):
                 yield built.tied.get(pod.uid, pod)
+
+
+def left_out_among(pods: Iterable[Pod], computed: ComputedPlan | None) -> Iterator[tuple[Pod, str]]:
+    """Yield those of these pods that were no part of the problem, each with the reason."""
+    reasons = computed.built.left_out if computed and computed.built else {}
+    for pod in pods:
+        if (why := reasons.get(pod.uid)) is not None and why.rail != OTHER_TURN:
+            yield pod, why.message
 
 
 def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingExplanation | None:
@@ -35,6 +49,11 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
     question, solution = computed.question, computed.solution
     if question is not None and question.purpose.background:
         return None
+    if computed.refusal is not None and computed.refusal.rail == NO_HEADROOM:
+        return PendingExplanation(cause=f"{_BY_LOAD}: {computed.refusal.message}")
+    contested = computed.built.contested if computed.built else {}
+    if rival := next((contested[pod.uid] for pod in waiting(computed) if pod.uid in contested), None):
+        return PendingExplanation(cause=rival.message)
     if question is None or solution is None or computed.refusal is not None or not any(waiting(computed)):
         return None
     # Use a new time limit: on a large cluster the first solve leaves no time over.
@@ -60,7 +79,7 @@ class _BarrierSearch:
         if found is None:
             return None
         if not self._gains(found):
-            return (
+            return self._by_load() or (
                 PendingExplanation()
                 if found.solution is not None and found.solution.proof is Proof.NOTHING_BETTER
                 else None
@@ -73,13 +92,31 @@ class _BarrierSearch:
                 found, forbidden = again, self._forbidden(again, fewer)
         return self._to_verdict(_entries(found), forbidden) if forbidden else None
 
-    def _ask(self, bounds: Collection[BarrierKind]) -> ComputedPlan | None:
+    def _by_load(self) -> PendingExplanation | None:
+        """Return which load forbids a plan that the pods' requests would allow, if there is such a plan."""
+        question = self.question
+        found = self._ask(tuple(BarrierKind), by_requests=True) if question.measured.standings else None
+        if found is None or found.plan is None or not self._gains(found):
+            return None
+        context = replace(question.context, standings=question.measured.standings)
+        targets = PlanTargets(
+            found.plan, question.purpose.with_limits(lift(context, tuple(BarrierKind))), question.purpose
+        )
+        placed = (entry for entry in found.plan.entries if entry.source is None and not entry.tie)
+        why = targets.first_refusal(targets.due) or targets.check_open(placed) or targets.check_placements()
+        how = why.message if why else "a node would be too busy for a moved pod or for a service with an objective"
+        return replace(self._to_verdict(found.plan.entries, {}), cause=f"{_BY_LOAD}: {how}")
+
+    def _ask(self, bounds: Collection[BarrierKind], *, by_requests: bool = False) -> ComputedPlan | None:
         """Solve with `bounds` lifted, in half of the remaining time; None if there is no time left."""
         left = (self.ends - self.solver.clock.monotonic()) / 2
         if left < MIN_SOLVE_SECONDS or self.stop.is_set():
             return None
         context = lift(self.question.context, bounds)
         question = replace(self.question, context=context, time_limit=left, solved=SolvedStates())
+        if by_requests:
+            unloaded = context.with_load(KnownLoad(measured=context.measured, idle=context.idle))
+            question = replace(question, context=unloaded, measured=replace(question.measured, standings={}))
         found = self.solver.compute(question, Plan(name="without-bounds", observing=True), self.stop)
         return None if self.stop.is_set() else found
 

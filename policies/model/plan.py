@@ -525,6 +525,23 @@ class Plan(Section):
             )
             yield Remark(at=("maxGrace",), message=message)
         yield from self._beyond_limits()
+        if self.trigger != "off":
+            yield from self._below_price()
+
+    def _below_price(self) -> Iterator[Remark]:
+        """Warn about limits that no pod's full price fits in. Only the defaults are left to disagree."""
+        price, eviction = self.price, self.eviction
+        unchanged = eviction.limits == DEFAULT_LIMITS and price == Plan.model_fields["price"].default
+        if price == "any" or (unchanged and not eviction.follows_rolling_update):
+            return
+        scopes = {"node", "namespace", "workload"} if eviction.follows_rolling_update else {"node", "namespace"}
+        for limit in eviction.limits:
+            if limit.scope in scopes and 0 < limit.max < min(price, self.max_disruptions) and limit.or_share is None:
+                yield Remark(
+                    at=("eviction", "limits"),
+                    message=f"{limit.max} per {limit.scope} in {duration_text(limit.window)} is less than plan.price "
+                    f"({price}): a pod that needs more moves there stays pending",
+                )
 
     def _beyond_limits(self) -> Iterator[Remark]:
         for limit in self.eviction.limits:

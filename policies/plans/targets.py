@@ -16,8 +16,10 @@ from policies.eviction.forecast import awaiting_replacement, forecast_of
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.rules.departures import has_left
 from policies.eviction.services.residents import expected_cpu_use, residents_of
-from policies.eviction.verdict.intents import NO_HEADROOM, Nodes
+from policies.eviction.verdict.headroom import lacks_headroom
+from policies.eviction.verdict.intents import NO_HEADROOM, PLACE_AFTER_MOVES, PLACE_PENDING, Nodes
 from policies.eviction.verdict.judging import check_move
+from policies.eviction.verdict.nodes import why_closed
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.end_state import NO_NODE
 from policies.plans.gains import victim_is_running
@@ -105,12 +107,31 @@ class PlanTargets:
             return self._check_services(node, map(workload_of, (*earlier, *self._placed_on(node))), change=change)
         return refusal if refusal is None or refusal.rail == NO_HEADROOM else replace(refusal, rail=NO_NODE)
 
+    def check_open(self, pending: Iterable[PlanEntry]) -> Refusal | None:
+        """Refuse if a pending pod's target will be closed to it, even after the plan's moves."""
+        for entry in pending:
+            pod, node = self._context.cluster.pods[entry.uid], entry.target or ""
+            why = why_closed(pod, node, PLACE_PENDING, self.forecast)
+            if why and (why_closed(pod, node, PLACE_AFTER_MOVES, self.forecast) or not self._is_cooled(node)):
+                return Refusal(NO_NODE, why, Scope.NODE)
+        return None
+
+    def _is_cooled(self, node: str) -> bool:
+        """Return whether the pods that the plan takes off a node give it back its headroom."""
+        pods, row = self._context.cluster.pods, self.forecast.occupancy.rows.row[node]
+        # A surge's last check lacks its own record.
+        steps = (one for one in self._plan.disruptions if one.uid in pods and one.uid not in self._taken)
+        taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
+        less = _total([*self._leaving(steps, node), *taken])
+        after = {name: one.item(row) - less.get(name, 0.0) - _NOISE for name, one in self.forecast.scores.items()}
+        return bool(less) and not lacks_headroom(after, {}, self._context.policy)
+
     def check_placements(self) -> Refusal | None:
         """Refuse to make room for pending pods that would take a node over what its services tolerate."""
         if not (self.due and self._context.tolerances.services):
             return None
         residents, rows = residents_of(self.forecast), self.forecast.occupancy.rows.row
-        staying = ~np.isin(residents.uids, [step.uid for step in self.due])
+        staying = ~np.isin(residents.uids, [step.uid for step in self.due] + [*self._taken])
         for node in sorted(rows.keys() & {one.target or "" for one in self._plan.entries if one.source is None}):
             taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
             more, less = _total(self._arriving(node, self.due)), _total([*self._leaving(self.due, node), *taken])

@@ -4,18 +4,15 @@ A plan is one joint decision, so it is refused as a whole. A repair is a new rev
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.forecast import ClusterForecast
 from policies.eviction.placeholders import only_placeholders_up_to
 from policies.eviction.rails.order import WorkloadOnNode, first_plan_refusal, refusal_in_turn
-from policies.eviction.verdict.intents import PLACE_PENDING
-from policies.eviction.verdict.nodes import why_closed
 from policies.feasibility.replacement import Replacements
-from policies.plans.end_state import NO_NODE, check_end_state
+from policies.plans.end_state import check_end_state
 from policies.plans.failures import without_steps
 from policies.plans.gains import at_stake, left_by_itself, still_wanted, victim_is_running, why_step_is_needless
 from policies.plans.purposes.base import PlanPurpose
@@ -142,7 +139,7 @@ def check_awaited_room(plan: Plan, node: str, context: EvictionContext, purpose:
     if not waiting and not purpose.indivisible:
         return None
     targets = PlanTargets(plan, context, purpose)
-    return _closed_target(waiting, targets.forecast) if waiting else targets.first_refusal(targets.due)
+    return targets.check_open(waiting) if waiting else targets.first_refusal(targets.due)
 
 
 def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
@@ -151,21 +148,13 @@ def _waiting(plan: Plan, cluster: Cluster) -> Iterator[PlanEntry]:
     return (entry for entry in pending if (pod := cluster.pods.get(entry.uid)) and pod.node is None)
 
 
-def _closed_target(pending: Iterable[PlanEntry], forecast: ClusterForecast) -> Refusal | None:
-    """Refuse if a pending pod's target has been closed to it since the plan was solved."""
-    for entry in pending:
-        if why := why_closed(forecast.context.cluster.pods[entry.uid], entry.target or "", PLACE_PENDING, forecast):
-            return Refusal(NO_NODE, why, Scope.NODE)
-    return None
-
-
 def _check_targets(
     plan: Plan, step: PlanEntry | None, context: EvictionContext, purpose: PlanPurpose
 ) -> Refusal | None:
     """Judge the target of the step that is about to start, or of every step, and those of the pending pods."""
     targets = PlanTargets(still_wanted(plan, context.cluster) if step else plan, context, purpose)
     refusal = targets.check(step, at_once=True) if step else targets.first_refusal(plan.disruptions)
-    return refusal or _closed_target(_waiting(plan, context.cluster), targets.forecast) or targets.check_placements()
+    return refusal or targets.check_open(_waiting(plan, context.cluster)) or targets.check_placements()
 
 
 def _unreadable(cluster: Cluster) -> Refusal | None:

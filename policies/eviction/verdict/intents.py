@@ -99,6 +99,8 @@ PLACE_PENDING: Final = Intent(
     ignores=_PLANNED | Nodes.YOUNG | Nodes.CLOSED | Nodes.EMPTY | Nodes.LEFT_LATELY,
     last_resort=Nodes.UNMEASURED | Nodes.KEPT_ROOM | Nodes.RELIEVED | Nodes.FAILED_THERE | Nodes.SUSPECT,
 )
+# The node may be congested until the plan's moves have taken load off it.
+PLACE_AFTER_MOVES: Final = replace(PLACE_PENDING, ignores=PLACE_PENDING.ignores | Nodes.CONGESTED | Nodes.TROUBLED)
 MAKE_ROOM: Final = Intent(ignores=_PLANNED | Nodes.EMPTY, last_resort=Nodes.KEPT_ROOM)
 KEEP_ROOM: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM)
 CONSOLIDATE: Final = Intent(ignores=_PLANNED | Nodes.KEPT_ROOM | Nodes.EMPTY)  # its problem sets kept room aside
