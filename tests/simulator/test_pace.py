@@ -3,6 +3,7 @@
 import pytest
 
 from policies.values.surges import DETACHED
+from simulator.cluster import budget
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
@@ -80,3 +81,24 @@ def test_a_wave_is_undone_without_losing_an_old_pod():
         shop.wait(15)
 
         assert ({pod["metadata"]["name"] for pod in shop.pods("web")}, detached(shop)) == (before, 0)
+
+
+def test_a_budget_that_allows_one_disruption_lets_three_pods_surge_but_not_be_evicted():
+    for probe in (True, False):
+        with RecommendedShop(nodes=4) as shop:
+            shop.server.put(budget("web", namespace="shop", unavailable=1))
+            crowd(shop, strategy=rolling(3, 3), probe=probe)
+
+            assert watch(shop, 100 if probe else 20) == (probe, 7 if probe else 4, 4), reasons(shop)
+
+
+@pytest.mark.parametrize(("other", "moved"), [({}, "quick"), (PINNED, "slow")])
+def test_a_pod_that_is_slow_to_end_moves_only_if_no_other_will_do(other, moved):
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("slow", "n1", uses=0.2, spec=pod_spec(grace=300, requests={"cpu": "3"}))
+        shop.deploy("quick", "n2", "n2", uses=0.2, spec=pod_spec(requests={"cpu": "2"}), annotations=other)
+        shop.enforce(preset="recommended-v2")
+        shop.deploy("large", None, uses=0.2, requests=7)
+
+        assert shop.until(shop.evicted, 120)
+        assert shop.evicted() == [moved]
