@@ -113,14 +113,16 @@ class Admission:
                 if load is not None
             }
             if excess := {at: amount for at, amount in excess.items() if amount > 0}:
-                problem = _with_excess(problem, column, excess)
+                there = (pod for pod in self.layout.pods if self.layout.row_of(pod) in excess)
+                known = {pod.uid for pod in there if self.measured.knows_use_of(pod, resource)}
+                problem = _with_excess(problem, column, excess, measured=known)
         return problem
 
 
-def _with_excess(problem: Problem, column: int, excess: Mapping[int, float]) -> Problem:
+def _with_excess(problem: Problem, column: int, excess: Mapping[int, float], *, measured: Collection[str]) -> Problem:
     parts, present = list[int](), dict.fromkeys(excess, 0)
     for item in problem.items:
-        if item.node is not None and item.node in excess:
+        if item.node is not None and item.key in measured:
             parts.append(min(_WHOLE, int(_WHOLE * item.requests[column] / excess[item.node])))
             present[item.node] += parts[-1]
         else:

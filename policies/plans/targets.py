@@ -122,9 +122,19 @@ class PlanTargets:
         # A surge's last check lacks its own record.
         steps = (one for one in self._plan.disruptions if one.uid in pods and one.uid not in self._taken)
         taken = (self._still_shown(one) for one in self._taken.values() if one.node == node)
-        less = _total([*self._leaving(steps, node), *taken])
+        less = _total([*(self._measured_load(one) for one in steps if one.source == node), *taken])
         after = {name: one.item(row) - less.get(name, 0.0) - _NOISE for name, one in self.forecast.scores.items()}
         return bool(less) and not lacks_headroom(after, {}, self._context.policy)
+
+    def _measured_load(self, step: PlanEntry) -> _Load:
+        """Return the load that is known to leave with a pod. A request says nothing about that."""
+        candidate, expected = self._candidate(step), self._context.expected
+        workload = workload_of(candidate.pod)
+        return {
+            name: share
+            for name, share in self._load_on(candidate.node, candidate).items()
+            if name in candidate.scores or (workload, name) in expected.ratios or expected.has_history(workload, name)
+        }
 
     def check_placements(self) -> Refusal | None:
         """Refuse to make room for pending pods that would take a node over what its services tolerate."""
