@@ -13,6 +13,7 @@ from bayplan.doctor import (
     consolidation,
     crds,
     daemon_sets,
+    devices,
     drain_probe,
     drains,
     enrolment,
@@ -111,6 +112,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         consolidation.check_other_descheduler,
         pods.check_evictable,
         rules.check_rule_scopes,
+        devices.check_devices,
     ),
     "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
     "drains": (

@@ -180,6 +180,10 @@ class LiveInputs:
             self._objects.read_nodes([name])
         else:
             self._objects.read_workload(namespace, name)
+        if "devices" in self.loaded.policy.plan.also_for and any(
+            pod.devices for pod in self._objects.cluster().pods.values()
+        ):
+            self._objects.read_devices()
         cluster = self._objects.cluster()
         for what, cause in cluster.unreadable.items():
             if what in MANDATORY_KINDS or not cluster.workloads:

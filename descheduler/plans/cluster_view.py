@@ -16,6 +16,7 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Victim
 from policies.values.plans import Plan
 from policies.values.pods import Pod
+from policies.values.resources import has_devices
 from policies.values.workload_kinds import WATCHED
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
@@ -47,6 +48,7 @@ class IncrementalPlanView:
         self._watch = watch
         self._clock = clock
         self._plan = plan
+        self._has_devices = any(has_devices(entry.requests) for entry in plan.entries)
         self._around = PlanPodTracker(plan)
         self._owners: dict[str, dict[str, PodController]] = {}
         self._looked_at = float("-inf")
@@ -142,6 +144,10 @@ class IncrementalPlanView:
         nodes = {
             name: node for name in self._around.nodes if (node := self._watch.get(cluster.NODES, name)) is not None
         }
+        if self._has_devices:  # they can be counted only in the whole cluster
+            whole = self._watch.snapshot()
+            pods = {uid: whole.pods.get(uid, pod) for uid, pod in pods.items()}
+            nodes = {name: whole.nodes.get(name, node) for name, node in nodes.items()}
         stores: dict[str, dict[str, Any]] = {cluster.PODS: dict(pods), cluster.NODES: nodes}
         stores |= {kind: dict(owners) for kind, owners in self._owners.items()}
         for pod in pods.values():  # a missing owner would be guessed from the pod's name

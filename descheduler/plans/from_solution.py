@@ -20,6 +20,7 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.plans import Headcount, Plan, PlanAction, PlanEntry, Quota
 from policies.values.pods import Pod
+from policies.values.resources import devices_in
 from sources.kube.custom_resources import oversize
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
@@ -253,7 +254,7 @@ def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
             controller=kind.controller,
             node=node,
             wanted=wanted,
-            requests=kind.requests,
+            requests=kind.requests + devices_in(count.sample.requests),
             host_ports=count.sample.constraints.host_ports,
             priority=count.sample.priority,
         )

@@ -19,6 +19,7 @@ from descheduler.solver.problem import Domains, Gang
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, awaiting_replacement, representative_pod, without_moves
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.rails.storage import why_devices_uncounted
 from policies.eviction.surge_steps import UNSCHEDULABLE_FOR
 from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.occupancy import (
@@ -173,10 +174,8 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
         return Refusal(NOT_PLACED, f"{pod}: is the spare pod of a surge, which is undone if it finds no node")
     if not context.policy.plan.serves(pod.priority):
         return Refusal(NOT_PLACED, f"{pod}: priority {pod.priority} is negative and plan.forNegativePriority is off")
-    if pod.devices:
-        return Refusal(
-            NOT_PLACED, f"{pod}: has device claims, and device availability is not tracked: {', '.join(pod.devices)}"
-        )
+    if why := why_devices_uncounted(pod, context.policy):
+        return Refusal(NOT_PLACED, f"{pod}: {why}")
     why = why_attach_limits_unknown(context.cluster)
     if why is not None and attachments(pod, context.cluster):
         return Refusal(NOT_PLACED, f"{pod}: {why}")

@@ -53,7 +53,7 @@ from policies.values.cluster import Node
 from policies.values.evictions import Refusal
 from policies.values.plans import RULE, VIOLATIONS
 from policies.values.pods import Pod
-from policies.values.resources import CPU, NOTHING, Resources
+from policies.values.resources import CPU, NOTHING, Resources, devices_in
 
 TOO_LARGE: Final = "too-large"
 _IN_USE: Final = " in use"
@@ -327,7 +327,7 @@ def _owner(pod: Pod, layout: ProblemLayout) -> str:
     kind = kind_of(pod)
     if kind is None:
         return pod.uid
-    key = f"{kind.controller} {sorted(kind.requests.amounts.items())}"
+    key = f"{kind.controller} {sorted((kind.requests + devices_in(pod.requests)).amounts.items())}"
     return f"{key} {sorted(layout.arriving[pod.uid].amounts.items())}" if pod.uid in layout.arriving else key
 
 

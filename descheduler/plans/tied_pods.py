@@ -12,6 +12,7 @@ from descheduler.plans.layout import NOT_PLACED, PodPartition
 from descheduler.solver.problem import Problem
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
+from policies.eviction.rails.storage import why_devices_uncounted
 from policies.plans.ties import granted, room_at_kubelet, tie_of, tied_node, why_tie_is_ignored
 from policies.plans.unheld import left_out_of_turn
 from policies.values.cluster import why_unusable
@@ -108,7 +109,7 @@ def _item(pod: Pod) -> Pod:
 
 def _why_left_out(pod: Pod, context: EvictionContext) -> str | None:
     name, policy = tied_node(pod), context.policy
-    if why := why_tie_is_ignored(pod, policy):
+    if why := why_tie_is_ignored(pod, policy) or (None if pod.node else why_devices_uncounted(pod, policy)):
         return why
     if not policy.plan.serves(pod.priority):
         return f"priority {pod.priority} is negative and plan.forNegativePriority is off"

@@ -13,7 +13,7 @@ from policies.feasibility.occupancy import Mask, Occupancy
 from policies.model.scope import Scheduler
 from policies.values.cluster import Cluster, Node, Taint
 from policies.values.pods import Constraints, HostPort, Pod, Toleration
-from policies.values.resources import PODS, is_extended
+from policies.values.resources import COUNTED, PODS, has_devices, is_extended
 
 _HARD_EFFECTS: Final = frozenset({"NoSchedule", "NoExecute"})
 _DECIMAL: Final = re.compile(r"0|-?[1-9][0-9]{0,18}")  # no plus sign and no leading zeros, unlike in node affinity
@@ -181,11 +181,13 @@ def ignored_resources(cluster: Cluster, scheduler: Scheduler) -> frozenset[str]:
 def filter_extended_resources(pod: Pod, occupancy: Occupancy) -> Iterator[RejectedNodes]:
     """Reject nodes that lack a resource which DRA serves or which no node advertises.
 
-    This is separate from `filter_resources`, whose reason ("not enough") would be misleading here. Bayplan does not
-    read which DRA devices are free, so a node passes only if it lists the resource as allocatable.
+    This is separate from `filter_resources`, whose reason ("not enough") would be misleading here. Unless the pod's
+    DRA devices are counted, a node passes only if it lists the resource as allocatable.
     """
     for name, amount in sorted(pod.requests.without(occupancy.ignored).amounts.items()):
         by_dra = name in occupancy.cluster.dra_resources
+        if name.startswith(COUNTED) or (by_dra and has_devices(pod.requests)):
+            continue
         if amount <= 0 or not (by_dra or is_extended(name)):
             continue
         rows = occupancy.mask(("unadvertised", name), partial(_without_resource, name, occupancy))

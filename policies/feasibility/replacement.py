@@ -4,7 +4,6 @@ A controller creates it from its template, admission mutates it, and the schedul
 running pod differs from its template, the cause may be admission or a later change, so the stricter value is used.
 """
 
-from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import cached_property, lru_cache, reduce
@@ -33,6 +32,7 @@ from policies.values.resources import (
     RequestParts,
     Requirement,
     Resources,
+    as_declared,
     is_extended,
 )
 from policies.values.templates import PodTemplate
@@ -242,7 +242,7 @@ class Replacements:
         if template is None:
             return True
         is_read = template.controller_uid in self._cluster.templates
-        return is_read and Counter(pod.requests.amounts) == Counter(template.request_parts.total().amounts)
+        return is_read and as_declared(pod.requests) == as_declared(template.request_parts.total())
 
     def _template(self, pod: Pod) -> PodTemplate | None:
         """Return a pod's template. If the owner is a custom resource, it may be inferred from sibling pods."""

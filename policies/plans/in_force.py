@@ -23,7 +23,7 @@ from policies.plans.reservations import (
 from policies.values.cluster import Node, why_unusable
 from policies.values.plans import Plan, PlanSlot
 from policies.values.pods import Pod
-from policies.values.resources import total
+from policies.values.resources import has_devices, total
 
 # The holder renews every 2 s, and evicts only within 2 s of a renewal and within 6 s of ours: 6 + 2 + 2 <= 10.
 SILENT_FOR: Final = 10.0
@@ -172,6 +172,11 @@ class PlanInForce:
         if ports_clash(pod.constraints.host_ports, (port for one in victims for port in one.constraints.host_ports)):
             return False
         requests = pod.requests.without(self.plan.ignored_resources)
+        if any(has_devices(one.requests) for one in self.promised[name].promises):
+            served = [one for one in requests.amounts if "/" in one and not node.allocatable[one]]  # by DRA
+            if (pod.devices or served) and any(one.devices for one in victims):
+                return False
+            requests = requests.without(served)
         return not requests.lacking(self.promised[name].free - total(one.requests for one in victims))
 
     def change(self, before: Pod | None, after: Pod | None) -> bool:

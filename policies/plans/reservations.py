@@ -18,11 +18,14 @@ from policies.feasibility.node_filters import host_ports_conflict
 from policies.values.cluster import Node, WorkloadRef
 from policies.values.plans import Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import HostPort, Pod
-from policies.values.resources import NOTHING, Resources, total
+from policies.values.resources import NOTHING, Resources, as_declared, devices_in, has_devices, total
 
 
 class PodKind(NamedTuple):
-    """Pods that a plan treats as interchangeable: same controller, equal requests (zero amounts omitted)."""
+    """Pods that a plan treats as interchangeable: same controller, equal requests (zero amounts omitted).
+
+    DRA devices are left out, since the extender does not count them.
+    """
 
     controller: WorkloadRef
     requests: Resources
@@ -62,9 +65,7 @@ def kinds_among(pods: Iterable[Pod], controllers: Collection[WorkloadRef]) -> li
 
 def kind(controller: WorkloadRef, requests: Resources) -> PodKind:
     """Return the `PodKind` for a controller and a request vector."""
-    if all(requests.amounts.values()):
-        return PodKind(controller, requests)
-    return PodKind(controller, Resources({name: amount for name, amount in requests.amounts.items() if amount}))
+    return PodKind(controller, as_declared(requests))
 
 
 class PlanKinds:
@@ -239,10 +240,14 @@ NO_SHARE: Final = NodeTargets()
 
 @dataclass(frozen=True, slots=True)
 class UnreservedCapacity:
-    """The capacity a node has left for pods of one priority; lists only resources that have a reservation."""
+    """The capacity a node has left for pods of one priority; lists only resources that have a reservation.
+
+    `beside_devices` is set while DRA devices are reserved, and has what the node has free without DRA.
+    """
 
     left: Amounts
     host_ports: tuple[HostPort, ...] = ()
+    beside_devices: Resources | None = None
 
     def closed_to(self, pod: Pod, *, claimed: Amounts = NO_AMOUNTS, freed: Amounts = NO_AMOUNTS) -> bool:
         """Return whether the pod would use reserved capacity or a reserved host port.
@@ -250,11 +255,18 @@ class UnreservedCapacity:
         `claimed` is what other pods have claimed, `freed` what the victims of a preemption would release.
         """
         left, wants = self.left, pod.requests.amounts
+        if self.beside_devices is not None and _may_take_devices(pod, self.beside_devices):
+            return True
         for name, room in left.items():
             amount = wants.get(name)
             if amount and amount > room - claimed.get(name, 0) + freed.get(name, 0):
                 return True
         return bool(self.host_ports) and ports_clash(pod.constraints.host_ports, self.host_ports)
+
+
+def _may_take_devices(pod: Pod, free: Resources) -> bool:
+    """Return whether a pod has claims, or asks for an extended resource that only DRA could give it on a node."""
+    return bool(pod.devices) or any("/" in name and free[name] <= 0 for name in as_declared(pod.requests).amounts)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -284,7 +296,8 @@ class NodeReservations:
         left = {
             name: self.free[name] - amount - waiting[name] for name, amount in promised.amounts.items() if amount > 0
         }
-        return UnreservedCapacity(left, tuple(port for promise in promises for port in promise.host_ports))
+        ports = tuple(port for promise in promises for port in promise.host_ports)
+        return UnreservedCapacity(left, ports, self.free if has_devices(promised) else None)
 
 
 def scale_requests(requests: Resources, count: int) -> Resources:
@@ -312,7 +325,7 @@ def targets_by_node(plan: Plan) -> Mapping[str, NodeTargets]:
 
 
 def _of_kind(kind: PodKind, count: int, quota: Quota, ignored: frozenset[str]) -> Reservation:
-    requests = kind.requests.without(ignored)
+    requests = (kind.requests + devices_in(quota.requests)).without(ignored)
     return Reservation(
         reservation_key=kind, count=count, priority=quota.priority, requests=requests, host_ports=quota.host_ports
     )

@@ -14,7 +14,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
 from policies.plans.gains import victim_is_running
-from policies.plans.reservations import place_for, remaining_counts, scale_requests, unbound_pins
+from policies.plans.reservations import place_for, place_of, remaining_counts, scale_requests, unbound_pins
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal, Scope
 from policies.values.plans import RULE, Plan, PlanEntry
@@ -58,7 +58,8 @@ def _on_their_way(plan: Plan, context: EvictionContext) -> Iterator[tuple[str, R
     later = (step for step in plan.disruptions if step.uid not in taken and victim_is_running(step, cluster))
     awaited = Counter(remaining_counts(plan, cluster.pods.values()))
     awaited -= Counter(place for step in later if (place := place_for(step)) is not None)
-    yield from ((place.node, scale_requests(place.kind.requests, count)) for place, count in awaited.items())
+    requests = {place_of(quota): quota.requests for quota in plan.quotas}
+    yield from ((place.node, scale_requests(requests[place], count)) for place, count in awaited.items())
     yield from ((pin.target or "", pin.requests) for pin in unbound_pins(plan, cluster.pods.values()).values())
 
 

@@ -36,7 +36,7 @@ from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal, Scope, Victim
 from policies.values.formatting import format_count
 from policies.values.plans import Plan, PlanEntry
-from policies.values.pods import Pod
+from policies.values.resources import as_declared
 
 DRIFT: Final = "plan-drift"
 NO_GAIN: Final = "no-gain"
@@ -196,7 +196,7 @@ def _moved_on(entry: PlanEntry, cluster: Cluster) -> Refusal | None:
         return Refusal(DRIFT, f"{entry} is on {pod.node}, but the plan expected it on {entry.source}")
     if pod.terminating:
         return Refusal(DRIFT, f"{entry} on {entry.source} is already terminating")
-    if _asks(Replacements(cluster).of(pod)) != Counter(entry.requests.amounts):
+    if as_declared(Replacements(cluster).of(pod).requests) != as_declared(entry.requests):
         return Refusal(DRIFT, f"{entry} on {entry.source} has different requests than the plan expected")
     return None
 
@@ -213,11 +213,6 @@ def _settled(entry: PlanEntry, plan: Plan, cluster: Cluster) -> Refusal | None:
         how = "bound" if pod.node is not None else "nominated"
         return Refusal(DRIFT, f"{entry}, to be placed on {entry.target}, is {how} to {place}")
     return None
-
-
-def _asks(pod: Pod) -> Counter[str]:
-    # Counters treat an amount of 0 as equal to an absent one.
-    return Counter(pod.requests.amounts)
 
 
 def _miscounted(plan: Plan, cluster: Cluster) -> Iterator[Refusal]:

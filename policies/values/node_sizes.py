@@ -5,7 +5,7 @@ from functools import lru_cache
 from typing import Final
 
 from policies.values.cluster import Node
-from policies.values.resources import CPU, MEMORY, Resources, is_extended
+from policies.values.resources import COUNTED, CPU, MEMORY, Resources, is_extended
 
 # Other extended resources, such as network interfaces or /dev/fuse, are on ordinary nodes too.
 _ACCELERATOR: Final = re.compile(
@@ -29,7 +29,7 @@ _CORES_PER_ACCELERATOR: Final = 50
 @lru_cache(maxsize=1024)
 def is_accelerator(resource: str) -> bool:
     """Return whether a resource is a GPU or the like, or a part of one."""
-    return is_extended(resource) and _ACCELERATOR.search(resource) is not None
+    return is_extended(resource) and not resource.startswith(COUNTED) and _ACCELERATOR.search(resource) is not None
 
 
 def accelerators_in(resources: Resources) -> dict[str, int]:

@@ -239,6 +239,18 @@ class NodeVolume:
     mounts: tuple[str, ...] = ()
 
 
+@dataclass(frozen=True, slots=True)
+class DeviceClaim:
+    """An entry of `resourceClaims`, with the names of its template and its ResourceClaim, where it has them.
+
+    The claim that kube-scheduler creates for extended resources has no `name`.
+    """
+
+    name: str
+    template: str = ""
+    claim: str = ""
+
+
 UNCONSTRAINED = Constraints()
 
 
@@ -261,7 +273,8 @@ class Pod:
     including those of ephemeral volumes. `disks` are in-tree volumes without a claim that a CSI driver attaches.
     `read_only_claims` are the claims that no container can write to, and `writable_shares` the network volumes without
     a claim, such as `nfs`, that one can. `data_store` names the well-known store that the pod runs, if any.
-    `devices` names the pod's ResourceClaims and the extended resources that DRA serves.
+    `devices` names the pod's ResourceClaims and the extended resources that DRA serves. Once counted, the devices are
+    among the `requests`. `device_problem` says why they could not be.
 
     `detached` is set while a surge has detached the pod. `owner` and `labels` then keep their earlier values. `static`
     covers static and mirror pods. `preempts` is False for `preemptionPolicy: Never`. `soft_spread` means that the pod
@@ -306,6 +319,8 @@ class Pod:
     data_store: str = ""
     disks: tuple[Attachment, ...] = ()
     devices: tuple[str, ...] = ()
+    device_claims: tuple[DeviceClaim, ...] = ()
+    device_problem: str = ""
     groups: tuple[Group, ...] = ()
     request_parts: RequestParts = field(default=NO_PARTS, compare=False)
     as_created: bool = field(default=False, compare=False)

@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from fractions import Fraction
+from functools import lru_cache
 from typing import Final
 
 # The digits are bounded because Python refuses to convert thousands of them.
@@ -26,6 +27,7 @@ _SCALES: dict[str, Fraction] = {
 CPU: Final = "cpu"
 MEMORY: Final = "memory"
 PODS: Final = "pods"
+COUNTED: Final = "dra.bayplan.dev/"  # begins the names of the resources that stand for DRA devices
 
 
 class QuantityError(ValueError):
@@ -121,6 +123,23 @@ NOTHING: Final = Resources()
 def is_extended(name: str) -> bool:
     """Return whether a name denotes an extended resource, that is, whether it has a domain outside `kubernetes.io`."""
     return "/" in name and "kubernetes.io/" not in name
+
+
+@lru_cache(maxsize=4096)
+def devices_in(resources: Resources) -> Resources:
+    """Return the amounts that stand for DRA devices."""
+    return Resources({name: amount for name, amount in resources.amounts.items() if name.startswith(COUNTED)})
+
+
+def has_devices(resources: Resources) -> bool:
+    """Return whether DRA devices have been counted into these amounts."""
+    return bool(devices_in(resources).amounts)
+
+
+@lru_cache(maxsize=4096)
+def as_declared(requests: Resources) -> Resources:
+    """Return the requests that a pod's spec shows: without counted devices, and without amounts of 0."""
+    return Resources({name: one for name, one in requests.amounts.items() if one and not name.startswith(COUNTED)})
 
 
 def total(parts: Iterable[Resources]) -> Resources:

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
-from policies.values.pods import DEFAULT_SCHEDULER, UNCONSTRAINED, Constraints
+from policies.values.pods import DEFAULT_SCHEDULER, UNCONSTRAINED, Constraints, DeviceClaim
 from policies.values.resources import NO_PARTS, LabelSelector, RequestParts
 
 
@@ -27,5 +27,6 @@ class PodTemplate:
     constraints: Constraints = UNCONSTRAINED
     soft_spread: bool = False
     claims: tuple[str, ...] = ()
+    device_claims: tuple[DeviceClaim, ...] = ()
     probed: bool = False
     empty_dirs: tuple[str, ...] | None = None

@@ -102,6 +102,8 @@ def encode_template(template: PodTemplate) -> Raw:
         constraints=template.constraints,
         soft_spread=template.soft_spread,
         claims=template.claims,
+        devices=tuple(one.name for one in template.device_claims),
+        device_claims=template.device_claims,
     )
     spec = _pod_spec(pod)
     spec["volumes"] += ({"name": name, "emptyDir": {}} for name in template.empty_dirs or ())
@@ -164,11 +166,20 @@ def _pod_spec(pod: Pod) -> Raw:
         "nodeName": pod.node,
         "priorityClassName": pod.priority_class,
         "preemptionPolicy": None if pod.preempts else "Never",
-        "resourceClaims": [{"name": name} for name in pod.devices],
+        "resourceClaims": [*_resource_claims(pod)],
         "schedulingGates": [{"name": "example.invalid/gate"}] if pod.gated else None,
         "schedulingGroup": next(({"podGroupName": one.name} for one in pod.groups if one.kind == pods.POD_GROUP), None),
     }
     return spec | {name: value for name, value in optional.items() if value}
+
+
+def _resource_claims(pod: Pod) -> Iterator[Raw]:
+    """Counted devices stay among the requests, so a replay needs no other object of DRA."""
+    sources = {
+        one.name: {"resourceClaimTemplateName": one.template} if one.template else {"resourceClaimName": one.claim}
+        for one in pod.device_claims
+    }
+    return ({"name": name} | sources.get(name, {}) for name in pod.devices)
 
 
 def _containers(pod: Pod, first: Raw) -> Raw:

@@ -214,6 +214,13 @@ validatingadmissionpolicies ValidatingAdmissionPolicy cluster status
 validatingadmissionpolicybindings ValidatingAdmissionPolicyBinding cluster
 validatingwebhookconfigurations ValidatingWebhookConfiguration cluster
 """
+_DEVICES = """
+deviceclasses DeviceClass cluster
+devicetaintrules DeviceTaintRule cluster
+resourceslices ResourceSlice cluster
+resourceclaims ResourceClaim status
+resourceclaimtemplates ResourceClaimTemplate
+"""
 _BAYPLAN = """
 evictionrecords EvictionRecord
 deschedulerreports DeschedulerReport
@@ -236,7 +243,7 @@ KINDS: tuple[ServedKind, ...] = (
     *_kinds("scheduling.k8s.io", "v1", "priorityclasses PriorityClass cluster"),
     *_kinds("scheduling.k8s.io", "v1beta1", "podgroups PodGroup status"),
     *_kinds("scheduling.x-k8s.io", "v1alpha1", "podgroups PodGroup status"),
-    *_kinds("resource.k8s.io", "v1", "deviceclasses DeviceClass cluster"),
+    *_kinds("resource.k8s.io", "v1", _DEVICES),
     *_kinds("apps.kruise.io", "v1alpha1", "clonesets CloneSet status conditional"),
     *_kinds("argoproj.io", "v1alpha1", "rollouts Rollout status conditional"),
     *_kinds("events.k8s.io", "v1", "events Event"),

@@ -25,6 +25,7 @@ _EQUALITY: Final = re.compile(r"^([^=!]+?)\s*(==|!=|=)\s*(.*)$")
 _NAMED: Final = re.compile(r"metadata\.name=([\w.-]+)")
 _FIELDS: Final = {
     "pods": ("spec.nodeName", "spec.schedulerName", "status.phase", "status.nominatedNodeName"),
+    "resourceslices": ("spec.nodeName",),
     "events": (
         "involvedObject.kind",
         "involvedObject.namespace",

@@ -31,6 +31,7 @@ from sources.recordings.format import MAX_DURATION, MAX_NODES, MAX_PODS
 
 _Amount = Annotated[Number, Field(ge=0, le=1e15)]
 
+_MOST_DEVICES: Final = 32  # of one ResourceClaim
 _ACTIONS: Final = (
     "scale",
     "surge",
@@ -54,6 +55,7 @@ class NodePool(Section):
     cpu: Quantity = "16"
     memory: Quantity = "64Gi"
     system_memory: Quantity = "0"
+    devices: Count = Field(default=0, le=_MOST_DEVICES)
     labels: dict[LabelKey, LabelValue] = Field(default_factory=dict)
 
     @property
@@ -127,6 +129,7 @@ class WorkloadSpec(Section):
     start_on: tuple[Name, ...] = ()
     replicas: Count = Field(le=MAX_PODS, examples=[1])
     requests: PodRequests = Field(default_factory=PodRequests)
+    devices: Count = Field(default=0, le=_MOST_DEVICES)
     usage: PodUsage = Field(default_factory=PodUsage)
     warm_up: Seconds = Field(default=0.0, le=MAX_DURATION)
     latency: ServiceLatency | None = None
@@ -275,8 +278,17 @@ class ScenarioSpec(Section):
         usages = (*(one.usage for one in self.workloads), *surges)
         return any(whole(one.memory) for one in usages) or any(whole(one.leak) for one in surges)
 
+    def _device_conflicts(self) -> Iterator[Remark]:
+        if self.nodes.devices and self.autoscaler:
+            yield Remark(at=("autoscaler",), message="expected none beside nodes.devices, which its model ignores")
+        for index, workload in enumerate(self.workloads):
+            if workload.devices > self.nodes.devices:
+                message = f"expected at most nodes.devices ({self.nodes.devices}), got {workload.devices}"
+                yield Remark(at=("workloads", index, "devices"), message=message)
+
     def conflicts(self) -> Iterator[Remark]:
         """Reject duplicate names, too many pods, unknown workloads or nodes, and events after the end."""
+        yield from self._device_conflicts()
         most: dict[str, int] = {}
         for index, workload in enumerate(self.workloads):
             if workload.name in most:

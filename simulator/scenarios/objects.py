@@ -15,6 +15,7 @@ from simulator.kube.encoding import manifest
 from simulator.kube.objects import Raw, merged
 from simulator.kube.server import ApiServer
 from simulator.kube.store import key_of
+from simulator.scenarios.devices import claim_template
 from simulator.scenarios.model import DaemonSetAction, ResizeAction, ScenarioSpec, WorkloadSpec
 
 _KINDS: Final = {kind.name: kind for kind in (DEPLOYMENTS, STATEFUL_SETS)}
@@ -80,6 +81,9 @@ def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
             spec |= cluster.spread_over_nodes(one.name)
         if one.node_selector:
             spec["nodeSelector"] = one.node_selector
+        if one.devices:
+            spec["resourceClaims"] = [{"name": "gpu", "resourceClaimTemplateName": one.name}]
+            yield claim_template(one.name, namespace=one.namespace, count=one.devices)
         if one.priority:
             spec["priorityClassName"] = f"priority-{one.priority}"
             yield manifest("priorityclasses", name=spec["priorityClassName"]) | {"value": one.priority}

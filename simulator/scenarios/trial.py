@@ -26,6 +26,7 @@ from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryEnforcer, MemoryGrowth, MemoryModel, MemoryProfile, is_working_set
 from simulator.preset_changes import describe_changes
 from simulator.prometheus import contentions, running
+from simulator.scenarios.devices import DeviceDriver
 from simulator.scenarios.drains import ScenarioDrains
 from simulator.scenarios.gaps import GapMeter
 from simulator.scenarios.model import PodUsage, ScenarioEvent, ScenarioSpec, SurgeAction, WorkloadSpec
@@ -119,7 +120,8 @@ class ScenarioTrial:
         self._gaps = GapMeter(self.cluster.clock)
         workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets()
         controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
-        self.cluster.server.replace_controllers(*controllers, self.cluster.kube_scheduler)
+        driver = DeviceDriver(scenario.nodes.devices)
+        self.cluster.server.replace_controllers(*controllers, driver, self.cluster.kube_scheduler)
         if any(event.daemon_set for event in scenario.events):
             self.cluster.server.join(ScheduledDaemonSets())
         if any(event.resize for event in scenario.events):

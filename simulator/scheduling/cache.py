@@ -60,6 +60,7 @@ class ClusterEventKind(StrEnum):
     POD_TOUCHED = "any other update of an assigned pod"
     ITSELF = "TargetPodUpdate"
     STORAGE = "StorageChange"
+    DEVICES = "a change to an object of DRA"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -26,7 +26,7 @@ from policies.feasibility.occupancy import Mask, Occupancy
 from policies.feasibility.pod_filters import AFFINITY, ANTI_AFFINITY, ATTACH_LIMITS, CSI_DRIVERS, SPREAD, VOLUMES
 from policies.values.cluster import Taint
 from policies.values.pods import Pod
-from policies.values.resources import PODS
+from policies.values.resources import COUNTED, PODS
 from simulator.scheduling.cache import SchedulerOccupancy
 from simulator.scheduling.pods import PodInfo
 
@@ -193,7 +193,7 @@ def _lacking(pod: Pod, standing: SchedulerOccupancy, found: Diagnosis) -> None:
         closed = left & closure.rows
         if closed.any():
             found.reasons[_lacks(closure)] += int(np.count_nonzero(closed))
-            found.close(closed, FIT, lasting=False)
+            found.close(closed, FIT, lasting=closure.lacks.startswith(COUNTED))  # nothing preempts for devices
     for name, amount in pod.requests.amounts.items():
         if name != PODS and not found.open.all():
             found.unresolvable |= left & ~found.open & (standing.room(name) < amount)

@@ -160,6 +160,7 @@ HINTS: Final[Mapping[str, Mapping[ClusterEventKind, Hint]]] = {
         ClusterEventKind.POD_GONE: _yes,
         ClusterEventKind.STORAGE: _yes,
     },
+    "DynamicResources": {ClusterEventKind.NODE_ADDED: _yes, ClusterEventKind.DEVICES: _yes},
     EXTENDER: dict.fromkeys(ClusterEventKind, _yes),
 }
 PLUGINS_BY_EVENT: Final[Mapping[ClusterEventKind, frozenset[str]]] = {

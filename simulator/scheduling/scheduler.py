@@ -14,6 +14,7 @@ from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange, key_of
 from simulator.kube.writes import PODS, DeleteOptions, Writer, with_condition
 from simulator.scheduling.cache import Cache, ClusterEventKind, Event, has_ended, read_bound
+from simulator.scheduling.devices import DeviceAllocator
 from simulator.scheduling.extenders import Extender, ExtenderChain, ExtenderError
 from simulator.scheduling.filters import NO_NODES, Diagnosis, diagnose, fit_error, node_trial
 from simulator.scheduling.pods import Nominations, PodInfo, read_pod
@@ -56,6 +57,7 @@ class KubeScheduler:
         self._cache = Cache.empty()
         self._extenders = ExtenderChain(extenders, self._cache)
         self._queue = Queue()
+        self._devices = DeviceAllocator()
         self._nominations = Nominations()
         self._free_at = 0.0
         with server.writing() as writer:
@@ -65,14 +67,19 @@ class KubeScheduler:
 
     # ------------------------------------------------------------------ event handlers
 
-    def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the Controller protocol
+    def react(self, change: StoreChange, writer: Writer) -> None:
         """Handle an API change (`addAllEventHandlers`)."""
         if change.kind is not PODS:
             self._emit(*self._cache.take(change))
+            if self._devices.take(change):
+                self._emit(Event(what=ClusterEventKind.DEVICES))
         elif change.type == "DELETED" or has_ended(change.now):
             self._on_pod_gone(change.now)
+            self._devices.release(change.now, writer)
         elif change.now["spec"].get("nodeName"):
             self._on_bound_pod(change)
+            if "resourceClaims" in change.now["spec"]:
+                self._devices.allocate(self._cache.bound[change.now["metadata"]["uid"]].pod, writer)
         elif change.now["spec"].get("schedulerName", "default-scheduler") in self.scheduler_names:
             self._on_pending_pod(change.now)
 
@@ -227,6 +234,7 @@ class KubeScheduler:
         """Run the filter plugins, counting nominated pods of equal or higher priority."""
         standing = self._cache.standing
         found = diagnose(info.pod, standing, among=among)
+        self._devices.filter(info.pod, standing.rows, found)
         for node in self._nominations.nodes():
             row = standing.rows.row.get(node)
             if row is None or not found.open[row]:

@@ -45,7 +45,7 @@ from sources.kube.decode_fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
-from sources.kube.decode_pods import controller_of
+from sources.kube.decode_pods import controller_of, decode_device_claims
 
 REVISION_LABEL: Final = "controller-revision-hash"
 _Raw = Mapping[str, Any]
@@ -92,6 +92,7 @@ def decode_template(
         constraints=pod_constraints(_as_in_pod(spec, labels), namespace=metadata["namespace"], labels=labels),
         soft_spread=has_soft_spread(spec),
         claims=tuple(claim["claimName"] for claim in claims if claim),
+        device_claims=decode_device_claims(spec, _EMPTY) if "resourceClaims" in spec else (),
         probed=bool(spec.get("readinessGates")) or any(map(_has_probe, spec["containers"])),
         empty_dirs=tuple(intern_text(one["name"]) for one in spec.get("volumes") or () if "emptyDir" in one),
     )

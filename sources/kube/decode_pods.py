@@ -16,7 +16,7 @@ from typing import Any, Final
 from policies.values.cluster import LISTS_OF
 from policies.values.data_stores import data_store_of
 from policies.values.health import OOM_KILLED, ContainerHealth, PodCondition, PodHealth, Role
-from policies.values.pods import GATED, NOT_IN_SAMPLE, NodeVolume, Owner, Phase, Pod, relevant_annotations
+from policies.values.pods import GATED, NOT_IN_SAMPLE, DeviceClaim, NodeVolume, Owner, Phase, Pod, relevant_annotations
 from policies.values.resources import (
     CPU,
     MEMORY,
@@ -202,7 +202,7 @@ def decode_pod(raw: _Raw) -> Pod:
     """
     metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or _EMPTY
     pod = _draft(metadata, spec, status)
-    _read_protections(pod, metadata, spec, status)
+    _read_protections(pod, metadata, spec)
     pod.gated = bool(spec.get("schedulingGates"))
     if STEERED_TO in pod.annotations:
         spec = {**spec, "affinity": without_preference(spec.get("affinity"))}
@@ -210,20 +210,21 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.soft_spread = has_soft_spread(spec)
     pod.data_store = _data_store(spec)
     pod.limits = _limits(spec)
+    if pod.devices:
+        pod.device_claims = decode_device_claims(spec, status)
     pod.as_created = metadata.get("generation") == 1  # pods have a generation since Kubernetes 1.33
     pod.health = decode_health(status, ready=pod.ready) if pod.node else None
     return _frozen(pod)
 
 
-def _read_protections(pod: Any, metadata: _Raw, spec: _Raw, status: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
-    """Add the fields by which rails keep a pod on its node: annotations, grace period, devices, groups and volumes."""
+def _read_protections(pod: Any, metadata: _Raw, spec: _Raw) -> None:  # noqa: ANN401  # a `_PodDraft`
+    """Add the fields by which rails keep a pod on its node: annotations, grace period, groups and volumes."""
     annotations = metadata.get("annotations") or _EMPTY
     pod.annotations = relevant_annotations(annotations)
     pod.static = _is_static(annotations, metadata)
     pod.grace_seconds = float(_grace(metadata, spec))
     if pod.terminating:
         pod.grace_ends_at = unix_seconds(metadata["deletionTimestamp"])
-    pod.devices = _devices(spec, status)
     pod.groups = groups_of(spec, namespace=pod.namespace, labels=pod.labels, annotations=annotations, owner=pod.owner)
     if volumes := [one for one in spec.get("volumes") or () if not STORAGE_SOURCES.isdisjoint(one)]:
         pod.local_storage = tuple(one["name"] for one in volumes if _is_left_behind(one))
@@ -318,7 +319,7 @@ def decode_lean_pod_with_protections(raw: _Raw) -> Pod:
     pod = _draft(metadata, spec, status)
     if pod.priority < 0:
         return decode_pod(raw)  # it may be a placeholder
-    _read_protections(pod, metadata, spec, status)
+    _read_protections(pod, metadata, spec)
     pod.constraints = repelling_constraints(spec, namespace=pod.namespace)
     return _frozen(pod)
 
@@ -357,6 +358,8 @@ def _draft(metadata: _Raw, spec: _Raw, status: _Raw) -> Any:  # noqa: ANN401  # 
         containers = (*spec["containers"], *(spec.get("initContainers") or ()))
         pod.pauses = bool(containers) and all(_PAUSE_IMAGE.search(one.get("image") or "") for one in containers)
     pod.requests, pod.request_parts = _requests_and_parts(spec, status)
+    if "resourceClaims" in spec or "extendedResourceClaimStatus" in status:
+        pod.devices = _devices(spec, status)
     resize = conditions.get("PodResizePending")
     if (resize.get("reason") if resize else status.get("resize")) == "Deferred" and pod.node:
         pod.deferred = _deferred_growth(pod.requests, spec, status)
@@ -423,6 +426,21 @@ def _devices(spec: _Raw, status: _Raw) -> tuple[str, ...]:
     if not claims and not mappings:
         return ()
     return (*(one["name"] for one in claims), *sorted({one["resourceName"] for one in mappings}))
+
+
+def decode_device_claims(spec: _Raw, status: _Raw) -> tuple[DeviceClaim, ...]:
+    """Return the DRA claims of a pod or a template."""
+    made = {one["name"]: one.get("resourceClaimName") for one in status.get("resourceClaimStatuses") or ()}
+    claims = tuple(
+        DeviceClaim(
+            intern_text(one["name"]),
+            intern_text(one.get("resourceClaimTemplateName") or ""),
+            intern_text(one.get("resourceClaimName") or made.get(one["name"]) or ""),
+        )
+        for one in spec.get("resourceClaims") or ()
+    )
+    extended = (status.get("extendedResourceClaimStatus") or _EMPTY).get("resourceClaimName")
+    return (*claims, DeviceClaim("", claim=intern_text(extended))) if extended else claims
 
 
 def _since(condition: _Raw | None, status: str) -> float | None:

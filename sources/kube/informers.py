@@ -11,6 +11,7 @@ import threading
 from collections.abc import Callable, Mapping
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from typing import Any, Final, Generic, Protocol, TypeVar
 
 from policies.values import cluster
@@ -86,6 +87,7 @@ class Reflector(Generic[T]):
         self.kind = kind
         self.problem = ""
         self.synced = False
+        self.served = True  # False while an optional kind is unavailable
         self.skipped: dict[str, str] = {}
         self.writes = 0  # how often the cached objects have been written
         self._api = api
@@ -160,11 +162,16 @@ class Reflector(Generic[T]):
         if self._version is None:
             path = path_of(self._api, self.kind)
             if path is None:
+                self.served = False
                 self._finish_list(set(), set())
-                stop.wait(_REDISCOVER_AFTER)
+                if self.kind.needs:  # a simulation that lacks the right must not wait in `step`
+                    self._retry_after = _REDISCOVER_AFTER
+                else:
+                    stop.wait(_REDISCOVER_AFTER)
                 return
             self._path = path
             self._version = self._list(stop)
+            self.served = True
         if not stop.is_set():
             self._watch(stop)
 
@@ -378,23 +385,33 @@ class ClusterWatch:
         self._resolver = WorkloadResolver()
         timed = self._api = TimedApi(api, self.server_time)
         pace = ReflectorTiming(clock=self._settings.clock, seed=self._settings.seed)
-        self._reflectors = {
-            kind.name: Reflector(timed, kind, self._notifier(kind.name), pace=pace) for kind in self._settings.kinds
-        }
+        made = [Reflector(timed, kind, self._notifier(kind.name), pace=pace) for kind in self._settings.kinds]
+        self._reflectors = {one.kind.name: one for one in made if not one.kind.needs}
+        self._dormant: dict[str, list[Reflector[Any]]] = {}  # by the kind whose first object wakes them
+        for one in made:
+            if one.kind.needs:
+                self._dormant.setdefault(one.kind.needs, []).append(one)
+        self._woken: list[Reflector[Any]] = []
+        self._stop: threading.Event | None = None
 
     def start(self, stop: threading.Event) -> None:
         """Start the watches in background threads, which exit soon after `stop` is set."""
-        for name, reflector in self._reflectors.items():
-            thread = threading.Thread(target=self._run, args=(reflector, stop), name=f"watch-{name}", daemon=True)
-            self._threads.append(thread)
-            thread.start()
+        self._stop = stop
+        for reflector in (*self._reflectors.values(), *self._woken):
+            self._start(reflector, stop)
+
+    def _start(self, reflector: Reflector[Any], stop: threading.Event) -> None:
+        name = f"watch-{reflector.kind.name}"
+        thread = threading.Thread(target=self._run, args=(reflector, stop), name=name, daemon=True)
+        thread.start()
+        self._threads.append(thread)
 
     def step(self, stop: threading.Event) -> None:
         """Run one list-and-watch pass for each kind, in the calling thread.
 
         This requires a server that ends each watch once it has sent the pending events.
         """
-        for reflector in self._reflectors.values():
+        for reflector in chain(self._reflectors.values(), self._woken):
             reflector.step(stop)
 
     def decode_again(self, kind: WatchedKind[Any]) -> None:
@@ -414,7 +431,8 @@ class ClusterWatch:
         Nodes and pods must have been listed. For other kinds, a failed attempt is enough.
         """
         needed = {cluster.NODES, cluster.PODS}
-        return all(one.synced or (name not in needed and one.problem) for name, one in self._reflectors.items())
+        every = chain(self._reflectors.values(), self._woken)
+        return all(one.synced or (one.kind.name not in needed and one.problem) for one in every)
 
     def stale_for(self) -> float:
         """Return the staleness, in seconds, of the node or pod cache, whichever is greater."""
@@ -449,7 +467,7 @@ class ClusterWatch:
         If nothing has changed since the last snapshot, the two share their objects.
         """
         # Counted before the objects are read, so that a write in between leads to a new snapshot next time.
-        writes = [one.writes for one in self._reflectors.values()]
+        writes = [one.writes for one in self._readable()]
         now, unreadable, skipped = self.server_time.now(), self.troubles(), self.skipped()
         state, last = (writes, unreadable, skipped), self._assembled
         if last is not None and last[0] == state:
@@ -474,7 +492,13 @@ class ClusterWatch:
         return assemble_cluster(fresh.stores, now=now, unreadable=unreadable, skipped=skipped, resolver=self._resolver)
 
     def _stores(self) -> dict[str, Indexer[Any]]:
-        return {name: one.snapshot() for name, one in self._reflectors.items()}
+        return {one.kind.name: one.snapshot() for one in self._readable()}
+
+    def _readable(self) -> list[Reflector[Any]]:
+        """Return the caches of a snapshot. The kinds that are read on demand are of use only together."""
+        served = [one for one in self._woken if one.served]
+        failing = any(one.skipped or self._trouble(one) for one in served)
+        return [*self._reflectors.values(), *(() if failing else served)]
 
     def _find(self, kind: str, key: str) -> Any:  # noqa: ANN401  # a value of the kind
         reflector = self._reflectors.get(kind)
@@ -491,6 +515,10 @@ class ClusterWatch:
 
     def _notifier(self, kind: str) -> Callable[[Any, Any], None]:
         def tell(before: Any, after: Any) -> None:  # noqa: ANN401  # values of the kind
+            for reflector in self._dormant.pop(kind, ()):
+                self._woken.append(reflector)
+                if self._stop is not None:
+                    self._start(reflector, self._stop)
             if self._on_change is not None:
                 with self._one_at_a_time:
                     self._on_change(ObjectChange(kind, before, after))

@@ -38,7 +38,6 @@ from sources.kube.decode import (
     decode_coscheduled,
     decode_csi_driver,
     decode_csi_node,
-    decode_device_class,
     decode_node,
     decode_pdb,
     decode_pod_group,
@@ -53,6 +52,13 @@ from sources.kube.decode_controllers import (
     decode_replica_set,
     decode_rollout,
     decode_stateful_set,
+)
+from sources.kube.decode_devices import (
+    decode_claim_template,
+    decode_class,
+    decode_resource_claim,
+    decode_slice,
+    decode_taint_rule,
 )
 from sources.kube.decode_fields import MalformedObject, decode_checked, labels_of, name_of
 from sources.kube.decode_pods import decode_lean_pod, decode_pod
@@ -79,6 +85,9 @@ class WatchedKind(Generic[T]):
     `select` holds selectors (`fieldSelector`) for lists and watches. `older` are paths of older API versions, tried if
     `path` is not served. An `optional` kind that is not served or is forbidden appears empty, so callers must treat
     references to its objects as unknown.
+
+    A kind that `needs` another is read only once that has an object. If it cannot be read in full, it is left out
+    rather than empty or unreadable, so that only its own feature stops.
     """
 
     name: str
@@ -89,6 +98,7 @@ class WatchedKind(Generic[T]):
     select: Mapping[str, str] = field(default_factory=dict)
     older: tuple[str, ...] = ()
     optional: bool = False
+    needs: str = ""
 
 
 def by_uid(raw: _Raw) -> str:
@@ -138,14 +148,48 @@ VOLUME_ATTACHMENTS: Final = WatchedKind(
     decode=decode_volume_attachment,
     key=by_name,
 )
-# Optional, as it only improves messages: a node that does not advertise a resource is infeasible either way.
+# Without these kinds, pods with DRA devices are neither moved nor planned for.
 DEVICE_CLASSES: Final = WatchedKind(
     name=cluster.DEVICE_CLASSES,
     path="/apis/resource.k8s.io/v1/deviceclasses",
-    decode=decode_device_class,
+    decode=decode_class,
     key=by_name,
     optional=True,
 )
+RESOURCE_SLICES: Final = WatchedKind(
+    name=cluster.RESOURCE_SLICES,
+    path="/apis/resource.k8s.io/v1/resourceslices",
+    decode=decode_slice,
+    key=by_name,
+    optional=True,
+    needs=cluster.DEVICE_CLASSES,
+)
+RESOURCE_CLAIMS: Final = WatchedKind(
+    name=cluster.RESOURCE_CLAIMS,
+    path="/apis/resource.k8s.io/v1/resourceclaims",
+    decode=decode_resource_claim,
+    key=by_path,
+    optional=True,
+    needs=cluster.RESOURCE_SLICES,
+)
+CLAIM_TEMPLATES: Final = WatchedKind(
+    name=cluster.CLAIM_TEMPLATES,
+    path="/apis/resource.k8s.io/v1/resourceclaimtemplates",
+    decode=decode_claim_template,
+    key=by_path,
+    optional=True,
+    needs=cluster.RESOURCE_SLICES,
+)
+DEVICE_TAINTS: Final = WatchedKind(
+    name=cluster.DEVICE_TAINTS,
+    path="/apis/resource.k8s.io/v1/devicetaintrules",
+    older=("/apis/resource.k8s.io/v1beta2/devicetaintrules", "/apis/resource.k8s.io/v1alpha3/devicetaintrules"),
+    decode=decode_taint_rule,
+    key=by_name,
+    optional=True,
+    needs=cluster.RESOURCE_SLICES,
+)
+DEVICE_KINDS: Final[tuple[WatchedKind[Any], ...]] = (RESOURCE_SLICES, RESOURCE_CLAIMS, CLAIM_TEMPLATES, DEVICE_TAINTS)
 NAMESPACES: Final = WatchedKind(
     name=cluster.NAMESPACES, path="/api/v1/namespaces", decode=_decode_namespace, key=by_name
 )
@@ -192,7 +236,7 @@ COSCHEDULED: Final = WatchedKind(
 DESCHEDULER_KINDS: Final[tuple[WatchedKind[Any], ...]] = (
     NODES, NAMESPACES, DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, JOBS,
     CLAIMS, VOLUMES, STORAGE_CLASSES, CSI_NODES, CSI_DRIVERS, VOLUME_ATTACHMENTS, PDBS,
-    DEVICE_CLASSES, POD_GROUPS, COSCHEDULED, PODS,
+    DEVICE_CLASSES, *DEVICE_KINDS, POD_GROUPS, COSCHEDULED, PODS,
 )  # fmt: skip
 
 # Decoding a page of 200 full pods holds the GIL for about 5 ms, which bounds the delay to a filter call.
@@ -421,9 +465,16 @@ def list_kinds(
     unreadable: dict[str, str] = {}
     for kind in kinds:
         try:
-            listed[kind.name] = list_kind(timed, kind)
+            if not kind.needs:
+                listed[kind.name] = list_kind(timed, kind)
+            elif kind.needs in listed and listed[kind.needs].values and (path := path_of(timed, kind)):
+                listed[kind.name] = list_kind(timed, kind, path=path)
         except _FATAL_ERRORS:
             raise
         except ApiError as problem:
-            unreadable[kind.name] = str(problem)
+            if kind.needs:
+                _LOG.warning("%s: %s", kind.name, problem)
+                listed.pop(RESOURCE_SLICES.name, None)  # no count is better than one without the taints
+            else:
+                unreadable[kind.name] = str(problem)
     return ClusterLists(listed=listed, unreadable=unreadable, now=server_time.now())

@@ -3,7 +3,7 @@
 A dead watch can go unnoticed for a minute, but whatever protects a pod must be current when the pod is evicted. That
 means its controllers, the other pods of its workload, the PDBs in its namespace, the source and destination nodes, and
 the pods on the destination. If the pod has volumes, it also means its PersistentVolumeClaims and the destination's
-VolumeAttachments.
+VolumeAttachments. If it has DRA devices, it means their templates and the destination's ResourceSlices.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -14,16 +14,18 @@ from typing import Any, Final
 
 from policies.values import cluster
 from policies.values.cluster import Node, Pdb, WorkloadRef
+from policies.values.devices import ResourceSlice
 from policies.values.index import ClusterIndex, occupied_node
 from policies.values.indexer import as_indexer, index_by
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import TEMPLATE_HASH
-from policies.values.volumes import ATTACHMENTS, Claim, CsiDriver, CsiNode, VolumeAttachment
+from policies.values.volumes import ATTACHMENTS, Claim, CsiNode
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import PodController
 from sources.kube.listing import (
+    CLAIM_TEMPLATES,
     CLAIMS,
     CONTROLLERS,
     CSI_DRIVERS,
@@ -32,6 +34,7 @@ from sources.kube.listing import (
     PDBS,
     PODS,
     REPLICA_SETS,
+    RESOURCE_SLICES,
     VOLUME_ATTACHMENTS,
     WatchedKind,
     list_kind,
@@ -140,10 +143,24 @@ def _parts(stores: Stores, focus: RefreshTarget) -> Iterator[_PartialList]:
         if _has_attach_limits(focus.destination, stores):
             # The API selects them by name only: those of one node cannot be asked for.
             yield _PartialList(kind=VOLUME_ATTACHMENTS, select={}, covers=_any)
+    if pod.devices and CLAIM_TEMPLATES.name in stores and RESOURCE_SLICES.name in stores:
+        yield from _devices(focus)
     if focus.destination is not None:
         select = {"fieldSelector": f"spec.nodeName={focus.destination}"}
         covers, among = _on(focus.destination), _group(_node, focus.destination)
         yield _PartialList(kind=PODS, select=select, covers=covers, among=among)
+
+
+def _devices(focus: RefreshTarget) -> Iterator[_PartialList]:
+    """The destination's claims cannot be asked for, but a new pod there is counted by its template."""
+    namespace = focus.pod.namespace
+
+    def among(templates: Mapping[str, Any]) -> Mapping[str, Any]:
+        return {key: one for key, one in templates.items() if key.startswith(f"{namespace}/")}
+
+    yield _PartialList(kind=CLAIM_TEMPLATES, select={}, covers=_any, namespace=namespace, among=among)
+    if node := focus.destination:
+        yield _PartialList(kind=RESOURCE_SLICES, select={"fieldSelector": f"spec.nodeName={node}"}, covers=_on(node))
 
 
 def _has_attach_limits(node: str, stores: Stores) -> bool:
@@ -261,11 +278,11 @@ def _claimed(namespace: str, name: str) -> Callable[[Claim], bool]:
     return lambda claim: (claim.namespace, claim.name) == (namespace, name)
 
 
-def _on(node: str) -> Callable[[Pod], bool]:
-    return lambda pod: pod.node == node
+def _on(node: str) -> Callable[[Pod | ResourceSlice], bool]:
+    return lambda one: one.node == node
 
 
-def _any(_one: CsiDriver | VolumeAttachment) -> bool:
+def _any(_one: object) -> bool:
     return True
 
 

@@ -106,6 +106,11 @@ class RelatedObjects:
         """Read what the pods' hard constraints refer to: all nodes, and the pods that their selectors match."""
         self.read(query for pod in pods for query in _constrained_by(pod))
 
+    def read_devices(self) -> None:
+        """Read the objects of DRA. Where that fails, devices are not counted."""
+        lists = listing.list_kinds(self._api, (listing.DEVICE_CLASSES, *listing.DEVICE_KINDS))
+        self._stores |= {kind: one.values for kind, one in lists.listed.items() if not one.skipped}
+
     def _read_owners(self, pods: Collection[Pod]) -> None:
         self.read(_controllers(WorkloadRef(pod.owner.kind, pod.namespace, pod.owner.name) for pod in pods if pod.owner))
         known = self.cluster().workload_of

@@ -55,7 +55,8 @@ _POD: Final = {
         volumes=[_VOLUME],
     ),
     "status": _keep(
-        "phase reason resize startTime nominatedNodeName allocatedResources extendedResourceClaimStatus",
+        "phase reason resize startTime nominatedNodeName allocatedResources extendedResourceClaimStatus "
+        "resourceClaimStatuses",
         conditions=[_keep("type status reason message lastTransitionTime")],
         containerStatuses=[_CONTAINER_STATUS],
         initContainerStatuses=[_CONTAINER_STATUS],
@@ -93,7 +94,7 @@ _TEMPLATE: Final = {
     "metadata": _keep("labels"),
     "spec": _keep(
         "nodeName schedulerName overhead hostNetwork hostUsers nodeSelector affinity topologySpreadConstraints "
-        "readinessGates",
+        "readinessGates resourceClaims",
         containers=[_TEMPLATE_CONTAINER],
         initContainers=[_TEMPLATE_CONTAINER],
         resources=_SIZE,

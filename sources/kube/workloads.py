@@ -7,16 +7,18 @@ reference, so a pod is a replica only if its controller would recreate it.
 from collections import defaultdict
 from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from itertools import filterfalse
 from operator import is_
 from typing import Any, Final
 from urllib.parse import quote
 
+from policies.feasibility.devices.counting import DeviceCounter
 from policies.model.eviction import ScalableOwner
 from policies.model.policy import Policy
 from policies.values import cluster
 from policies.values.cluster import SCALE, Cluster, Workload, WorkloadRef
+from policies.values.devices import DeviceObjects
 from policies.values.indexer import Indexer, as_indexer, changed_keys, derive, index_by
 from policies.values.pods import LATENCY, Owner, Pod
 from policies.values.templates import PodTemplate
@@ -32,6 +34,8 @@ _Raw = Mapping[str, Any]
 
 _CONTROLLERS: Final = tuple(kind.resource for kind in (*WATCHED, ROLLOUT))
 _GROUPS: Final = (cluster.POD_GROUPS, cluster.COSCHEDULED)
+_FOR_DEVICES: Final = frozenset({cluster.RESOURCE_SLICES, cluster.RESOURCE_CLAIMS})
+_NONE: Final[_Raw] = {}
 Stores = Mapping[str, Mapping[str, Any]]
 """Decoded objects by kind and key."""
 Find = Callable[[str, str], Any]
@@ -69,7 +73,8 @@ def assemble_cluster(
         refs = Indexer(_replicas(pods.values(), partial(_find, stores), workloads))
     else:
         workloads, refs = resolver.resolve(stores)
-    return Cluster(
+    classes = stores.get(cluster.DEVICE_CLASSES, {})
+    assembled = Cluster(
         now=now,
         nodes=stores.get(cluster.NODES, {}),
         pods=as_indexer(pods),
@@ -82,7 +87,7 @@ def assemble_cluster(
         csi_nodes=stores.get(cluster.CSI_NODES, {}),
         csi_drivers=stores.get(cluster.CSI_DRIVERS, {}),
         volume_attachments=stores.get(cluster.VOLUME_ATTACHMENTS, {}),
-        dra_resources=frozenset(name for names in stores.get(cluster.DEVICE_CLASSES, {}).values() for name in names),
+        dra_resources=frozenset(name for one in classes.values() for name in one.resources),
         namespace_labels=stores.get(cluster.NAMESPACES, {}),
         groups={str(group): group for kind in _GROUPS for group in stores.get(kind, {}).values()},
         unreadable=dict(unreadable),
@@ -92,6 +97,16 @@ def assemble_cluster(
             **derive(stores.get(cluster.JOBS, {}), _templates),
         },
     )
+    if not stores.keys() >= _FOR_DEVICES or any(map(skipped.get, (*_FOR_DEVICES, cluster.DEVICE_TAINTS))):
+        return assembled
+    objects = DeviceObjects(
+        classes=classes,
+        slices=stores[cluster.RESOURCE_SLICES],
+        taints=stores.get(cluster.DEVICE_TAINTS, _NONE),
+        claims=stores[cluster.RESOURCE_CLAIMS],
+        templates=stores.get(cluster.CLAIM_TEMPLATES, _NONE),
+    )
+    return (resolver or WorkloadResolver()).devices.add_to(assembled, objects)
 
 
 def _templates(controllers: Mapping[str, PodController]) -> dict[str, PodTemplate]:
@@ -153,6 +168,11 @@ class WorkloadResolver:
 
     def __init__(self) -> None:
         self._last = _Resolved({}, {}, Indexer({}))
+
+    @cached_property
+    def devices(self) -> DeviceCounter:
+        """Does the same for DRA devices."""
+        return DeviceCounter()
 
     def resolve(self, stores: Stores) -> tuple[dict[WorkloadRef, Workload], Indexer[WorkloadRef]]:
         """Return all workloads, and the workload of each pod that its controller would recreate."""

@@ -34,10 +34,20 @@ _KINDS: Final[Mapping[str, listing.WatchedKind[Any]]] = {
     "CSIDriver.storage.k8s.io": listing.CSI_DRIVERS,
     "VolumeAttachment.storage.k8s.io": listing.VOLUME_ATTACHMENTS,
     "DeviceClass.resource.k8s.io": listing.DEVICE_CLASSES,
+    "ResourceSlice.resource.k8s.io": listing.RESOURCE_SLICES,
+    "ResourceClaim.resource.k8s.io": listing.RESOURCE_CLAIMS,
+    "ResourceClaimTemplate.resource.k8s.io": listing.CLAIM_TEMPLATES,
+    "DeviceTaintRule.resource.k8s.io": listing.DEVICE_TAINTS,
     "PodGroup.scheduling.k8s.io": listing.POD_GROUPS,
     "PodGroup.scheduling.x-k8s.io": listing.COSCHEDULED,
     "EvictionRecord.bayplan.dev": listing.records_of(""),
 }
+_FOR_DEVICES: Final = (
+    cluster.DEVICE_CLASSES,
+    cluster.RESOURCE_SLICES,
+    cluster.RESOURCE_CLAIMS,
+    cluster.CLAIM_TEMPLATES,
+)
 _HEARTBEAT: Final = 300.0  # a kubelet writes its node's status at least this often
 _LONG_AGO: Final = "2000-01-01T00:00:00Z"
 _MOST_PROBLEMS: Final = 50
@@ -77,6 +87,9 @@ def snapshot_from_objects(objects: ObjectsByKind, *, saved_at: float) -> Snapsho
     lacks = dict(_lacks(objects, guessed)) | {
         kind: f"{why}, so pods with claims stay" for kind, why in unreadable.items()
     }
+    absent = [kind for kind in _FOR_DEVICES if kind not in stores]
+    if absent and any(one.template for pod in stores.get(cluster.PODS, {}).values() for one in pod.device_claims):
+        lacks[",".join(absent)] = f"{_ABSENT}, so DRA devices are not counted"
     if ageless:
         lacks["timestamps"] = "stripped from nodes or pods, which are taken to be a day old"
     assembled = assemble_cluster(stores, now=now, unreadable=unreadable, skipped={})

@@ -46,7 +46,7 @@ from policies.values.pods import (
     duration,
     volume_names,
 )
-from policies.values.resources import RequestParts
+from policies.values.resources import COUNTED, RequestParts
 from policies.values.steering import STEERED_TO
 from policies.values.surges import SURGE
 from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
@@ -73,6 +73,7 @@ _PROSE: Final = frozenset(
         "message",
         "postscript",
         "problem",
+        "device_problem",
         "objective",
         "worst",
     }
@@ -308,6 +309,8 @@ class _Mask:
         """Mask a resource name. Standard names are kept, and what marks an attach limit or an accelerator."""
         if name in _RESOURCES or name.startswith("hugepages-"):
             return name
+        if name.startswith(COUNTED):
+            return COUNTED + self._token(name)
         if name.startswith(ATTACHMENTS):
             return f"{ATTACHMENTS}{self.text(name.removeprefix(ATTACHMENTS))}"
         return f"masked.invalid/{self._token(name)}{'-gpu' if is_accelerator(name) else ''}"

@@ -143,7 +143,11 @@ PODS = {
     "growing": {"deferred": Resources({"cpu": 50})},
     "storing": {"data_store": "redis"},
     "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
-    "device": {"devices": ("gpu",)},
+    "device": {
+        "devices": ("gpu", "nic"),
+        "device_claims": (marks.DeviceClaim("gpu", "one"), marks.DeviceClaim("nic", claim="fast")),
+        "device_problem": "it uses a named ResourceClaim",
+    },
     "gang": {"groups": (Group(kind=marks.POD_GROUP, namespace=SHOP, name="gang"),)},
     "jobs": {"groups": (Group(kind=marks.JOB_SET, namespace=SHOP, name="jobs", singly=False, whole=True),)},
     "selecting": {"constraints": Constraints(node_selector=(("disk", "ssd"),), node_terms=(IN_ZONE,))},
@@ -199,6 +203,7 @@ def _workload(name, rng, *, kind="Deployment", **given):
     one = RequestParts(containers=(ContainerRequests("main", pods[0].requests.without({"pods"})),))
     copied = {field: getattr(pods[0], field) for field in ("labels", "scheduler_name", "constraints", "soft_spread")}
     copied |= {"claims": pods[0].claims, "request_parts": given.get("request_parts", one), "probed": True}
+    copied["device_claims"] = pods[0].device_claims
     copied["empty_dirs"] = tuple(one.name for one in pods[0].node_volumes if not one.host_path)
     selector = LabelSelector((of("app", name),))
     template = PodTemplate(controller_uid=owner.uid, selector=selector, **copied | TEMPLATES.get(name, {}))

@@ -12,6 +12,7 @@ _RIGHTS = {
     "surge": {"verb": "patch", "resource": "pods"},
     "surge-extended": {"verb": "list", "group": "autoscaling", "resource": "horizontalpodautoscalers"},
     "consolidation": {"verb": "patch", "resource": "nodes"},
+    "devices": {"verb": "list", "group": "resource.k8s.io", "resource": "resourceslices"},
     "plan-nominate": {"verb": "patch", "resource": "pods", "subresource": "status"},
     "scalable-owners": {"verb": "get", "group": "apps.kruise.io", "resource": "clonesets", "subresource": "scale"},
 }

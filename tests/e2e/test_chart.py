@@ -90,6 +90,7 @@ def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, va
 @pytest.mark.parametrize(
     ("folder", "values"),
     [
+        ("components/devices", {"policy": {"plan": {"alsoFor": ["devices"]}}}),
         ("components/plan-nominate", {"policy": {"plan": {"nominate": True}}}),
         ("components/scalable-owners", {"policy": {"eviction": {"scalableOwners": OWNERS}}}),
         ("monitoring", {"monitoring": MONITORING}),

@@ -12,6 +12,9 @@ COMPLETES = {"controlplane.test/completes": "true"}
 # The cluster-scoped kinds that callers create.
 CLUSTER_WIDE = frozenset(
     {
+        "DeviceClass",
+        "DeviceTaintRule",
+        "ResourceSlice",
         "CSINode",
         "ClusterRole",
         "ClusterRoleBinding",

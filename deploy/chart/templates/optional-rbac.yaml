@@ -1,10 +1,16 @@
-{{- /* What the Kustomize components plan-nominate and scalable-owners grant, where the policy asks for it. */ -}}
+{{- /* What the Kustomize components plan-nominate, devices and scalable-owners grant, where the policy asks for it. */ -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- $scope := dict "root" . "namespaces" (dig "scope" "namespaces" "include" list $policy) -}}
 
 {{- if dig "plan" "nominate" false $policy -}}
   {{- $rule := dict "apiGroups" (list "") "resources" (list "pods/status") "verbs" (list "patch") -}}
   {{- include "bayplan.grant" (merge (dict "name" "bayplan-plan-nominate" "rules" (list $rule)) $scope) -}}
+{{- end -}}
+
+{{- if has "devices" (dig "plan" "alsoFor" list $policy) -}}
+  {{- $resources := list "resourceslices" "resourceclaims" "resourceclaimtemplates" "devicetaintrules" -}}
+  {{- $rule := dict "apiGroups" (list "resource.k8s.io") "resources" $resources "verbs" (list "list" "watch") -}}
+  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-devices" "rules" (list $rule)) -}}
 {{- end -}}
 
 {{- with dig "eviction" "scalableOwners" list $policy -}}

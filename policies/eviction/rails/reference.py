@@ -60,7 +60,7 @@ Plans skip these pending pods; `bayplan plan solve` lists them:
 | name | meaning |
 |---|---|
 | `not-placed` | out-of-scope, system-critical, DaemonSet, gated, negative-priority, nominated or terminating pods; \
-pods with DRA devices; pods with volumes while attach limits are unreadable |
+pods with uncounted DRA devices; pods with volumes while attach limits are unreadable |
 | `too-large` | no eligible node would fit the pod, even if empty |
 | `shared-volume` | another pending pod uses the same single-node volume |
 | `gang` | too few pods of its group can be placed, or the group's minimum is unknown |

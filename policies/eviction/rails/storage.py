@@ -6,9 +6,11 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.injected import injected_empty_dirs
 from policies.eviction.rails.state import opts_in
+from policies.model.policy import Policy
 from policies.values.evictions import Action, Candidate, Refusal
-from policies.values.plans import CONSOLIDATION, RELIEF
+from policies.values.plans import CONSOLIDATION, RELIEF, RULE
 from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, is_stateful, volume_names
+from policies.values.resources import has_devices
 from policies.values.volumes import Volume
 
 LOCAL_STORAGE: Final = "local-storage"
@@ -161,9 +163,29 @@ DEVICE_CLAIMS: Final = "device-claims"
 
 
 def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refusal | None:
-    """Pods with DRA devices are never evicted or placed by plans: Bayplan cannot see which devices are free.
+    """Pods with DRA devices move only to make room for a waiting pod, and only if their devices can be counted.
 
-    This covers ResourceClaims and extended resources served by DRA, but not those of device plugins.
+    That takes `devices` in `plan.alsoFor`. This covers ResourceClaims and extended resources served by DRA, but not
+    those of device plugins.
     """
-    devices = candidate.pod.devices
-    return Refusal(DEVICE_CLAIMS, f"uses DRA devices: {', '.join(devices)}") if devices else None
+    pod, policy = candidate.pod, _context.policy
+    if not pod.devices:
+        return None
+    uses = f"uses DRA devices: {', '.join(pod.devices)}"
+    if "devices" not in policy.plan.also_for:
+        return Refusal(DEVICE_CLAIMS, uses)
+    if why := why_devices_uncounted(pod, policy):
+        return Refusal(DEVICE_CLAIMS, why)
+    return None if candidate.rule == RULE else Refusal(DEVICE_CLAIMS, f"{uses}; it moves only for a waiting pod")
+
+
+def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
+    """Return why plans cannot tell where a pod's DRA devices are free, if it asks for any."""
+    counted = has_devices(pod.requests)
+    if not (pod.devices or pod.device_problem or counted):
+        return None
+    if "devices" not in policy.plan.also_for:
+        names = ", ".join(pod.devices) or "extended resources"
+        return f"has device claims, and device availability is not tracked: {names} (plan.alsoFor lacks `devices`)"
+    why = pod.device_problem or "no ResourceSlices and ResourceClaims were read"
+    return None if counted else f"its DRA devices cannot be counted: {why}"

@@ -25,6 +25,8 @@ from tests.sources.waiting import eventually
 Watching = Callable[..., ClusterWatch]
 FORBIDDEN = Failure(403, "Forbidden", "may not list")
 
+ALWAYS_WATCHED = [kind for kind in DESCHEDULER_KINDS if not kind.needs]
+
 
 @pytest.fixture
 def api() -> ApiServer:
@@ -122,18 +124,18 @@ def test_without_pods_nothing_is_synced(api: ApiServer, watching: Watching) -> N
 def test_kind_that_is_silent_too_long_is_unreadable(api: ApiServer, watching: Watching) -> None:
     watch = watching(stale_after=30.0)
     eventually(lambda: not watch.troubles())
-    eventually(lambda: api.watches.idle() == len(DESCHEDULER_KINDS))
+    eventually(lambda: api.watches.idle() == len(ALWAYS_WATCHED))
 
     api.clock.advance(31)
 
     assert watch.troubles()[cluster.PDBS] == "no update from the API server for 31 s"
-    assert set(watch.snapshot().unreadable) == {kind.name for kind in DESCHEDULER_KINDS}
+    assert set(watch.snapshot().unreadable) == {kind.name for kind in ALWAYS_WATCHED}
 
 
 def test_silence_with_a_cause_names_it(api: ApiServer, watching: Watching) -> None:
     watch = watching(stale_after=30.0)
     eventually(lambda: not watch.troubles())
-    eventually(lambda: api.watches.idle() == len(DESCHEDULER_KINDS))
+    eventually(lambda: api.watches.idle() == len(ALWAYS_WATCHED))
     api.faults.add(Fail(Failure(503, "ServiceUnavailable", "down")), method="WATCH", times=float("inf"))
     api.break_watches()
     eventually(lambda: watch._reflectors[cluster.PODS].problem.startswith("503"))

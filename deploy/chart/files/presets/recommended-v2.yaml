@@ -16,7 +16,7 @@ objectives:  # what services need
 plan:  # room for pods that wait
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
-  alsoFor: [other-schedulers, daemon-sets, resizes]  # whom else room is made for
+  alsoFor: [other-schedulers, daemon-sets, resizes, devices]  # whom else room is made for
   maxGrace: 10m  # a pod that waits is better seated late than never
   eviction:  # how fast room is made
     victimsPerWorkload: rolling-update  # as many of a Deployment's pods at once as its maxSurge or maxUnavailable

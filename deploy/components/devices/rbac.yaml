@@ -1,0 +1,17 @@
+# Cluster-wide, because a claim in any namespace takes devices.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: bayplan-devices
+rules:
+- apiGroups: [resource.k8s.io]
+  resources: [resourceslices, resourceclaims, resourceclaimtemplates, devicetaintrules]
+  verbs: [list, watch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: bayplan-devices
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: bayplan-devices}
+subjects:
+- {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}
