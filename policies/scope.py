@@ -163,6 +163,8 @@ def _deployment(owner: Owner, labels: Mapping[str, str]) -> str | None:
 
 def steers(record: EvictionRecord, *, now: float, avoid_source: float) -> bool:
     """Return whether an eviction record still keeps the workload's pods away from the source node."""
+    if record.evens_out and record.verification.node is not None:
+        return False  # or the next scale-up would pile up on the node that was filled
     recent = record.state in STEERING_STATES and now < record.at + avoid_source
     return recent and record.action is not Action.CLEAN_UP
 

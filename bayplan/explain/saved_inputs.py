@@ -40,6 +40,7 @@ _NOT_JUDGED: Final = "not judged, because the files lack some of the cluster's p
 _NEED_ALL_PODS: Final = frozenset(
     {
         "duplicates",
+        "evenOut",
         "lowNodeUtilization",
         "podAffinity",
         "preferNoSchedule",

@@ -202,7 +202,8 @@ PLUGINS: Final[Mapping[str, Plugin]] = {
     "RemoveDuplicates": Plugin(
         "balance",
         lambda args: {"duplicates": {"scope": scopes.excluded_owners(args)}},
-        "by controller, whatever the images, and only if the scheduler would choose a better node",
+        "by controller, whatever the images, and only if the scheduler would choose a better node; to fill a "
+        "returned node in minutes, add rules.evenOut, which has its own scope and limits",
         ("namespaces",),
     ),
     "RemoveFailedPods": Plugin("deschedule", _failed_pods),

@@ -6,21 +6,17 @@ from typing import Final
 from policies.model.drains import Drains
 from policies.values.cluster import Node, Workload
 from policies.values.drains import Drainer
+from policies.values.node_groups import AUTOSCALERS, is_in_node_group
 from policies.values.pods import Pod
 
-_AUTOSCALERS: Final = ("cluster-autoscaler", "karpenter")
-# In the keys of a node's labels. A managed autoscaler is out of sight, so every cloud's node counts.
-_GROUP_SIGNS: Final = (*_AUTOSCALERS, "eks.amazonaws.com/", "cloud.google.com/", "kubernetes.azure.com/")
-_INSTANCE_TYPE: Final = "node.kubernetes.io/instance-type"
-_NO_CLOUD: Final = frozenset({"", "k3s", "rke2"})
 _NODE_NAMES: Final = frozenset({"kubernetes.io/hostname", "metadata.name"})
 _JOINS_WITHIN: Final = 300.0  # seconds; arbitrary
 
 
 def may_grow(nodes: Iterable[Node], workloads: Iterable[Workload], *, now: float) -> bool:
     """Return whether a cluster shows a sign of an autoscaler, or has a node that is just joining."""
-    scaled = (name in one.ref.name for one in workloads if one.wanted for name in _AUTOSCALERS)
-    return any(_is_in_group(one) or _is_joining(one, now) for one in nodes) or any(scaled)
+    scaled = (name in one.ref.name for one in workloads if one.wanted for name in AUTOSCALERS)
+    return any(is_in_node_group(one) or _is_joining(one, now) for one in nodes) or any(scaled)
 
 
 def why_no_node_comes(pod: Pod, drainer: Drainer, settings: Drains, *, is_growing: Callable[[], bool]) -> str | None:
@@ -46,11 +42,6 @@ def _why_size_is_fixed(drainer: Drainer, settings: Drains, *, is_growing: Callab
     if drainer not in {Drainer.UNKNOWN, Drainer.KUBECTL} or is_growing():
         return None
     return "no node autoscaler was found; if one runs, set drains.waitForNodes: true"
-
-
-def _is_in_group(node: Node) -> bool:
-    signed = any(sign in key for key in node.labels for sign in _GROUP_SIGNS)
-    return signed or node.labels.get(_INSTANCE_TYPE, "") not in _NO_CLOUD
 
 
 def _is_joining(node: Node, now: float) -> bool:

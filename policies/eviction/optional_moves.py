@@ -61,7 +61,7 @@ def gain_in(aim: Aim) -> ForecastGain:
         yield RejectedNodes(f"no better for {aim.name}", _cost_change(aim, candidate, forecast) >= 0)
         for higher in DECLARED_AIMS if aim is DUPLICATES else DECLARED_AIMS[: DECLARED_AIMS.index(aim)]:
             yield _worse_for(higher, candidate, forecast)
-        yield RejectedNodes("no better in kube-scheduler's scores", ~_scored_above_source(candidate, forecast))
+        yield worse_to_scheduler(candidate, forecast)
         yield from _harmful(candidate, forecast)
 
     return ForecastGain(by_node=_rank, rejects=useless, check_timing=_check_timing, check_landing=_check_landing)
@@ -157,8 +157,8 @@ def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Float
     return (predict_scores(candidate, forecast) + 2).astype(np.float64)  # above 0 for every node
 
 
-def _scored_above_source(candidate: Candidate, forecast: ClusterForecast) -> Mask:
-    """Return the nodes that kube-scheduler would score above the pod's own, if the pod were scheduled anew."""
+def worse_to_scheduler(candidate: Candidate, forecast: ClusterForecast) -> RejectedNodes:
+    """Return the nodes that kube-scheduler would not score above the pod's own, if the pod were scheduled anew."""
     placing, occupancy = replacement_to_place(candidate.pod, forecast), forecast.occupancy
     possible, source = (
         possible_nodes(candidate.pod, placing.pod, occupancy, surge=False),
@@ -166,4 +166,4 @@ def _scored_above_source(candidate: Candidate, forecast: ClusterForecast) -> Mas
     )
     possible[source] = True
     scores = score_nodes(placing, occupancy, possible)
-    return np.asarray(scores > scores[source])
+    return RejectedNodes("no better in kube-scheduler's scores", scores <= scores[source])

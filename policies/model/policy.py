@@ -230,7 +230,8 @@ class Policy(Section):
         """Return the section whose limits alone count the moves of the named rule or purpose; None if all limits do."""
         if name == RULE and self.plan.eviction.follows_rolling_update:
             return "plan.eviction"  # or one plan would hold up its namespace's moves for load
-        return _PLANS_WITH_OWN_LIMITS.get(name)
+        settings = self.rules.get(name)
+        return f"rules.{name}" if settings and settings.has_own_limits else _PLANS_WITH_OWN_LIMITS.get(name)
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""

@@ -9,6 +9,7 @@ signals:  # where values come from
   calmStep: 1m  # ask Prometheus at every step only about nodes that are near a threshold, or whose load has just risen
 rules:  # besides those of recommended
   objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
+  evenOut: {enabled: true}  # spreads a Deployment that is piled up after a node has returned; by surges only
 steering:  # where pods go
   sampleNodes: true  # the second scheduler weighs 100 nodes a pod; replacements are nominated to theirs
 objectives:  # what services need

@@ -134,6 +134,7 @@ class _Facts:
     is_restart = _Flag("action.restart")
     is_clean_up = _Flag("action.cleanUp")
     is_optional = _Flag("optional")  # the move evens out requests, or meets a soft constraint better
+    evens_out = _Flag("evensOut")  # the pod leaves a pile of its siblings; nothing is wrong with its node
     is_swap = _Flag("swap")  # the pod trades places with another
     is_hypothetical = _Flag("hypothetical")
     was_unready = _Flag("unready")

@@ -134,8 +134,10 @@ class ClusterAutoscaler:
                 for name in [*self._due_nodes(fits)]:
                     self._draining[name] = self._now
                     _set_taint(name, TO_BE_DELETED, writer, present=True)
-            for name in self._nodes_in_service():
-                _set_taint(name, DELETION_CANDIDATE, writer, present=name in self._unneeded)
+            serving = self._nodes_in_service()
+            candidates = self._unneeded if len(serving) > self.group.min_size else {}  # none at the group's minimum
+            for name in serving:
+                _set_taint(name, DELETION_CANDIDATE, writer, present=name in candidates)
 
     @property
     def _now(self) -> float:

@@ -27,7 +27,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
 
 
 def test_soak_has_every_rule():
-    policy = policy_file(recommended({"rules": _OPTIONAL["rules"]})).current.policy
+    policy = policy_file(recommended({"preset": "recommended-v2", "rules": _OPTIONAL["rules"]})).current.policy
 
     assert RULE_TYPES.keys() - policy.rules.keys() <= {"buoyancy", "soft-slo"}  # these run without being listed
 

@@ -177,6 +177,7 @@ def check_cool_down(candidate: Candidate, context: EvictionContext) -> Refusal |
         for record in records
         if record.node == candidate.node and context.counts(record) and record.pod_uid not in together
         if record.action is Action.MOVE and not record.rule == candidate.rule == CONSOLIDATION  # all must leave
+        if candidate.evens_out or not record.evens_out  # it says nothing about a move for another cause
     ]
     if not pair:
         return None

@@ -61,7 +61,12 @@ PER_CYCLE: Final = "victims-per-node"
 
 
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples."""
+    """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples.
+
+    This does not hold up `evenOut`.
+    """
+    if candidate.evens_out:
+        return None
     most = context.policy.eviction.victims_per_node
     chosen = sum(
         1 for victim in context.victims if victim.candidate.node == candidate.node and not victim.candidate.pod.ended
@@ -231,7 +236,7 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     count; observed ones count only while observing.
 
     A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and
-    consolidation's moves count only against its own limits.
+    the moves of consolidation and `evenOut` count only against their own limits.
 
     Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half), so that an
     overloaded node can still be relieved. [Urgency](../design/moves.md#urgency) decides who gets the last ones.
@@ -257,6 +262,10 @@ def _first_exhausted(among: Iterable[Allowance], candidate: Candidate, context: 
 def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allowance]:
     """Yield each limit on a candidate. The rail and the solver's budgets both come from here."""
     policy, section = context.policy, context.policy.own_limits_of(candidate.rule) or context.section
+    if (settings := policy.rules.get(candidate.rule)) is not None and settings.has_own_limits:
+        yield from (Allowance(one, context.section) for one in policy.eviction.limits if not one.max)
+        yield from (Allowance(sized_limit(one, candidate, context), section, candidate.rule) for one in settings.limits)
+        return
     for limit in (sized_limit(one, candidate, context) for one in policy.eviction.limits):
         kept = kept_places(limit.max, candidate, context)
         if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:

@@ -7,6 +7,7 @@ from typing import Any, Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules import (
     buoyancy,
+    even_out,
     expected_overload,
     low_utilization,
     memory,
@@ -23,7 +24,7 @@ from policies.model.rules.base import RuleSettings
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.model.rules.memory import MemoryRule
 from policies.model.rules.objectives import ObjectivesRule
-from policies.model.rules.soft import LowNodeUtilizationRule
+from policies.model.rules.soft import EvenOutRule, LowNodeUtilizationRule
 from policies.model.rules.stuck import FailedPods, PodLifetime, TooManyRestarts
 from policies.values.evictions import Candidate
 from policies.values.pods import Pod
@@ -49,6 +50,7 @@ BUILDERS: Final[Mapping[type[RuleSettings], Callable[[Any], Rule]]] = {
     PodLifetime: stuck.build_pod_lifetime,
     FailedPods: stuck.build_failed_pods,
     # Placement that could be better.
+    EvenOutRule: even_out.build,  # before `duplicates`, whose single move would hold up its waves
     **dict.fromkeys(soft_placement.TYPES, soft_placement.build),
     LowNodeUtilizationRule: low_utilization.build,
 }

@@ -73,6 +73,8 @@ class RuleSettings(Section):
     must_last: ClassVar[bool] = False
     # True if as many pods of a Deployment may move at once as its rolling update allows.
     in_waves: ClassVar[bool] = False
+    # True if its `limits` replace `eviction.limits`, so that its many moves use up nothing that others need.
+    has_own_limits: ClassVar[bool] = False
     urgency: ClassVar[Urgency] = Urgency.REPAIR
 
     type: str = Field(default="", description="Which rule it is. Default: the rule's name.")

@@ -5,6 +5,7 @@ from typing import ClassVar, Final, Literal
 
 from pydantic import Field
 
+from policies.model.eviction import Limit
 from policies.model.fields import Count, Flag, LabelKey, Remark, Share
 from policies.model.rules.base import RuleSettings
 from policies.model.rules.violations import TaintName
@@ -18,7 +19,7 @@ _STANDARD: Final = (CPU, MEMORY, PODS, "ephemeral-storage")
 class LowNodeUtilizationRule(RuleSettings):
     """Moves the fewest pods from nodes above a target to underused nodes, by requests.
 
-    This rule and the next five make [optional moves](../design/optional-moves.md).
+    This rule and the next six make [optional moves](../design/optional-moves.md).
     """
 
     needs_destination: ClassVar[bool] = True
@@ -109,3 +110,22 @@ class DuplicatesRule(RuleSettings):
     must_last: ClassVar[bool] = True
 
     type: Literal["duplicates"] = "duplicates"
+
+
+class EvenOutRule(RuleSettings):
+    """[Evens out a Deployment](../misplaced-pods.md#after-a-node-returns) that is piled up beside a much emptier node.
+
+    It moves several pods at once, and only by surges.
+    """
+
+    needs_destination: ClassVar[bool] = True
+    urgency: ClassVar[Urgency] = Urgency.OPTIONAL
+    must_last: ClassVar[bool] = True
+    in_waves: ClassVar[bool] = True
+    has_own_limits: ClassVar[bool] = True
+
+    type: Literal["evenOut"] = "evenOut"
+    limits: tuple[Limit, ...] = Field(
+        default=(Limit(scope="cluster", max=50, window=600.0),),
+        description="Limits on this rule's moves, in place of `eviction.limits`. Default: 50 in the cluster in 10m.",
+    )

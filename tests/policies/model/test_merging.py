@@ -222,8 +222,8 @@ def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning()
     ],
 )
 def test_changes_to_a_derived_preset_reach_the_settings_of_its_base(changes: str) -> None:
-    added = {"rules": {"objectives"}, "objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
-    added |= {"plan": True}
+    added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
+    added |= {"plan": True, "rules": {"objectives", "evenOut"}}
 
     base, derived = (loaded(f"preset: {name}\n{changes}") for name in ("recommended", "recommended-v2"))
 

@@ -1,0 +1,195 @@
+"""Finds the Deployments that are piled up, and the nodes that lack their pods. See docs/design/optional-moves.md.
+
+Kubernetes keeps no time for an uncordoning, so a returned node is known by how empty it is and how new its pods are.
+"""
+
+import math
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cached_property
+from typing import Final
+
+import numpy as np
+
+from policies.eviction.context import EvictionContext
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Mask, Occupancy
+from policies.feasibility.preferences import ZONE, allowed_nodes
+from policies.values.cluster import Workload
+from policies.values.evictions import EvictionRecord
+from policies.values.index import occupied_node
+from policies.values.indexer import summarise
+from policies.values.pods import Pod
+from policies.values.resources import CPU, MEMORY, PODS
+from policies.values.signals import Floats
+from policies.values.workload_kinds import traits_of
+
+# All arbitrary. kube-scheduler's own spreading leaves differences of one or two pods.
+_PILE: Final = 3  # pods more than on another node
+_GROSS_PILE: Final = 10  # so many more count even if other pods have filled that node by half
+_LEAST_SURPLUS: Final = 2  # pods beyond an even share, over all nodes
+_GOES_ON_FOR: Final = 1200.0  # seconds after the last move; twice the window of the limits
+
+
+def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
+    """Return the moves of the evenings that are still going on."""
+    recent = context.view.records_after(context.now - _GOES_ON_FOR)
+    return [one for one in recent if one.evens_out and context.counts(one)]
+
+
+def maybe_piled(context: EvictionContext, occupancy: Occupancy) -> Iterator[tuple[Workload, Pod]]:
+    """Yield the workloads that deserve a closer look, with one of their pods. A workload may come several times.
+
+    Only the nodes whose pods have changed are counted again.
+    """
+    cluster, rows, fullness = context.cluster, occupancy.rows.row, _fullness(occupancy)
+    fullness_if_filling = np.where(occupancy.rows.named(_targets(recent_evenings(context))), 0.0, fullness)
+    lowest, pools = fullness_if_filling.min(initial=1.0), dict[int, tuple[int, float]]()
+    for node, heaps in summarise(cluster.pods, occupied_node, _heaps).items():
+        for pod, count in heaps if node in rows else ():
+            most = math.inf if count >= _GROSS_PILE else fullness.item(rows[node]) / 2
+            ref = cluster.workload_of.get(pod.uid) if lowest <= most else None
+            if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
+                continue
+            allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id
+            if id(allowed) not in pools:
+                pools[id(allowed)] = int(allowed.sum()), fullness_if_filling[allowed].min(initial=1.0)
+            nodes, emptiest = pools[id(allowed)]
+            if emptiest <= most and (count - 1) * nodes >= (workload.wanted or math.inf):
+                yield workload, pod
+
+
+def _heaps(pods: Collection[Pod]) -> Sequence[tuple[Pod, int]]:
+    """Return a pod and the number of pods for each controller that has many on one node."""
+    owners = [pod.owner.name for pod in pods if pod.owner]
+    if len(owners) - len(set(owners)) < _PILE - 1:
+        return ()
+    siblings: dict[tuple[str, str], list[Pod]] = {}
+    for pod in pods:
+        if pod.owner and not pod.terminating:
+            siblings.setdefault((pod.namespace, pod.owner.name), []).append(pod)
+    return [(group[0], len(group)) for group in siblings.values() if len(group) >= _PILE]
+
+
+def _fullness(occupancy: Occupancy, *, adding: Pod | None = None) -> Floats:
+    """Return each node's requested share of CPU, memory or places for pods, whichever is highest."""
+    shares = []
+    for name in (CPU, MEMORY, PODS):
+        size = occupancy.allocatable(name)
+        used = size - occupancy.free(name) + (adding.requests[name] if adding else 0)
+        shares.append(np.where(size > 0, used / np.maximum(size, 1), 0.0))
+    return np.asarray(np.max(shares, axis=0))
+
+
+def _in_service_since(occupancy: Occupancy) -> Floats:
+    """Return when each node got its oldest pod or became Ready, whichever is later; infinity for an empty one."""
+    first = summarise(occupancy.cluster.pods, occupied_node, _first_bound)
+    return np.array([max(first.get(node.name, math.inf), node.ready_since or 0.0) for node in occupancy.rows.nodes])
+
+
+def _first_bound(pods: Collection[Pod]) -> float:
+    oldest_first = sorted(pods, key=lambda pod: pod.bound_at or pod.created_at)
+    drainable = (pod for pod in oldest_first if not (pod.terminating or pod.static or traits_of(pod.owner).per_node))
+    return next((pod.bound_at or pod.created_at for pod in drainable), math.inf)
+
+
+def _targets(records: Sequence[EvictionRecord]) -> set[str]:
+    return {one.verification.node or one.destination or "" for one in records}
+
+
+class Pile:
+    """How a workload's pods lie once the moves that are chosen, observed or in flight have ended.
+
+    `pod` is any of them. `staying` are those that do not move, by node, and `counts` also has the replacements.
+    """
+
+    def __init__(self, workload: Workload, pod: Pod, *, context: EvictionContext, occupancy: Occupancy) -> None:
+        self.workload, self.pod, self._context, self._occupancy = workload, pod, context, occupancy
+        rows, leaving = occupancy.rows.row, self._leaving()
+        self.staying: dict[str, list[Pod]] = {}
+        self.counts = np.zeros(len(rows), np.int64)
+        for one in context.view.pods_in(workload.ref):
+            if one.node and one.node in rows and not (one.terminating or one.detached or one.uid in leaving):
+                self.staying.setdefault(one.node, []).append(one)
+        self.counts[[rows[node] for node in self.staying]] = [*map(len, self.staying.values())]
+        # A replacement may be bound before its record says so, and must not count twice.
+        missing = max(0, (workload.wanted or 0) - int(self.counts.sum()))
+        for node in [*leaving.values()][::-1][:missing]:
+            if node in rows:
+                self.counts[rows[node]] += 1
+        self.allowed = allowed_nodes(pod, occupancy) & (self._sizes >= 1)
+        self.total = int(self.counts.sum())
+        self.share = math.ceil(self.total / max(1, int(self.allowed.sum())))
+
+    def _leaving(self) -> Mapping[str, str]:
+        """Return the destination of each moving pod by its UID, with those that have surely arrived first."""
+        context, ref = self._context, self.workload.ref
+        records = (one for one in context.view.workload_records(ref) if one.pod_uid in context.cluster.pods)
+        counted = sorted(filter(context.counts, records), key=lambda one: one.verification.node is None)
+        chosen = {one.candidate.pod.uid: one.destination or "" for one in context.chosen.of_workload(ref)}
+        return {one.pod_uid: one.destination or "" for one in counted} | chosen
+
+    @cached_property
+    def _sizes(self) -> Floats:
+        """How many such pods each node would hold if it were empty. Without requests, its CPU stands for that."""
+        requests = self.pod.requests.without(self._occupancy.ignored).amounts
+        asked = {name: amount for name, amount in requests.items() if amount and name != PODS} or {CPU: 1}
+        return np.asarray(np.min([self._occupancy.allocatable(name) / asked[name] for name in asked], axis=0))
+
+    def count_on(self, node: str) -> int:
+        """Return the number of pods on a node."""
+        return int(self.counts[self._occupancy.rows.row[node]])
+
+    @cached_property
+    def lacking(self) -> Mask:
+        """The nodes that have less than half of their share, or that an evening has begun to fill."""
+        return self._starved | self._begun
+
+    @cached_property
+    def _starved(self) -> Mask:
+        if not self.allowed.any() or np.maximum(self.counts - self.share, 0).sum() < _LEAST_SURPLUS:
+            return np.zeros_like(self.allowed)
+        part = np.minimum(self._sizes / self._sizes[self.allowed].sum(), 1 / self.allowed.sum())
+        return np.asarray(self.allowed & (2 * self.counts < part * self.total - 1e-9))
+
+    @cached_property
+    def _begun(self) -> Mask:
+        own = [one for one in recent_evenings(self._context) if one.workload == self.workload.ref]
+        return self.allowed & self._occupancy.rows.named(_targets(own).union(*(one.alternatives for one in own)))
+
+    @cached_property
+    def _shares(self) -> tuple[Floats, Floats]:
+        return _fullness(self._occupancy), _fullness(self._occupancy, adding=self.pod)
+
+    def _away_while_piling(self, source: str) -> Mask:
+        """Return the nodes that show no sign of service from before a node had more than its share.
+
+        The others were there to be chosen, and placement, by load or otherwise, has decided against them.
+        """
+        times = sorted(pod.bound_at or pod.created_at for pod in self.staying.get(source, ()))
+        since = self._context.view.memo(_in_service_since, lambda: _in_service_since(self._occupancy))
+        piled_at = max(times[: self.share + 1], default=0.0)
+        return np.where(self.counts > 0, since > piled_at, since >= piled_at)  # a burst is bound within one second
+
+    @cached_property
+    def _passed_over(self) -> Mask:
+        """The nodes that are far behind most others, as one is that was cordoned but not drained."""
+        usual = np.median(self.counts[self.allowed]) if self.allowed.any() else 0
+        return np.asarray((usual - self.counts >= _GROSS_PILE) & (4 * self.counts < usual))
+
+    def no_evener(self, source: str) -> Iterator[RejectedNodes]:
+        """Yield the nodes to which a move from `source` is not worth making.
+
+        A move must even out both the numbers of pods and their parts of the nodes' sizes, so none is ever reversed.
+        """
+        rows, counts, sizes, (fullness, with_pod) = self._occupancy.rows, self.counts, self._sizes, self._shares
+        row = rows.row[source]
+        fewer = counts[row] - counts
+        empty = (2 * fullness <= fullness[row]) | rows.named(_targets(recent_evenings(self._context)))
+        returned = self._away_while_piling(source) & (fewer >= np.where(empty, _PILE, _GROSS_PILE))
+        short = self._begun | (self._starved & (returned | self._passed_over))
+        evens = (fewer > 1) & ((counts + 0.5) * sizes[row] < (counts[row] - 0.5) * sizes)
+        yield RejectedNodes("with enough of the workload's pods", ~(short & evens))
+        yield RejectedNodes("that would be fuller than the pod's node", with_pod > fullness[row] + 1e-9)
+        zones = rows.codes(ZONE) + 1
+        in_zone = np.bincount(zones, counts)[zones]
+        yield RejectedNodes("in a zone with as many of its pods", (zones != zones[row]) & (in_zone >= in_zone[row]))

@@ -1,0 +1,231 @@
+"""The rule that evens out a piled-up Deployment, by surges.
+
+It proposes no pod while something lasting is in the way, because candidates make a cycle query their load.
+"""
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+from itertools import islice
+from typing import Final
+
+import numpy as np
+
+from policies.eviction.context import EvictionContext
+from policies.eviction.evening.kept_empty import nodes_kept_empty
+from policies.eviction.evening.piles import Pile, maybe_piled, recent_evenings
+from policies.eviction.forecast import ClusterForecast
+from policies.eviction.optional_history import ruled_out_by_history
+from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate, worse_to_scheduler
+from policies.eviction.overload_gain import capacities
+from policies.eviction.rails.cluster import LEDGER, READABLE
+from policies.eviction.rails.history import IN_FLIGHT
+from policies.eviction.rails.order import NEEDS_SURGE, RAILS, Hold
+from policies.eviction.rails.pod import SCOPE
+from policies.eviction.rails.surge import find_obstacle
+from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.intents import NO_USEFUL_MOVE
+from policies.eviction.verdict.nodes import nodes_of_other_platforms
+from policies.feasibility.node_filters import RejectedNodes
+from policies.feasibility.occupancy import Mask
+from policies.feasibility.pod_filters import RemainingNodes, run_predicates
+from policies.feasibility.preferences import DECLARED_AIMS
+from policies.model.rules.base import RuleSettings
+from policies.values.cluster import Workload, WorkloadRef
+from policies.values.evictions import Candidate, ObstacleKind, Proposal, Refusal, Scope
+from policies.values.pods import Pod
+
+_TROUBLE: Final = "piled-up pods"
+_ONLY_SURGES: Final = "a workload is evened out only by surges"
+_BUSIER: Final = "that would be busier than the pod's node"
+_MOST_CANDIDATES: Final = 30  # of a workload
+_MOST_WORKLOADS: Final = 20  # that a cycle looks at closely, besides those that are being evened out
+_TURN: Final = 600.0  # seconds after which others get their turn, if there are more
+_NOISE: Final = 0.05  # of a node; arbitrary: what idle nodes differ by
+# `covers` has checked the scope, and a surge under way must not seem needless because something was not read.
+_PROTECTING: Final = tuple(rail for rail in RAILS if rail.hold > Hold.BRIEF and rail.name not in {SCOPE, READABLE})
+
+
+def build(_settings: RuleSettings) -> Rule:
+    """Return the rule."""
+    return Rule(
+        propose=_propose,
+        needs_signals=False,
+        gain=replace(gain_in_evenness(_useless, _is_needed), check_timing=_check_start),
+        otherwise="it is not among the surplus pods of a Deployment that is piled up beside a much emptier node",
+    )
+
+
+def _propose(given: RuleInput) -> Iterator[Proposal]:
+    for workload, pod in _in_turn(given):
+        pile = Pile(workload, pod, context=given.context, occupancy=given.occupancy)
+        if pile.lacking.any() and (proposal := _proposal_for(pile, given)):
+            yield proposal
+
+
+def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
+    """Yield the workloads to look at, each with a pod: first those that are being evened out."""
+    context = given.context
+    begun = dict.fromkeys(one.workload for one in recent_evenings(context))
+    for ref in begun:
+        if ref and ref in context.cluster.workloads and (pods := context.view.pods_in(ref)):
+            yield context.cluster.workloads[ref], pods[0]
+    found: dict[WorkloadRef, tuple[Workload, Pod]] = {}
+    for workload, pod in maybe_piled(context, given.occupancy):
+        if workload.ref not in begun and workload.ref not in found and given.covers(pod):
+            found[workload.ref] = workload, pod
+    refs = sorted(found, key=str)
+    turn = max(_TURN, 2 * given.policy.eviction.misplaced_wait)
+    first = int(context.now // turn) * _MOST_WORKLOADS % len(refs) if len(refs) > _MOST_WORKLOADS else 0
+    yield from (found[ref] for ref in (refs[first:] + refs[:first])[:_MOST_WORKLOADS])
+
+
+def _proposal_for(pile: Pile, given: RuleInput) -> Proposal | None:
+    """Return the surplus pods, from the fullest nodes in turn, or why none moves. None if nothing is amiss."""
+    proposal = Proposal(rule="", trouble=_TROUBLE, workload=pile.workload.ref)
+    sources = sorted((-count, node) for node in pile.staying if (count := pile.count_on(node)) > pile.share)
+    ranked: list[tuple[int, Candidate]] = []
+    refusal: Refusal | None = None
+    for _, node in sources[:_MOST_CANDIDATES]:
+        found = _surplus_on(node, pile, given)
+        if isinstance(found, Refusal):
+            refusal = refusal or found
+        else:
+            ranked += enumerate(found, start=-pile.count_on(node))
+    if ranked:
+        refusal = _check_calm(pile, given.context)
+    if refusal is not None:
+        return replace(proposal, refusal=replace(refusal, scope=Scope.WORKLOAD))
+    candidates = tuple(one for _, one in sorted(ranked, key=lambda pair: pair[0])[:_MOST_CANDIDATES])
+    return replace(proposal, candidates=candidates, max_victims=len(candidates)) if candidates else None
+
+
+def _surplus_on(node: str, pile: Pile, given: RuleInput) -> list[Candidate] | Refusal:
+    """Return a node's pods beyond an even share. The oldest go first, since a drain's may be too young."""
+    context, count = given.context, pile.count_on(node)
+    takers = _without(pile.lacking, pile.no_evener(node)).open
+    pods = [pod for pod in pile.staying[node] if may_propose(pod, given)] if takers.any() else []
+    pods.sort(key=lambda pod: (pod.uid in context.view.record_that_made, pod.created_at, pod.name))
+    if not pods or not (takers := _without(takers, _unwanted(pods[0], given)).open).any():
+        return []
+    reason = f"{node} runs {count} of the {pile.total} pods of {pile.workload.ref}; an even share is {pile.share}"
+    candidates = [optional_candidate(pod, reason, given).noting(evens_out=True) for pod in pods]
+    if not (left := _without(takers, _ruled_out(candidates[0], given))).open.any():
+        whys = ", ".join(f"{nodes} {why}" for why, nodes in left.reasons.items())
+        return Refusal(NO_USEFUL_MOVE, f"{reason}, but the emptier nodes are left alone: {whys}")
+    movable = (one for one in candidates if _find_protection(one, context) is None)
+    surplus = [*islice(movable, min(count - pile.share, _MOST_CANDIDATES))]
+    return surplus or _find_protection(candidates[0], context) or []
+
+
+def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes:
+    left = RemainingNodes.over(nodes.copy())
+    for rejected in rejections:
+        left.close(rejected.rows, rejected.reason)
+        if not left.open.any():
+            break
+    return left
+
+
+def _unwanted(pod: Pod, given: RuleInput) -> Iterator[RejectedNodes]:
+    """Yield the nodes that a pod has good reason to avoid, so that there is nothing to report."""
+    view, occupancy, replacement = given.context.view, given.occupancy, given.context.replacements.of(pod)
+    if given.analysis is not None and (own := given.analysis.contention.headroom_of(pod.node or "")) is not None:
+        seen = given.analysis.contention
+        places = view.memo((_unwanted, id(seen)), lambda: (seen, occupancy.rows.places_in(seen.saturation.row)))[1]
+        yield RejectedNodes(_BUSIER, np.append(seen.headroom, np.nan)[places] < own - _NOISE)
+    yield from nodes_of_other_platforms(pod, occupancy)
+    # The terms of other pods take a pass over the cluster, and are left to the verdict.
+    for aim in DECLARED_AIMS if replacement.constraints.preferences else DECLARED_AIMS[:1]:
+        cost = view.memo((_unwanted, pod.owner, aim), partial(aim.cost, replacement, occupancy))
+        yield RejectedNodes(aim.name, cost > cost[occupancy.row_of(pod)])
+    fit = partial(run_predicates, replacement, occupancy, among=~occupancy.rows.named(()))
+    yield RejectedNodes("infeasible", ~view.memo((_unwanted, pod.owner), fit).open)
+
+
+def _ruled_out(candidate: Candidate, given: RuleInput) -> Iterator[RejectedNodes]:
+    yield from nodes_kept_empty(candidate.pod, given.context, given.occupancy)
+    for reason, names in ruled_out_by_history(candidate, given.context):
+        yield RejectedNodes(reason, given.occupancy.rows.named(names))
+
+
+def _find_protection(candidate: Candidate, context: EvictionContext) -> Refusal | None:
+    """Return what keeps a pod from surging for longer than a few minutes."""
+    obstacle = find_obstacle(candidate, context)
+    if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
+        return Refusal(NEEDS_SURGE, f"{_ONLY_SURGES}; no surge: {obstacle.message}")
+    return next(filter(None, (rail.check(candidate, context) for rail in _PROTECTING)), None)
+
+
+def _check_calm(pile: Pile, context: EvictionContext) -> Refusal | None:
+    """Wait while a drain or an outage is about to move the workload's pods anyway."""
+    view = context.view
+    for node in pile.staying:
+        if node in view.unusable and node not in view.left_out:
+            why = f"{node} is {view.unusable[node]}, and its pods of {pile.workload.ref} may yet fill the emptier nodes"
+            return Refusal(NO_USEFUL_MOVE, why)
+    return None
+
+
+def _check_start(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
+    context = forecast.context
+    if 2 * len(context.records) >= context.policy.eviction.max_records:
+        return Refusal(LEDGER, "half of eviction.maxRecords is kept for more urgent moves", Scope.CLUSTER)
+    if _has_open_wave(candidate, context):
+        # Overlapping waves would never give the workload's urgent moves a turn.
+        return Refusal(IN_FLIGHT, f"the last wave of {candidate.workload} has not ended", Scope.WORKLOAD)
+    return None if candidate.surge else Refusal(NEEDS_SURGE, _ONLY_SURGES)
+
+
+def _has_open_wave(candidate: Candidate, context: EvictionContext) -> bool:
+    return any(one.surging for one in context.view.workload_records(candidate.workload))
+
+
+def _pile_of(candidate: Candidate, forecast: ClusterForecast) -> Pile | None:
+    context, workload = forecast.context, forecast.context.workload(candidate)
+    if workload is None:
+        return None
+    return forecast.memo(
+        (Pile, workload.ref), lambda: Pile(workload, candidate.pod, context=context, occupancy=forecast.occupancy)
+    )
+
+
+def _is_needed(candidate: Candidate, forecast: ClusterForecast) -> bool:
+    pile = _pile_of(candidate, forecast)
+    return pile is not None and pile.count_on(candidate.node) > pile.share
+
+
+def _useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    if (pile := _pile_of(candidate, forecast)) is not None:
+        yield from pile.no_evener(candidate.node)
+    yield from nodes_kept_empty(candidate.pod, forecast.context, forecast.occupancy)
+    yield RejectedNodes("where a first pod has yet to start", forecast.occupancy.rows.named(_on_trial(forecast)))
+    yield from _busier(candidate, forecast)
+    if not _has_open_wave(candidate, forecast.context):  # then it has passed, and bound replacements would count twice
+        yield worse_to_scheduler(candidate, forecast)
+
+
+def _on_trial(forecast: ClusterForecast) -> set[str]:
+    """Return the nodes that await their first pod. One that has come back broken must not fail a whole wave."""
+    context = forecast.context
+    records = recent_evenings(context)
+    awaited = {one.destination or "" for one in records if one.surging}
+    awaited |= {one.destination or "" for one in context.victims if one.candidate.evens_out}
+    return awaited - {one.verification.node or one.destination or "" for one in records if not one.surging}
+
+
+def _busier(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    """Yield the nodes that placement by load would avoid: by their highest score, at its peak over the last day."""
+    if not forecast.scores:
+        return
+    rows, expected, added = forecast.occupancy.rows, forecast.context.expected, forecast.load_of(candidate)
+    names, here, there = [*rows.row], np.nan, np.full(len(rows.nodes), np.nan)
+    for name, scores in forecast.scores.items():
+        peaks = scores
+        if name in added:
+            sizes = forecast.context.view.memo(
+                (_busier, name), partial(capacities, rows.nodes, name, forecast.context.policy.signals)
+            )
+            peaks = scores + expected.resident_deviations(name, names).max(axis=1, initial=0.0) / sizes
+        here, there = np.fmax(here, peaks[rows.row[candidate.node]]), np.fmax(there, peaks + added.get(name, 0.0))
+    yield RejectedNodes(_BUSIER, there > here + _NOISE)
