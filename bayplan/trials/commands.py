@@ -89,6 +89,8 @@ def simulate(  # noqa: PLR0913  # one argument an option, as click has it
         return
     refuse_overwriting(html, inputs=(path, policy, compare))
     scales = loaded.autoscaler is not None
+    if loaded.nodes.devices and not policy:  # no other preset counts them
+        policy, enforce = Path("recommended-v2"), True
     first = (
         _named_policy(policy, enforce=enforce)
         if policy

@@ -6,7 +6,7 @@ A pod that cannot be counted gets a `device_problem` instead, and the devices th
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
-from functools import cache, lru_cache
+from functools import lru_cache
 from operator import is_
 from typing import Generic, TypeAlias, TypeVar
 
@@ -115,16 +115,18 @@ class _Tally:
     def __init__(self, cluster: Cluster, supply: DeviceSupply, extended: Mapping[str, Selection]) -> None:
         self._cluster, self._supply, self._extended = cluster, supply, extended
         self._further: dict[str, Mapping[str, int]] = {}  # the resources that only say where a pod may go, by node
-        self._requests = cache(self._convert)
+        self._requests: dict[object, Resources] = {}
 
     def count_pod(self, pod: Pod, demand: DeviceDemand) -> _Count:
         if demand.problem:
             return demand.problem
         takes_all = any(count is None for _, count in demand.requests)
-        try:
-            requests = self._requests(demand.requests, pod.constraints if takes_all else None)
-        except UncountableError as error:
-            return str(error)
+        asked = demand.requests, pod.constraints if takes_all else None
+        if (requests := self._requests.get(asked)) is None:
+            try:
+                requests = self._requests[asked] = self._convert(*asked)
+            except UncountableError as error:
+                return str(error)
         for name in self._extended.keys() & pod.requests.amounts.keys():
             if pod.requests[name]:
                 self._further[name] = self._supply.offer(self._extended[name]).sizes

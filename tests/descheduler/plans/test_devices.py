@@ -98,7 +98,7 @@ def test_the_extender_holds_the_devices_against_rivals_but_not_the_node(scattere
     cluster = scattered()
     cluster.run(25)
     assert phases(cluster) == ["Evicting"]
-    freed = first_step(cluster)["from"]
+    freed = first_step(cluster)["source"]
 
     add(cluster, "rival", asking(1, "device.driver != ''"))
     add(cluster, "plain", None, nodeSelector={"kubernetes.io/hostname": freed})
@@ -114,7 +114,7 @@ def test_no_pod_is_evicted_for_devices_that_have_failed_meanwhile(scattered):
     cluster.run(25)
     step = first_step(cluster)
 
-    cluster.server.put(raw_taint_rule(pool=step["from"], device="gpu-3"))
+    cluster.server.put(raw_taint_rule(pool=step["source"], device="gpu-3"))
     cluster.run(10)
 
     assert phases(cluster) == ["Aborted"]
@@ -169,8 +169,18 @@ def test_commands_plan_from_a_file(scattered, tmp_path, form):
 
     result = CliRunner().invoke(main, ["plan", "solve", str(file), "--policy", str(policy), "--no-curve", "-o", "json"])
 
-    assert [one["action"] for one in json.loads(result.stdout)["entries"]] == ["move", "place"], result.output
+    assert [one["action"] for one in json.loads(result.stdout)["plan"]] == ["move", "place"], result.output
     assert (DRIVER in file.read_text()) == (form != "masked")
+
+
+def test_a_replay_makes_the_same_room(scattered, tmp_path):
+    cluster, file = scattered(), tmp_path / "saved.json"
+    write_snapshot(Snapshot(cluster=list_cluster(cluster.server)), file)
+
+    result = CliRunner().invoke(main, ["replay", str(file), "--policy", "recommended-v2", "--enforce", "-o", "json"])
+
+    totals = json.loads(result.stdout)["runs"][0]["totals"]
+    assert (totals["completedPlans"], totals["pendingAtEnd"]) == (1, 0), result.output
 
 
 def test_explain_tells_that_a_pod_moves_only_for_another(scattered, tmp_path):
@@ -194,7 +204,7 @@ def test_a_cluster_without_classes_is_not_asked_for_devices():
 
 
 def test_the_shipped_scenario_seats_its_pod():
-    result = CliRunner().invoke(main, ["simulate", "scattered-gpus", "--policy", "recommended-v2", "-o", "json"])
+    result = CliRunner().invoke(main, ["simulate", "scattered-gpus", "-o", "json"])
 
     runs = [one["totals"] for one in json.loads(result.stdout)["runs"]]
     assert [(one["completedPlans"], one["pendingAtEnd"]) for one in runs] == [(1, 0), (0, 1)]
