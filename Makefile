@@ -252,6 +252,10 @@ e2e-savings: $(INSTALLED) debian-packages build-control-plane ## measure how Kar
 e2e-node-upgrade: $(INSTALLED) debian-packages build-control-plane ## drain 20 nodes in turn, with and without Bayplan (25 min)
 	$(BIN)/pytest -rfEP -m 'e2e and node_upgrade' tests/e2e
 
+.PHONY: e2e-churn
+e2e-churn: $(INSTALLED) debian-packages build-control-plane ## measure how many Pending pods get room without the extender (8 min; SEED=0)
+	$(BIN)/pytest -rfEP -m 'e2e and landings' tests/e2e/test_churn.py
+
 .PHONY: e2e-landings
 e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where steered replacements land among 50 and 500 nodes; filter with ONLY=WORD
 	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_landings.py

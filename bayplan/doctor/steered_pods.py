@@ -94,6 +94,6 @@ def check_landings(installation: InstallationReader) -> Iterator[Finding]:
     elif sampled:
         yield note(
             f"kube-scheduler scores only a sample of the {nodes} nodes, so a replacement may miss its checked node; "
-            "swaps and consolidation need gates",
+            "plans for pending pods, swaps and consolidation need gates",
             INSTALL_GATES,
         )

@@ -25,7 +25,7 @@ from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
 from descheduler.plans.second_solves import solve_in_stages
-from descheduler.plans.surge_limits import NARROWINGS, within_outright_budgets
+from descheduler.plans.surge_limits import first_problem, within_outright_budgets, without_stuck_parts
 from descheduler.solver.opening import options_of
 from descheduler.solver.solution import Assignment, Options, Proof, Solution, Solver, Stop, doing_nothing
 from policies.eviction.context import EvictionContext
@@ -117,8 +117,8 @@ class PlanSolver:
         If a solution needs a plain eviction of a pod that may only surge, the problem is narrowed and solved again.
         The same happens if it takes a service to a node that becomes too busy for it, or frees room for a rival.
         """
-        narrowings, left = list(NARROWINGS if built.surge_only else ()), options.time_limit
-        contested = 0
+        built, narrowings = first_problem(built)
+        left, contested = options.time_limit, 0
         while True:
             began = self.clock.monotonic()
             limits = built.limits
@@ -156,7 +156,8 @@ class PlanSolver:
                         f"{stuck[0]} can only be moved by a surge, but the solution requires evicting it first",
                     ),
                 )
-            built = narrowings.pop(0)(built, stuck)
+            narrow = narrowings.pop(0)
+            built = without_stuck_parts(built, answer, stuck) or narrow(built, stuck)
             left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
 
 

@@ -7,15 +7,19 @@ eligible nodes, which every solver supports.
 
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
-from typing import Final
+from typing import Final, TypeAlias
 
 import numpy as np
 
 from descheduler.plans.outright import OutrightBudgets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.solver.problem import Budget
+from policies.plans.failures import without_steps
 from policies.plans.surges import can_surge
 from policies.values.plans import Plan, PlanEntry
+
+_Narrowing: TypeAlias = Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem]
+_UNHELD_RETRIES: Final = 4  # arbitrary
 
 
 def _to_free_nodes(built: BuiltProblem, stuck: Sequence[PlanEntry]) -> BuiltProblem:
@@ -76,8 +80,21 @@ def within_outright_budgets(built: BuiltProblem, plan: Plan) -> BuiltProblem | N
 
 
 # Applied in turn, each after a solution with stuck steps. The last leaves none possible.
-NARROWINGS: Final[tuple[Callable[[BuiltProblem, Sequence[PlanEntry]], BuiltProblem], ...]] = (
+NARROWINGS: Final[tuple[_Narrowing, ...]] = (
     _to_free_nodes,
     _pin_stuck,
     _pin_all,
 )
+
+
+def first_problem(built: BuiltProblem) -> tuple[BuiltProblem, list[_Narrowing]]:
+    """Return the problem to solve first, and its narrowings. If all pods must surge, the last leaves no plan."""
+    if built.context.unheld:
+        return _to_free_nodes(built, ()), [*[_pin_stuck] * _UNHELD_RETRIES, _pin_all]
+    return built, list(NARROWINGS if built.surge_only else ())
+
+
+def without_stuck_parts(built: BuiltProblem, plan: Plan, stuck: Sequence[PlanEntry]) -> BuiltProblem | None:
+    """Narrow an unheld problem to the moves that work, if they seat any pod. The other pods get the next plan."""
+    working = {step.uid for step in without_steps(plan, stuck, evicted=()).disruptions}
+    return _pin(built, built.surge_only - working) if working and built.context.unheld else None

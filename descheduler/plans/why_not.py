@@ -21,6 +21,10 @@ from policies.plans.unheld import OTHER_TURN
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
+_NO_SURGES: Final = (
+    "there is too little room, or it is occupied by pods that cannot surge to a node with room, "
+    "which is the only way where no extender holds it"
+)
 _BY_LOAD: Final = "there is room by requests, but measured load forbids the plan"
 
 
@@ -80,9 +84,7 @@ class _BarrierSearch:
             return None
         if not self._gains(found):
             return self._by_load() or (
-                PendingExplanation()
-                if found.solution is not None and found.solution.proof is Proof.NOTHING_BETTER
-                else None
+                _no_room(found) if found.solution is not None and found.solution.proof is Proof.NOTHING_BETTER else None
             )
         forbidden = self._forbidden(found, tuple(BarrierKind))
         for bound in tuple(forbidden):
@@ -153,6 +155,17 @@ class _BarrierSearch:
             evictions=sum(entry.target is None for entry in entries),
             barriers=tuple(barrier for each in forbidden.values() for barrier in each),
         )
+
+
+def _no_room(found: ComputedPlan) -> PendingExplanation:
+    """Return the verdict if no setting is in the way. Name a pod that an unheld plan, unlike others, cannot move."""
+    if (built := found.built) is None or not built.context.unheld:
+        return PendingExplanation()
+    problem, pods = built.problem, built.context.cluster.pods
+    wanted = {built.nodes[at] for one in problem.items if one.node is None for at in problem.eligibility[one.eligible]}
+    plain = (uid for uid, why in built.fixed.items() if why.no_surge and pods[uid].node in wanted)
+    named = next((f"; {pods[uid]} stays: {built.fixed[uid].message}" for uid in plain), "")
+    return PendingExplanation(cause=_NO_SURGES + named)
 
 
 def _entries(computed: ComputedPlan) -> tuple[PlanEntry, ...]:

@@ -71,7 +71,7 @@ def overloading_surges(
 def _why_worse(record: EvictionRecord, new: Pod, own: Mapping[str, float], seen: SignalAnalysis) -> str | None:
     """Compare the two nodes, with the old pod's load in place of the replacement's `own`."""
     saturation, nodes, policy = seen.saturation, seen.cluster.nodes, seen.policy
-    if new.node is None or not {new.node, record.node} <= saturation.row.keys():
+    if new.node is None or not saturation.resources or not {new.node, record.node} <= saturation.row.keys():
         return None
     if sick_nodes({record.node: nodes[record.node]}, policy):
         return None

@@ -306,6 +306,9 @@ class Policy(Section):
             yield from self._placeholders()
         if self.plan.active and not self.steers_by_webhook and not self.expects_rivals:
             yield from self._plans_undone()
+        if self.steers_by_webhook and self.plan.trigger != "off" and not self.plan.also_for:
+            message = "has no effect with steering.by: webhook, unless plan.alsoFor has other-schedulers"
+            yield Remark(at=("plan", "trigger"), message=message)
         if self.plan.consolidation.enabled:
             yield from self._nothing_emptied()
         if self.plan.consolidation.pack and (why := self._why_nothing_is_packed()):

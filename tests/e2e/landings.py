@@ -25,7 +25,7 @@ from tests.e2e.webhook_steering import SteeredScene, is_gated, steering, steerin
 AT_ONCE = 10
 _BYSTANDERS = [f"other-{number}" for number in range(AT_ONCE - 2)]
 _BUSY = 0.8
-_RARE_HEARTBEATS = {  # those of 500 nodes would take much of two cores
+RARE_HEARTBEATS = {  # those of 500 nodes would take much of two cores
     "kwok_flags": ("--node-lease-duration-seconds=1200",),
     "controller_flags": ("--node-monitor-grace-period=1h",),
 }
@@ -155,7 +155,7 @@ class Trial:
 def trial(binaries, *, nodes, gates):
     """Yield a `Trial` whose services run. Its kube-scheduler has the default configuration."""
     stock = {key: configs.without_extender()[key] for key in ("apiVersion", "kind")}
-    options = ControlPlaneOptions(scheduler=stock, **_RARE_HEARTBEATS, keep=bool(os.environ.get("E2E_KEEP")))
+    options = ControlPlaneOptions(scheduler=stock, **RARE_HEARTBEATS, keep=bool(os.environ.get("E2E_KEEP")))
     with ExitStack() as stack:
         enter = stack.enter_context
         plane, exporter, figures = enter(ControlPlane(binaries, options)), enter(Exporter()), SyntheticSeries(past=15)

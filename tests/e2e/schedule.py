@@ -41,7 +41,7 @@ MARKERS = (
     "evictors: needs VPA, kubernetes-sigs/descheduler and Ansible, and runs only if asked for (make e2e-evictors)",
     "savings: consolidates 50 nodes beside Karpenter, and runs only if asked for (make e2e-savings)",
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
-    "landings: moves 100 pods among up to 500 nodes, and runs only if asked for (make e2e-landings)",
+    "landings: moves many pods among up to 500 nodes, and runs only if asked for (make e2e-landings, e2e-churn)",
     "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
 )
 ON_REQUEST = (

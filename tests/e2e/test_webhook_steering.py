@@ -135,6 +135,18 @@ def test_consolidation_empties_a_node(case, prometheus):
     assert (case.landing(), case.phases()) == (case.calm, ["Done"])
 
 
+def test_a_pending_pod_gets_room_under_recommended_v2(case, prometheus):
+    case.lay_out(requested=3).request(case.busy, 7.5)
+    case.measure_pod(case.old, 0.1)
+    case.deploy("large", cpu="7500m")
+    plan = {"eviction": {"minPodAge": "0s"}}
+
+    with case.descheduler(steering_policy(prometheus, gates=True, preset="recommended-v2", plan=plan)):
+        (large,) = case.scene.wait_ready("large", 1, timeout=90)
+
+    assert (node_of(large), case.landing(), case.phases()) == (case.source, case.calm, ["Done"])
+
+
 def test_the_replacement_in_a_drain_is_not_changed(case, policy, webhook):
     drained = DrainCase(case.scene, case.watch).add("web", minAvailable=1)
     reviewed = webhook.metric(ANSWERS)

@@ -3,6 +3,7 @@
 import pytest
 
 from policies.values.surges import DETACHED
+from simulator.cluster import deployment
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
@@ -17,19 +18,20 @@ ON_N1 = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
 class _Crowded(RecommendedShop):
     """`large` has been Pending since before Bayplan came. It fits on n1 once both pods have left for n2 and n3."""
 
-    def __init__(self, layout):
+    def __init__(self, layout, **right):
         super().__init__()
         self.layout = layout
         self.add("left", "n1", cpu=2)
-        self.add("right", "n1", cpu=2)
+        self.add("right", "n1", cpu=2, **right)
         self.add("fixed", "n2", "n3", cpu=5, annotations=PINNED)
 
-    def add(self, app, *nodes, cpu, annotations=None, probe=True, **spec):
+    def add(self, app, *nodes, cpu, annotations=None, probe=True, starts_in=0, **spec):
         spec |= pod_spec(grace=5, probe=probe, requests={"cpu": str(cpu)})
+        spec["containers"][0].get("readinessProbe", {})["initialDelaySeconds"] = starts_in
         self.deploy(app, *nodes, uses=0.1, annotations=annotations, spec=spec)
 
-    def start(self, *, large=None, **policy):
-        self.add("large", None, cpu=7, **large or {})
+    def start(self, **policy):
+        self.add("large", None, cpu=7)
         self.enforce(**{"preset": "recommended-v2"} | LAYOUTS[self.layout] | policy)
 
     def wait(self, seconds):
@@ -59,7 +61,7 @@ class _Crowded(RecommendedShop):
 
 @pytest.fixture(params=LAYOUTS)
 def shop(request):
-    with _Crowded(request.param) as made:
+    with _Crowded(request.param, starts_in=15) as made:
         yield made
 
 
@@ -72,3 +74,96 @@ def test_a_pod_of_the_default_scheduler_is_seated_by_surges_that_evict_together(
     assert [entry.verb for entry in plan.entries] == ["surge", "surge", "place"]
     assert shop.places("large") == {"n1": 1}
     assert len({record.ended_at for record in shop.records()}) == 1
+
+
+def test_a_rival_undoes_the_surges_and_the_pod_rests_across_a_restart():
+    with _Crowded("webhook") as shop:
+        shop.start()
+        shop.until_surging()
+
+        shop.add("rival", None, cpu=2, **ON_N1)
+
+        assert "took cpu that the plan reserves on n1" in shop.until_ended().reason
+        shop.restart()
+        assert shop.until(lambda: "a plan for it failed" in shop.why_none(), 45)
+        assert (shop.places("left"), shop.places("right"), shop.detached()) == ({"n1": 1}, {"n1": 1}, [])
+
+
+def test_the_extender_keeps_its_own_pods_out_of_the_room():
+    with _Crowded("base") as shop:
+        shop.start()
+        shop.until_surging()
+
+        shop.add("rival", None, cpu=2, **ON_N1)
+
+        assert shop.until_ended().phase == "Completed"
+        assert (shop.places("large"), shop.places("rival")) == ({"n1": 1}, {None: 1})
+
+
+def test_nothing_is_evicted_if_a_pod_has_come_to_wait_that_would_take_the_room():
+    with _Crowded("webhook") as shop:
+        shop.start()
+        shop.until_surging()
+
+        shop.add("rival", None, cpu=5)
+
+        assert "would take the room on n1 first" in shop.until_ended().reason
+        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+
+
+def test_one_replacement_on_the_freed_node_undoes_both_surges():
+    with _Crowded("webhook") as shop:
+        for name in ("n2", "n3"):  # a soft taint outweighs the webhook's preference
+            shop.edit(name, spec={"taints": [{"key": "spare", "effect": "PreferNoSchedule"}]})
+        shop.start()
+
+        assert shop.until_ended().phase == "Aborted"
+        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+
+
+def test_nothing_is_evicted_for_a_pod_that_was_deleted():
+    with _Crowded("webhook") as shop:
+        shop.start()
+        shop.until_surging()
+
+        shop.add("large", cpu=7)
+
+        shop.until_ended()
+        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+
+
+def test_cycles_go_on_beside_the_surges_if_nothing_is_measured(caplog):
+    with _Crowded("webhook") as shop:
+        shop.start(signals={"source": "none"})
+
+        assert shop.until_ended().phase == "Completed"
+        assert "the cycle failed" not in caplog.text
+
+
+def test_a_pod_that_cannot_surge_is_named_and_stays():
+    with _Crowded("base", probe=False) as shop:
+        shop.start()
+
+        assert shop.until(lambda: "shop/right" in shop.why_none(), 120), shop.why_none()
+        assert ("no surge" in shop.why_none(), shop.plans()) == (True, [])
+
+
+def test_of_two_pods_the_one_that_would_get_the_room_is_planned():
+    with _Crowded("webhook") as shop:
+        shop.add("older", None, cpu=7)
+        shop.wait(3)
+        shop.add("another", None, cpu=7)
+        shop.start()
+
+        shop.until_surging()
+
+        assert [entry.workload.name for entry in shop.plans()[0].entries if not entry.disrupts] == ["older"]
+
+
+def test_nothing_starts_if_a_pod_out_of_scope_would_take_the_room():
+    with _Crowded("webhook") as shop:
+        shop.server.put(deployment("rival", namespace="other", replicas=1, cores=5))
+        shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}})
+
+        assert shop.until(lambda: "would take the room on n1 first" in shop.why_none(), 90), shop.why_none()
+        assert not shop.plans()

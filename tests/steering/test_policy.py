@@ -26,6 +26,12 @@ def test_setting_that_cannot_work_is_an_error(changes, message):
         load(policy_text(**changes), file="policy.yaml")
 
 
+def test_trigger_that_serves_no_pod_gets_a_warning():
+    (warning,) = load(policy_text(plan={"trigger": "periodic"}), file="policy.yaml").warnings
+
+    assert "unless plan.alsoFor has other-schedulers" in warning.message
+
+
 def test_scheduler_names_of_the_preset_get_a_warning():
     assert not load(policy_text(), file="policy.yaml").warnings
 

@@ -1,0 +1,115 @@
+"""Whom unheld plans serve, who would take their room, and how long a pod rests after losing it."""
+
+from dataclasses import replace
+
+import pytest
+import yaml
+
+from descheduler.plans.from_solution import entry_for
+from policies.eviction.context import preview_context
+from policies.model.loading import load
+from policies.plans.contests import find_contests
+from policies.plans.failures import part_for
+from policies.plans.lifecycle import failed_plan_cool_downs
+from policies.plans.unheld import back_off_key, left_out_of_turn, why_out_of_reach
+from policies.scope import PodScope
+from policies.values.plans import UNHELD, Plan
+from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.plans.test_lifecycle import POLICY, ended
+
+WEBHOOK = {"steering": {"by": "webhook"}, "scope": {"schedulerNames": ["default-scheduler"]}}
+VICTIMS = [make_pod(name, workload=name, cpu=1500) for name in ("left", "right")]
+
+
+def policy_with(**changes):
+    return load(yaml.safe_dump({"preset": "recommended-v2"} | changes), file="policy.yaml").policy
+
+
+def waiting(name, cpu, **changes):
+    usual = {"workload": name, "scheduler_name": "default-scheduler", "created_at": NOW - 9, "unschedulable_since": NOW}
+    return make_pod(name, node=None, cpu=cpu, **usual | changes)
+
+
+def plan_of(cluster, **targets):
+    entries = (entry_for(cluster.pods[f"uid-{name}"], node, cluster, "") for name, node in targets.items())
+    return Plan(name="plan", trigger=UNHELD, entries=tuple(entries))
+
+
+V2, LARGE = policy_with(), waiting("large", 2800)
+
+
+@pytest.mark.parametrize(
+    ("changes", "scheduler", "why"),
+    [
+        ({}, "default-scheduler", None),
+        ({}, "volcano", "the rules of its scheduler volcano are unknown"),
+        ({"scheduler": {"profiles": [{"schedulerName": "packing"}]}}, "packing", None),
+        ({"scope": {"namespaces": {"include": ["shop"]}}}, "default-scheduler", "scope.namespaces"),
+        ({"preset": "recommended"}, "default-scheduler", "scope.schedulerNames"),
+        ({"preset": "recommended"} | WEBHOOK, "default-scheduler", "plan.alsoFor lacks other-schedulers"),
+    ],
+)
+def test_only_pods_of_a_known_scheduler_are_served_and_only_by_the_setting(changes, scheduler, why):
+    policy = policy_with(**changes)
+
+    found = why_out_of_reach(replace(LARGE, scheduler_name=scheduler), policy, PodScope.of(policy.scope, "own"))
+
+    assert why in found if why else found is None
+
+
+@pytest.mark.parametrize(
+    ("changes", "nodes", "ending", "why"),
+    [
+        ({}, 1, True, "needs no move to fit on n1"),
+        ({"eviction": {"surge": {"enabled": False}}}, 1, False, "eviction.surge.enabled is false"),
+        (WEBHOOK, 200, False, "set steering.gates"),
+    ],
+)
+def test_a_pod_is_left_out_if_moves_are_needless_or_cannot_work(changes, nodes, ending, why):
+    small = (make_node(f"small-{at}", cpu=100) for at in range(nodes))
+    cluster = make_cluster([make_node(), *small], [LARGE, *(replace(pod, terminating=ending) for pod in VICTIMS)])
+    context = replace(preview_context(cluster, policy_with(**changes), observing=False), unheld=True)
+
+    assert why in dict(left_out_of_turn([LARGE], context, {}))[LARGE.uid].message
+
+
+@pytest.mark.parametrize(
+    ("cpu", "changes", "takes"),
+    [
+        pytest.param(2000, {}, True, id="fits beside the last victim"),
+        pytest.param(3000, {}, False, id="behind in the queue"),
+        pytest.param(3000, {"created_at": NOW - 60}, True, id="older"),
+        pytest.param(3000, {"priority": 1}, True, id="more important"),
+        pytest.param(5000, {"priority": 1}, False, id="too large"),
+        pytest.param(1100, {}, False, id="both fit"),
+        pytest.param(2000, {"priority": -1}, False, id="would be preempted"),
+        pytest.param(2000, {"gated": True}, False, id="gated"),
+        pytest.param(2000, {"scheduler_name": "bayplan-scheduler"}, False, id="held back by the extender"),
+        pytest.param(2000, {"scheduler_name": "bayplan-scheduler", "priority": 1}, True, id="passes the extender"),
+        pytest.param(2800, {"workload": "large", "created_at": NOW - 60}, False, id="a replica of the same"),
+    ],
+)
+def test_a_waiting_pod_takes_the_room_if_it_comes_first_and_leaves_too_little(cpu, changes, takes):
+    cluster = make_cluster([make_node()], [*VICTIMS, LARGE, waiting("rival", cpu, **changes)])
+    plan = plan_of(cluster, left="n2", right="n3", large="n1")
+
+    found = find_contests(plan, preview_context(cluster, V2, observing=False))
+
+    assert [contest.rival.name for contest in found] == ["rival"] * takes
+
+
+@pytest.mark.parametrize(("other", "part"), [("n2", ["left", "large"]), ("n4", ["left", "right", "large", "other"])])
+def test_nodes_are_freed_independently_unless_a_step_may_clear_a_domain(other, part):
+    cluster = make_cluster([], [VICTIMS[0], replace(VICTIMS[1], node="n2"), LARGE, waiting("other", 3000)])
+
+    found = part_for(plan_of(cluster, left="n3", right="n3", large="n1", other=other), "n1")
+
+    assert [entry.pod for entry in found.entries] == part
+
+
+@pytest.mark.parametrize(("failures", "rest"), [(1, 10), (2, 100), (3, 200), (9, 300)])
+def test_a_pod_rests_longer_after_each_stored_failure(failures, rest):
+    plans = [ended(number=number, trigger=UNHELD) for number in range(failures)]
+    (placed,) = (entry for entry in plans[0].entries if not entry.disrupts)
+
+    assert failed_plan_cool_downs(plans, POLICY, now=NOW)[back_off_key(placed.workload, placed.uid)] == NOW + rest
