@@ -3,7 +3,7 @@
 import pytest
 
 from policies.values.surges import DETACHED
-from simulator.cluster import deployment
+from simulator.cluster import budget, deployment, node
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
@@ -108,7 +108,7 @@ def test_nothing_is_evicted_if_a_pod_has_come_to_wait_that_would_take_the_room()
         shop.add("rival", None, cpu=5)
 
         assert "would take the room on n1 first" in shop.until_ended().reason
-        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+        assert {record.surge.phase for record in shop.records()} == {"Undone"}
 
 
 def test_one_replacement_on_the_freed_node_undoes_both_surges():
@@ -118,7 +118,7 @@ def test_one_replacement_on_the_freed_node_undoes_both_surges():
         shop.start()
 
         assert shop.until_ended().phase == "Aborted"
-        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+        assert {record.surge.phase for record in shop.records()} == {"Undone"}
 
 
 def test_nothing_is_evicted_for_a_pod_that_was_deleted():
@@ -129,7 +129,7 @@ def test_nothing_is_evicted_for_a_pod_that_was_deleted():
         shop.add("large", cpu=7)
 
         shop.until_ended()
-        assert {record.surge.phase for record in shop.records()} == {"GivenBack"}
+        assert {record.surge.phase for record in shop.records()} == {"Undone"}
 
 
 def test_cycles_go_on_beside_the_surges_if_nothing_is_measured(caplog):
@@ -167,3 +167,36 @@ def test_nothing_starts_if_a_pod_out_of_scope_would_take_the_room():
 
         assert shop.until(lambda: "would take the room on n1 first" in shop.why_none(), 90), shop.why_none()
         assert not shop.plans()
+
+
+def test_a_node_that_loses_its_room_does_not_end_the_moves_off_another():
+    with _Crowded("webhook") as shop:
+        pool = {"nodeSelector": {"pool": "small"}, "tolerations": [{"operator": "Exists"}]}
+        for name in ("s1", "s2"):
+            shop.server.put(node(name, cores=4))
+            taint = {"key": "small", "effect": "NoSchedule"}
+            shop.edit(name, metadata={"labels": pool["nodeSelector"]}, spec={"taints": [taint]})
+            shop.add(name, name, cpu=2, **pool)
+        shop.add("medium", None, cpu=3, **pool)
+        shop.start()
+        assert shop.until(lambda: len(shop.detached()) == 3, 150)
+
+        shop.add("rival", None, cpu=2, **ON_N1)
+
+        assert shop.until_ended().reason.endswith("the rest is done")
+        assert (shop.places("medium")[None], shop.places("left")) == (0, {"n1": 1})
+
+
+@pytest.mark.parametrize("detached", [1, 2])
+def test_no_pod_leaves_if_its_companion_may_not(detached):
+    with _Crowded("webhook") as shop:
+        shop.start()
+        for _ in range(2000):
+            if len(shop.detached()) < detached:
+                shop.run(0.05)
+        last = shop.plans()[0].disruptions[-1]
+
+        shop.server.put(budget(last.workload.name, namespace="shop", unavailable=0))
+
+        assert shop.until_ended().phase == "Aborted"
+        assert {record.surge.phase for record in shop.records()} == {"Undone"}
