@@ -235,10 +235,11 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     policy, active = inputs.loaded.policy, (placement or {}).get("plan")
     scope = PodScope.of(policy.scope, inputs.namespace)
+    plan = inputs.active_plan() if tie_of(pod, policy) or is_unheld(pod, policy, scope) else None
     if exempt := why_out_of_reach(pod, policy, scope):
         plans = [f"plans leave it alone: {exempt}"]
-    elif tie_of(pod, policy) and (plan := inputs.active_plan()) and pod.uid in plan.pins:
-        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {plan.pins[pod.uid].reason}"]
+    elif plan and (entry := next((one for one in plan.entries if one.uid == pod.uid and not one.disrupts), None)):
+        plans = [f"plan {plan.name} ({plan.phase}) makes room: it {entry.reason}"]
     elif active and active["planned"]:
         plans = [f"plan {active['name']} ({active['phase']}) places it on {', '.join(active['awaited'])}"]
     else:

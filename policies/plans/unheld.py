@@ -33,15 +33,15 @@ def is_unheld(pod: Pod, policy: Policy, scope: PodScope) -> bool:
 def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
     """Return why no plan is made for a pending pod, going by the scope and the pod's scheduler."""
     if (why := why_tie_is_ignored(pod, policy)) or tie_of(pod, policy):
-        return why
+        return why or (None if pod.node else _why_unknown_scheduler(pod, policy))
     if "other-schedulers" in policy.plan.also_for:
-        return scope.explained(pod, any_scheduler=True) or why_unknown_scheduler(pod, policy)
+        return scope.explained(pod, any_scheduler=True) or _why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
-        return scope.explained(pod) or "no extender would hold its room, and plan.alsoFor lacks other-schedulers"
+        return "no extender would hold its room, and plan.alsoFor lacks other-schedulers"
     return scope.explained(pod)
 
 
-def why_unknown_scheduler(pod: Pod, policy: Policy) -> str | None:
+def _why_unknown_scheduler(pod: Pod, policy: Policy) -> str | None:
     """Say so if a pod's scheduler may not be kube-scheduler. Another may keep it waiting for a quota or a gang."""
     profiles = (profile.scheduler_name for profile in policy.scheduler.profiles)
     if pod.scheduler_name in {DEFAULT_SCHEDULER, *policy.scope.scheduler_names, *profiles}:

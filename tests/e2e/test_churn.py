@@ -27,13 +27,16 @@ pytestmark = [pytest.mark.landings, pytest.mark.timeout(900)]
 
 POOLS, LASTS, STARTS_IN, ENDS_IN = 20, 300, 10, 5
 FIRST_SEED = int(os.environ.get("SEED") or 0)
+LIMITS = [
+    {"scope": scope, "max": most, "window": "10m"} for scope, most in (("workload", 8), ("node", 16), ("cluster", 800))
+]
 CHANGES = {
     "preset": "recommended-v2",
     "steering": {"gates": False},
     "signals": {"source": "none"},
     "eviction": {"mode": "enforce", "surge": {"withoutProbe": True}},
-    # The cluster is new, and its pools would share one cluster's limits.
-    "plan": {"eviction": {"minPodAge": "0s", "limits": [{"scope": "node", "max": 8, "window": "10m"}]}},
+    # The cluster is new, and its pools would share the limit for one cluster.
+    "plan": {"eviction": {"minPodAge": "0s", "limits": LIMITS}},
 }
 
 
