@@ -111,6 +111,8 @@ class PodScope:
         cluster = self.cluster
         if cluster is None or self.by_label or pod.node is None or not (self.scope.enrolment or was_enrolled(pod)):
             return ""
+        if traits_of(pod.owner).finishes:
+            return "; Jobs are not enrolled, so set schedulerName in the template"
         if pod.namespace in cluster.enrolled and not opts_out(pod, cluster):
             return ""
         return f"; {why_not_opted_in(pod, cluster) or f'enrolment is not in force in {pod.namespace}'}"

@@ -80,6 +80,14 @@ def daemon_set(name: str, *, namespace: str, cores: float) -> Raw:
     return raw | {"kind": "DaemonSet"}
 
 
+def as_job(workload: Raw, **spec: object) -> Raw:
+    """Return a Job that runs the pods of a Deployment's manifest. `spec` adds fields to the Job's."""
+    own = workload["spec"]
+    template = own["template"] | {"spec": {"restartPolicy": "Never"} | own["template"]["spec"]}
+    usual = {"parallelism": own["replicas"], "selector": own["selector"], "template": template}
+    return workload | {"apiVersion": "batch/v1", "kind": "Job", "spec": usual | spec}
+
+
 def budget(name: str, *, namespace: str, unavailable: int = 1) -> Raw:
     """Return the PodDisruptionBudget of a Deployment."""
     return {

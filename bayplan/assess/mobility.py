@@ -9,9 +9,10 @@ from typing import Final
 from bayplan.assess.releases import Release, find_releases
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.eviction.context import EvictionContext, preview_context
+from policies.eviction.jobs import keeps_checkpoints, why_job_stays
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails.order import RAIL_NAMED, Trait, rails_with
-from policies.eviction.rails.pod import SCOPE
+from policies.eviction.rails.pod import JOB, SCOPE
 from policies.eviction.rails.state import find_second_writer, is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
@@ -21,8 +22,9 @@ from policies.scope import PodScope, opts_out, why_not_opted_in
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLL
 from policies.values.evictions import ObstacleKind, Refusal, SurgeObstacle
-from policies.values.pods import Pod, is_stateful, live_pods
+from policies.values.pods import CHECKPOINTS, Pod, is_stateful, live_pods
 from policies.values.surges import SURGE
+from policies.values.workload_kinds import traits_of
 
 _UNSERVED: Final = Refusal(SCOPE, "its scheduler would not call the extender")
 _FEW_REPLICAS: Final = "few replicas that cannot surge"
@@ -124,7 +126,7 @@ def find_mobility(
     return verdicts.count(), verdicts.movable
 
 
-def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
+def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple[str, str | None]:  # noqa: PLR0911  # one for each rail
     """Return why a rail holds a pod, and what would lift it. A pod with few replicas is held if it cannot surge."""
     rail = refusal.rail
     if refusal is _UNSERVED:
@@ -138,11 +140,27 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         if PodScope.under(context.policy, context.own_namespace, context.cluster).only_scheduler_differs(pod):
             if context.policy.steers_by_webhook or opts_out(pod, context.cluster):
                 return _describe_unsteered(pod, context.cluster)
-            how = "enrol their namespace" if scope.enrolment else f"set schedulerName: {scope.scheduler_names[0]}"
+            enrols = scope.enrolment and not traits_of(pod.owner).finishes
+            how = "enrol their namespace" if enrols else f"set schedulerName: {scope.scheduler_names[0]}"
             return "another scheduler", how
+    if rail == JOB and context.policy.plan.wait_for_jobs:
+        return _describe_job(pod, context)
     known = RAIL_NAMED[rail]
     remedy = known.remedy.format(section=context.section).replace("`", "")
     return known.protects or _PROTECTS.get(rail, f"the rail {rail}"), remedy or None
+
+
+def _describe_job(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
+    if context.policy.steers_by_webhook:
+        return "running Jobs", None
+    if not keeps_checkpoints(pod, context.cluster):
+        return (
+            "running Jobs",
+            f'to let them move for waiting pods, annotate those that resume with {CHECKPOINTS}: "true"',
+        )
+    if why_job_stays(pod, context):
+        return "annotated Jobs that cannot move yet", "ask bayplan explain what to change"
+    return "Jobs that move only for a waiting pod", None
 
 
 def _keeps_host_path(pod: Pod, context: EvictionContext) -> bool:

@@ -14,7 +14,7 @@ from policies.values import cluster
 from policies.values.cluster import PODS, Cluster, WorkloadRef
 from policies.values.evictions import CLOCKS_APART, EvictionRecord, Landing, Verification
 from policies.values.index import ClusterIndex
-from policies.values.pods import Pod
+from policies.values.pods import Phase, Pod
 from policies.values.workload_kinds import traits_of
 
 
@@ -172,10 +172,14 @@ class _ReplacementFinder:
     def _fits(self, pod: Pod, record: EvictionRecord) -> bool:
         if pod.uid in self._claimed or pod.uid in self._evicted or pod.created_at < record.at - CLOCKS_APART:
             return False
+        if record.controller is not None and traits_of(record.controller).finishes:  # not a CronJob's next Job
+            return pod.owner is not None and pod.owner.name == record.controller.name
         return pod.name == record.pod or not traits_of(record.controller).ordered
 
     def needs_none(self, record: EvictionRecord) -> bool:
         """Return whether no replacement is expected, because the workload has enough pods or was deleted."""
+        if record.controller is not None and traits_of(record.controller).finishes:
+            return self._has_finished(record, record.controller)
         owner = _owner(record)
         below = None if record.controller is None else record.controller.kind
         if owner is None or cluster.list_of(owner.kind, below) in self.cluster.unreadable:
@@ -186,6 +190,14 @@ class _ReplacementFinder:
             # An owner read through its scale subresource is found via its pods, so it may exist without any.
             return living == 0 and (below or owner.kind) in cluster.BUILT_IN
         return workload.wanted is not None and living >= workload.wanted
+
+    def _has_finished(self, record: EvictionRecord, job: WorkloadRef) -> bool:
+        """Return whether a Job wants no more pods, or the replacement has already done its work."""
+        if cluster.JOBS not in self.cluster.unreadable and not cluster.wanted_by_job(job, self.cluster):
+            return True
+        own = (pod for pod in self.cluster.pods.values() if pod.namespace == job.namespace)
+        known = record.verification.replacement_uid
+        return any(pod.phase is Phase.SUCCEEDED and (pod.uid == known or self._fits(pod, record)) for pod in own)
 
 
 def _order(pod: Pod, record: EvictionRecord) -> tuple[bool, bool, bool, float, str]:

@@ -18,6 +18,7 @@ from descheduler.plans.layout import ProblemLayout, ResourceDemand, grouped
 from descheduler.plans.outright import OutrightBudgets, without_members
 from descheduler.solver.problem import Budget, Domains, HostPortConflict, PodAffinity, PodAntiAffinity, Spread
 from policies.eviction import pace
+from policies.eviction.jobs import evictions_left, moves_as_job, moves_with_siblings
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, exempt_from_pdb, limit_key_of
 from policies.eviction.rails.surge import find_obstacle
@@ -421,13 +422,21 @@ def _pdbs(layout: ProblemLayout) -> Iterator[Budget]:
 
 
 def _fixed_pace(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) -> Iterator[Budget]:
-    most = layout.context.per_workload
+    context, first = layout.context, layout.pods[members[0]]
+    most = math.inf if moves_with_siblings(first, context) else context.per_workload
     if most == 1 or traits_of(ref).ordered or _sizes_differ(members, layout):
         yield Budget(name=f"one pod of {ref}", members=members, allowed=1)
         return
     if most < math.inf:
         yield Budget(name=f"pods of {ref}", members=members, allowed=_free(members, layout))
-    yield _floor(ref, members, layout)
+    if not moves_as_job(first, context):
+        yield _floor(ref, members, layout)
+        return
+    for job, own in grouped((owner.name, at) for at in members if (owner := layout.pods[at].owner)).items():
+        slowest = max((layout.pods[at] for at in own), key=lambda pod: pod.grace_seconds)
+        yield Budget(
+            name=f"retries of Job {ref.namespace}/{job}", members=own, allowed=evictions_left(slowest, context)
+        )
 
 
 def _floor(ref: WorkloadRef, members: tuple[int, ...], layout: ProblemLayout) -> Budget:

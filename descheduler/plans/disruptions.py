@@ -86,6 +86,10 @@ class PlanProgressMonitor:
         if stop_reason is not None:
             return aborted(stop_reason)
         within = self.loaded.policy.plan.realise_within
+        if progress.awaits_job and self.evicted_at and not progress.ending:
+            # A Job's back-off cannot be foreseen: failures that its status leaves out lengthen it too.
+            latest = max(self.evicted_at.values()) + self.loaded.policy.plan.wait_for_jobs
+            self.since = max(self.since, min(latest, self.guard.deps.clock.monotonic()))
         ends = deadline(self.guard.plan, self.evicted_at, since=self.since, realise_within=within)
         if self.guard.deps.clock.monotonic() < ends:
             return None

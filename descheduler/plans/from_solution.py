@@ -11,6 +11,7 @@ from descheduler.solver.checker.plan import check
 from descheduler.solver.opening import options_of
 from descheduler.solver.problem import PodAffinity, Problem
 from descheduler.solver.solution import Assignment, Solution
+from policies.eviction.jobs import job_of
 from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
 from policies.plans import reservations
@@ -233,7 +234,11 @@ def count_pods(
                 count.sample = pod
     ordered = sorted(found.items(), key=lambda pair: (pair[0].controller, sorted(pair[0].requests.amounts.items())))
     quotas = tuple(quota for kind, count in ordered for quota in _quotas(kind, count))
-    return quotas, tuple(_headcount(kind, count, cluster, or_smaller=kind in covering) for kind, count in ordered)
+    losing = {pod.owner for pod in arriving.values() if pod.node}
+    return quotas, tuple(
+        _headcount(kind, count, cluster, or_smaller=kind in covering, loses_pods=count.sample.owner in losing)
+        for kind, count in ordered
+    )
 
 
 def _on_arrival(pod: Pod, built: BuiltProblem) -> Pod:
@@ -260,10 +265,12 @@ def _quotas(kind: PodKind, count: _Count) -> Iterator[Quota]:
         )
 
 
-def _headcount(kind: PodKind, count: _Count, cluster: Cluster, *, or_smaller: bool) -> Headcount:
+def _headcount(kind: PodKind, count: _Count, cluster: Cluster, *, or_smaller: bool, loses_pods: bool) -> Headcount:
     ref = cluster.workload_of.get(count.sample.uid)
     workload = None if ref is None else cluster.workloads.get(ref)
     replicas = None if workload is None else workload.wanted
+    if loses_pods and (job := job_of(count.sample, cluster)) is not None:
+        replicas = job.wanted  # so that a pod which finishes meanwhile counts as scaled away
     return Headcount(
         controller=kind.controller,
         requests=kind.requests,

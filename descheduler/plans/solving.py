@@ -16,6 +16,7 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.effort import pods_to_judge
 from descheduler.plans.from_solution import to_plan
 from descheduler.plans.given import plan_given_moves
+from descheduler.plans.lower_priority import Solved, with_lower_priorities
 from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
 from descheduler.plans.own_use import solve_with_own_use
@@ -47,6 +48,7 @@ MIN_SOLVE_SECONDS: Final = 0.05  # the minimum solve time (s), even if building 
 # Enough for the heuristic at 1,000 nodes; a longer repair is more likely to be invalidated in turn.
 REPAIR_SECONDS: Final = 0.25
 _MOST_CONTESTED: Final = 8  # solutions in a row whose room a rival would take; arbitrary
+_TIE_SECONDS: Final = 2.0  # arbitrary; a pod waits meanwhile
 _FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
@@ -94,7 +96,7 @@ class PlanSolver:
 
         def solve(one: BuiltProblem) -> tuple[BuiltProblem, Solution, Plan | Refusal]:
             limit = left if one is whole else max(MIN_SOLVE_SECONDS, ends - self.clock.monotonic())
-            return self._solve(one, replace(options, time_limit=limit), template, stop)
+            return self._solve_with_ties(one, replace(options, time_limit=limit), template, stop)
 
         built, solution, answer = solve_in_stages(built, solve)
         took = self.clock.monotonic() - began
@@ -108,6 +110,22 @@ class PlanSolver:
             # It would move pods for pending ones alone, which the policy has switched off.
             return replace(found, why_none=str(Proof.NOTHING_FOUND))
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
+
+    def _solve_with_ties(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
+        """Solve, and spend a little of the time that is left on moving less important pods instead."""
+        began = self.clock.monotonic()
+        first = self._solve(built, options, template, stop)
+        ends = min(began + options.time_limit, self.clock.monotonic() + _TIE_SECONDS)
+
+        def again(narrower: BuiltProblem) -> Solved | None:
+            left = (ends - self.clock.monotonic()) * _FIRST_SHARE
+            if left < MIN_SOLVE_SECONDS or stop.is_set():
+                return None
+            return self._solve(narrower, replace(options, time_limit=left), template, stop)
+
+        # A repair keeps to the plan that it mends, and the paper's algorithms are there to be compared as they are.
+        as_it_is = options.start is not None or built.context.policy.plan.solver in {"released", "repaired"}
+        return first if as_it_is else with_lower_priorities(first, again)
 
     def _solve(
         self, built: BuiltProblem, options: Options, template: Plan, stop: Stop

@@ -264,7 +264,7 @@ def _by_gain(
     """
     rows = forecast.occupancy.rows.row
     bounds = dict(zip((one.pod.uid for one in candidates), gain.at_most(candidates, forecast).tolist(), strict=True))
-    waiting = sorted(candidates, key=lambda one: -bounds[one.pod.uid])
+    waiting = sorted(candidates, key=lambda one: (-bounds[one.pod.uid], one.pod.priority))
     refused, passed, net = list[Candidate](), list[Candidate](), dict[str, float]()
     for candidate in waiting:
         if passed and (bounds[candidate.pod.uid] <= max(net.values()) or len(passed) == _MOST_COMPARED):
@@ -277,5 +277,5 @@ def _by_gain(
         refused.append(candidate)
         if isinstance(answer, Refusal) and answer.rail == NOT_WORTH_MOVING:
             return refused  # no pod has passed, and the rest are worth even less
-    passed.sort(key=lambda one: -net[one.pod.uid])
+    passed.sort(key=lambda one: (-net[one.pod.uid], one.pod.priority))
     return [*refused, *passed, *waiting[len(refused) + len(passed) :]]

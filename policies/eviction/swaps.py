@@ -138,7 +138,9 @@ class _SwapSearch:
         )
         prices = np.add.outer(*([gain.price(one, forecast) for one in side] for side in (leaving, partners)))
         protected: dict[str, bool] = {}
-        for row, column in sorted(np.argwhere(gains > prices).tolist(), key=lambda at: prices[*at] - gains[*at]):
+        priorities = np.add.outer(*([one.pod.priority for one in side] for side in (leaving, partners)))
+        paying = np.argwhere(gains > prices).tolist()
+        for row, column in sorted(paying, key=lambda at: (prices[*at] - gains[*at], priorities[*at])):
             pair = leaving[row], partners[column]
             uid = pair[1].pod.uid
             if not self._relieves_enough(*pair):

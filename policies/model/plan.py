@@ -395,6 +395,11 @@ class Plan(Section):
         description="Plans do not move pods with a longer termination grace period, which would delay the whole plan. "
         "Default 1m, twice Kubernetes' default.",
     )
+    wait_for_jobs: Seconds = Field(
+        default=0.0,
+        description="How long a plan may wait for a Job's pod to end and be replaced; for such pods it takes the place "
+        "of `maxGrace`. Only Jobs annotated `bayplan.dev/checkpoints` move. Default 0s: none does.",
+    )
     hold: Literal["reservations", "all"] = Field(
         default="reservations",
         description="Whether other pods may use unreserved room while a plan runs, or all wait, as in the paper. "

@@ -13,6 +13,7 @@ from typing import Any, Final, TypeVar
 
 from policies.eviction import pace
 from policies.eviction.context import EvictionContext
+from policies.eviction.jobs import job_obstacles, job_of, moves_as_job, moves_with_siblings, with_willing_jobs
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
 from policies.eviction.rails.order import under_plan
@@ -35,6 +36,7 @@ class BarrierKind(StrEnum):
     """A kind of restriction that can block a plan. Those that operators are least willing to relax come first."""
 
     PDB = "pdb"
+    JOB = "job"
     FLOOR = "minReadyReplicas"
     GRACE = "maxGrace"
     AGE = "minPodAge"
@@ -81,6 +83,7 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
 
     Restrictions that the API server itself enforces remain.
     """
+    context = with_willing_jobs(context) if BarrierKind.JOB in bounds else context
     plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
     changes = {name: value for bound, (name, value) in _OF_PLAN.items() if bound in bounds}
@@ -139,6 +142,8 @@ class _BarrierFinder:
             yield from self._limits(bound)
         elif bound is BarrierKind.PDB:
             yield from self._pdbs()
+        elif bound is BarrierKind.JOB:
+            yield from self._jobs()
         elif bound is BarrierKind.FLOOR:
             yield from _below("plan.eviction.minReadyReplicas", plan.eviction.min_ready_replicas, self._left_ready())
         elif bound is BarrierKind.TOGETHER:
@@ -156,7 +161,7 @@ class _BarrierFinder:
 
     def _times(self, bound: BarrierKind) -> Iterator[Barrier]:
         plan, now = self.context.policy.plan, self.context.now
-        graces = [victim.pod.grace_seconds for victim in self.victims]
+        graces = [victim.pod.grace_seconds for victim in self._replicas]
         ages = [now - victim.pod.ready_since for victim in self.victims if victim.pod.ready_since is not None]
         nodes = self.context.cluster.nodes
         ages += [ready_for(nodes[entry.target], now) for entry in self.entries if entry.disrupts and entry.target]
@@ -178,6 +183,19 @@ class _BarrierFinder:
             says = f"allow {format_count(limit.max, 'eviction')} {where} in {duration_text(window)}"
             yield Barrier(name=f"{section}.limits", allowed=str(limit.max), enough=str(count), says=says)
 
+    def _jobs(self) -> Iterator[Barrier]:
+        context, found = self.context, dict[str, list[tuple[str, str]]]()
+        for victim in self.victims:
+            if job := job_of(victim.pod, context.cluster):  # its last pod needs the most retries
+                found[str(job)] = [*job_obstacles(victim.pod, job, context)] or found.get(str(job), [])
+            context = context.plus(Victim(candidate=victim, destination=None))
+        for name, obstacles in found.items():
+            yield from (Barrier(name=name, allowed="0", enough=change, says=says) for says, change in obstacles)
+
+    @property
+    def _replicas(self) -> Iterator[Candidate]:
+        return (one for one in self.victims if not moves_as_job(one.pod, self.context))
+
     def _pdbs(self) -> Iterator[Barrier]:
         drawn = Counter(
             (str(pdb), pdb.disruptions_allowed or 0)
@@ -197,7 +215,7 @@ class _BarrierFinder:
     def _left_ready(self) -> int:
         """Return the fewest Ready replicas that any disrupted workload keeps."""
         ready = self.context.view.ready_of
-        gone = Counter(self.context.ref(victim) for victim in self.victims if victim.pod.ready and not victim.surge)
+        gone = Counter(self.context.ref(victim) for victim in self._replicas if victim.pod.ready and not victim.surge)
         return min((len(ready.get(ref, ())) - count for ref, count in gone.items()), default=_PLENTY)
 
     def _together(self) -> int:
@@ -210,7 +228,7 @@ class _BarrierFinder:
         most = 0
         for victim in self.victims:
             ref = self.context.ref(victim)
-            if ref is None or traits_of(ref).ordered:
+            if ref is None or traits_of(ref).ordered or moves_with_siblings(victim.pod, self.context):
                 continue
             if victim.surge and pace.is_paced(victim, self.context):
                 continue

@@ -26,6 +26,7 @@ from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_count
 from policies.values.plans import RELIEF, SWAP, Headcount, Plan, PlanEntry, Quota
 from policies.values.pods import Group, Pod
+from policies.values.workload_kinds import traits_of
 
 NOBODY: Final = "the pods that the plan makes room for are no longer waiting"
 
@@ -391,9 +392,15 @@ def check_absent_pods(plan: Plan, cluster: Cluster) -> Refusal | None:
     terminating pods do not count as absent, since they may be replaced only once they are gone (as in a StatefulSet).
     """
     ending = _ending(plan, cluster)
+    # A Job that has lost a pod creates none at all during its back-off.
+    resting = {
+        one.controller
+        for one in plan.disruptions
+        if traits_of(one.controller).finishes and not victim_is_running(one, cluster)
+    }
     for controller, tally in tallies(plan, cluster).items():
         count = _expected(tally) - _present(tally) - ending[controller]
-        if tally.by_number and count > 0:
+        if tally.by_number and count > 0 and controller not in resting:
             text = f"{controller} has {format_count(count, 'pod')} fewer than the plan expected"
             return Refusal(ABSENT, text, Scope.WORKLOAD)
     short = next((need.why_not for need in _gangs(plan, cluster) if need.why_not is not None), None)
@@ -408,6 +415,12 @@ def _gangs(plan: Plan, cluster: Cluster) -> tuple[GangNeed, ...]:
         return ()
     waiting = (pod for pod in cluster.pods.values() if pod.node is None and not (pod.ended or pod.terminating))
     return gang_needs((pod for pod in waiting if not pod.gated and not named.isdisjoint(pod.groups)), cluster)
+
+
+def job_owes_pods(tally: ControllerTally) -> bool:
+    """Return whether a controller is a Job that has yet to create pods which the plan waits for."""
+    is_moved_job = tally.by_number and traits_of(tally.controller).finishes
+    return is_moved_job and not tally.settled and _expected(tally) > _present(tally)
 
 
 def _expected(tally: ControllerTally) -> int:

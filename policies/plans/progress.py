@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.plans.gains import find_loss, reduce_plan
+from policies.plans.gains import find_loss, job_owes_pods, reduce_plan
 from policies.plans.in_force import PlanInForce
 from policies.plans.reservations import (
     KindOnNode,
@@ -156,6 +156,7 @@ class Progress:
     waiting: tuple[str, ...] = ()
     abort: str | None = None
     needless: tuple[PlanEntry, ...] = ()
+    awaits_job: bool = False  # whether a Job has yet to create a replacement
 
     @property
     def done(self) -> bool:
@@ -200,6 +201,7 @@ def progress(plan: Plan, now: Cluster, *, before: Cluster | None = None) -> Prog
         ),
         abort=next(_aborts(plan, left, counted, before=before, now=now), None),
         needless=loss.undone,
+        awaits_job=any(map(job_owes_pods, counted.values())),
     )
 
 

@@ -19,7 +19,7 @@ from policies.plans.reservations import (
     wanted_counts,
 )
 from policies.values import cluster
-from policies.values.cluster import Cluster, Workload, WorkloadRef
+from policies.values.cluster import Cluster, Workload, WorkloadRef, wanted_by_job
 from policies.values.plans import Headcount, Plan
 from policies.values.pods import REVISION
 from policies.values.workload_kinds import traits_of
@@ -65,6 +65,8 @@ def replica_change(headcount: Headcount, workloads: Mapping[WorkloadRef, Workloa
     """
     if headcount.replicas is None:
         return 0
+    if traits_of(headcount.controller).finishes:
+        return 0 if cluster.JOBS in now.unreadable else wanted_by_job(headcount.controller, now) - headcount.replicas
     ref = workloads.get(headcount.controller, headcount.controller)
     workload = now.workloads.get(ref)
     if workload is not None:

@@ -269,6 +269,12 @@ def _last_ready_first(nodes: Mapping[str, Node]) -> list[Node]:
     return sorted(ready, key=lambda node: -max(node.created_at, node.ready_since or node.created_at))
 
 
+def wanted_by_job(ref: WorkloadRef, cluster: Cluster) -> int:
+    """Return how many pods a Job keeps running, which is 0 once it has completed or is gone."""
+    jobs = (one.job for one in cluster.templates.values() if one.job is not None)
+    return next((job.wanted for job in jobs if job.name == ref.name and job.namespace == ref.namespace), 0)
+
+
 def list_of(workload: str, controller: str | None) -> str | None:
     """Return the API resource to list in order to find out whether a workload still exists, or None.
 

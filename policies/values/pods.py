@@ -15,6 +15,8 @@ from policies.values.workload_kinds import namesake_of
 
 NO_EVICT: Final = "bayplan.dev/no-evict"
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
+CHECKPOINTS: Final = "bayplan.dev/checkpoints"
+INDEX_FAILURES: Final = "batch.kubernetes.io/job-index-failure-count"
 LATENCY: Final = "bayplan.dev/latency"
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"
@@ -45,6 +47,7 @@ OPENED_BECAUSE: Final = "bayplan.dev/opened-because"
 HANDOVER_MARKS: Final = (CLOSED_BY, CLOSED_UNTIL, OPENED_AT, OPENED_BECAUSE)
 RELEVANT_ANNOTATIONS: Final = frozenset(
     {*VETOES, *HANDOVER_MARKS, REVISION, SURGE, MOVE_FOR_LOAD, LATENCY, SCALE_DOWN_DISABLED, STEERED_TO}
+    | {CHECKPOINTS, INDEX_FAILURES}
 )
 _VOLUME_NAME: Final = re.compile(r"[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?")
 _UNITS: Final = {"ns": 1e-9, "us": 1e-6, "ms": 1e-3, "s": 1.0, "m": 60.0, "h": 3600.0}

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from policies.values.jobs import JobState
 from policies.values.pods import DEFAULT_SCHEDULER, UNCONSTRAINED, Constraints, DeviceClaim
 from policies.values.resources import NO_PARTS, LabelSelector, RequestParts
 
@@ -30,3 +31,4 @@ class PodTemplate:
     device_claims: tuple[DeviceClaim, ...] = ()
     probed: bool = False
     empty_dirs: tuple[str, ...] | None = None
+    job: JobState | None = None  # if the controller is a Job

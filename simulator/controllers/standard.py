@@ -5,6 +5,7 @@ from functools import partial
 from typing import Final
 
 from simulator.controllers.budgets import DisruptionController as DisruptionController  # noqa: PLC0414  # for callers
+from simulator.controllers.jobs import Jobs
 from simulator.controllers.resizes import DeferredResizes
 from simulator.controllers.workloads import (
     Deployments,
@@ -180,6 +181,7 @@ def standard_controllers(
         Deployments(),
         ReplicaSets(),
         StatefulSets(),
+        Jobs(),
         GarbageCollectorController(),
     )
     return (*workloads, *binder, kubelets or Kubelets(), DisruptionController(), QuotaController())

@@ -8,7 +8,8 @@ from typing import Final
 from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import Cluster, Pdb, Workload, WorkloadRef
 from policies.values.gateways import GATEWAYS
-from policies.values.pods import Owner, Phase, Pod
+from policies.values.jobs import JobPhase, JobState, OnEviction
+from policies.values.pods import CHECKPOINTS, Owner, Phase, Pod
 from policies.values.surges import TEMPLATE_HASH, Strategy
 from policies.values.templates import PodTemplate
 from policies.values.workload_kinds import traits_of
@@ -144,7 +145,31 @@ def _with_template(controller: Raw, template: PodTemplate | None) -> Raw:
     if template.edited:
         controller["metadata"]["generation"] += 1
         controller["status"]["observedGeneration"] += 1
+    if template.job is not None:
+        _add_job_state(controller, template.job)
     return controller
+
+
+def _add_job_state(raw: Raw, job: JobState) -> None:
+    rule = {"action": str(job.on_eviction), "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
+    spec = {
+        "parallelism": job.wanted,
+        "suspend": job.phase is JobPhase.ENDING,
+        "managedBy": "example.invalid/other" if job.phase is JobPhase.DELEGATED else None,
+        "podFailurePolicy": None if job.on_eviction is OnEviction.COUNT else {"rules": [rule]},
+        "podReplacementPolicy": "Failed" if job.awaits_exit else None,
+        "backoffLimit": job.backoff_limit,
+        "backoffLimitPerIndex": job.backoff_limit_per_index,
+        "activeDeadlineSeconds": 86400 if job.has_deadline else None,
+    }
+    raw["spec"] |= {name: value for name, value in spec.items() if value is not None}
+    raw["status"] |= {"active": job.wanted, "failed": job.failed, "terminating": job.terminating}
+    raw["status"]["succeeded"] = int(job.phase is JobPhase.DRAINING)
+    if job.checkpoints:
+        raw["metadata"]["annotations"][CHECKPOINTS] = "true"
+    if job.has_peers:
+        raw["spec"]["completionMode"] = "Indexed"
+        raw["spec"]["template"]["spec"]["subdomain"] = job.name
 
 
 def _workload(workload: Workload) -> Raw:

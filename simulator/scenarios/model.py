@@ -125,7 +125,8 @@ class WorkloadSpec(Section):
 
     name: Name = Field(examples=["web"])
     namespace: Namespace = "default"
-    kind: Literal["Deployment", "StatefulSet"] = "Deployment"
+    kind: Literal["Deployment", "StatefulSet", "Job"] = "Deployment"
+    backoff_limit: Count | None = None
     start_on: tuple[Name, ...] = ()
     replicas: Count = Field(le=MAX_PODS, examples=[1])
     requests: PodRequests = Field(default_factory=PodRequests)
@@ -146,6 +147,10 @@ class WorkloadSpec(Section):
         """Reject a PDB with both limits, and a strategy that the kind does not have, as the API server does."""
         if self.kind == "StatefulSet" and self.strategy == "Recreate":
             yield Remark(at=("strategy",), message="expected RollingUpdate for a StatefulSet, got Recreate")
+        if self.kind == "Job" and self.strategy == "Recreate":
+            yield Remark(at=("strategy",), message="expected none for a Job, got Recreate")
+        if self.kind != "Job" and self.backoff_limit is not None:
+            yield Remark(at=("backoffLimit",), message=f"expected kind Job, got {self.kind}")
         if self.max_unavailable is not None and self.min_available is not None:
             yield Remark(at=("minAvailable",), message="expected minAvailable or maxUnavailable, got both")
 
@@ -322,6 +327,9 @@ class ScenarioSpec(Section):
             if name is not None and name not in names:
                 about = (at, *(("workloads", number, "name") for number in range(len(names))))
                 yield Remark(at=at, message=f"expected {' or '.join(names)}, got {name!r}", about=about)
+            elif name is not None and event.roll_out and self.workloads[names.index(name)].kind == "Job":
+                about = (at, ("workloads", names.index(name), "kind"))
+                yield Remark(at=at, message=f"expected a workload that rolls out, got the Job {name!r}", about=about)
             elif name is not None and event.slow_down and self.workloads[names.index(name)].latency is None:
                 about = (at, ("workloads", names.index(name), "latency"))
                 yield Remark(at=at, message=f"expected a workload with a `latency`, got {name!r}", about=about)

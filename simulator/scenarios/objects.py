@@ -9,6 +9,7 @@ from policies.model.objectives import LatencyGoal
 from policies.model.policy import Policy
 from policies.values.pods import LATENCY
 from simulator import cluster
+from simulator.controllers.jobs import JOBS
 from simulator.controllers.resizes import resize_pod
 from simulator.controllers.workloads import DEPLOYMENTS, STATEFUL_SETS, active
 from simulator.kube.encoding import manifest
@@ -18,7 +19,7 @@ from simulator.kube.store import key_of
 from simulator.scenarios.devices import claim_template
 from simulator.scenarios.model import DaemonSetAction, ResizeAction, ScenarioSpec, WorkloadSpec
 
-_KINDS: Final = {kind.name: kind for kind in (DEPLOYMENTS, STATEFUL_SETS)}
+_KINDS: Final = {kind.name: kind for kind in (JOBS, DEPLOYMENTS, STATEFUL_SETS)}
 
 
 def populate(server: ApiServer, scenario: ScenarioSpec, policy: Policy) -> None:
@@ -32,6 +33,8 @@ def populate(server: ApiServer, scenario: ScenarioSpec, policy: Policy) -> None:
 
 def change_workload(server: ApiServer, workload: WorkloadSpec, spec: Raw) -> None:
     """Patch a workload's `spec`."""
+    if workload.kind == JOBS.name:  # it can only be scaled
+        spec = {"parallelism": spec["replicas"]}
     with server.writing() as writer:
         writer.patch(_KINDS[workload.kind], (workload.namespace, workload.name), {"spec": spec})
 
@@ -92,13 +95,20 @@ def _objects(scenario: ScenarioSpec, policy: Policy) -> Iterator[Raw]:
         )
         if objective := _objective(one, policy):  # not on the template, whose hash names the pods under every policy
             deployment["metadata"]["annotations"] = objective
-        strategy = "strategy" if one.kind == DEPLOYMENTS.name else "updateStrategy"
-        yield merged(deployment, {"kind": one.kind, "spec": {strategy: {"type": one.strategy}}})
+        yield _of_its_kind(deployment, one)
         if one.max_unavailable is not None:
             yield cluster.budget(one.name, namespace=one.namespace, unavailable=one.max_unavailable)
         elif one.min_available is not None:
             limits = {"maxUnavailable": None, "minAvailable": one.min_available}
             yield merged(cluster.budget(one.name, namespace=one.namespace), {"spec": limits})
+
+
+def _of_its_kind(deployment: Raw, workload: WorkloadSpec) -> Raw:
+    limit = workload.backoff_limit
+    if workload.kind == JOBS.name:
+        return cluster.as_job(deployment) if limit is None else cluster.as_job(deployment, backoffLimit=limit)
+    strategy = "strategy" if workload.kind == DEPLOYMENTS.name else "updateStrategy"
+    return deployment | {"kind": workload.kind, "spec": deployment["spec"] | {strategy: {"type": workload.strategy}}}
 
 
 def _objective(workload: WorkloadSpec, policy: Policy) -> Mapping[str, str]:

@@ -45,6 +45,7 @@ from sources.kube.decode_fields import (
     unix_seconds,
     unix_seconds_or_none,
 )
+from sources.kube.decode_jobs import decode_job_state
 from sources.kube.decode_pods import controller_of, decode_device_claims
 
 REVISION_LABEL: Final = "controller-revision-hash"
@@ -335,7 +336,8 @@ def _template(raw: _Raw, workload: Workload, selector: LabelSelector | None, own
             revision = {REVISION_LABEL: workload.update_revision} if workload.update_revision else {}
             return decode_template(raw, selector=selector, added_labels=revision)
         case JOB.name if not (raw.get("status") or {}).get("completionTime"):
-            return decode_template(raw, selector=selector)
+            template = decode_template(raw, selector=selector)
+            return None if template is None else replace(template, job=decode_job_state(raw))
     return None
 
 

@@ -21,7 +21,7 @@ from policies.values.pods import Pod
 from policies.values.resources import LabelSelector, Operator, Requirement
 from policies.values.surges import TEMPLATE_HASH
 from policies.values.volumes import ATTACHMENTS, Claim, CsiNode
-from policies.values.workload_kinds import REPLICA_SET, traits_of
+from policies.values.workload_kinds import JOB, REPLICA_SET, traits_of
 from sources.kube.api import KubeApi
 from sources.kube.decode_controllers import PodController
 from sources.kube.listing import (
@@ -44,7 +44,7 @@ from sources.kube.workloads import Stores
 _UNCOMPARED: Final[Mapping[type, list[str]]] = {
     kind: [one.name for one in fields(kind) if not one.compare] for kind in (Pod, cluster.Workload)
 }
-_BY_KIND: Final = {kind: CONTROLLERS[kind] for kind in cluster.LISTS_OF}
+_BY_KIND: Final = {kind: CONTROLLERS[kind] for kind in (*cluster.LISTS_OF, JOB.name)}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

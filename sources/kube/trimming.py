@@ -94,7 +94,7 @@ _TEMPLATE: Final = {
     "metadata": _keep("labels"),
     "spec": _keep(
         "nodeName schedulerName overhead hostNetwork hostUsers nodeSelector affinity topologySpreadConstraints "
-        "readinessGates resourceClaims",
+        "readinessGates resourceClaims subdomain",
         containers=[_TEMPLATE_CONTAINER],
         initContainers=[_TEMPLATE_CONTAINER],
         resources=_SIZE,
@@ -108,11 +108,23 @@ _POD_CONTROLLER: Final = {
         "replicas selector updateStrategy", template=_TEMPLATE, volumeClaimTemplates=[{"metadata": _keep("name")}]
     ),
 }
+_JOB: Final = {
+    "metadata": _METADATA,
+    "spec": _keep(
+        "selector parallelism completions completionMode suspend managedBy backoffLimit backoffLimitPerIndex "
+        "podFailurePolicy podReplacementPolicy activeDeadlineSeconds",
+        template=_TEMPLATE,
+    ),
+    "status": _keep(
+        "completionTime active succeeded failed terminating uncountedTerminatedPods", conditions=[_keep("type status")]
+    ),
+}
 KEPT: Final[Mapping[str, Fields]] = {
     "Pod": _POD,
     "Node": _NODE,
     **dict.fromkeys((DEPLOYMENT.name, DAEMON_SET.name), _CONTROLLER),
-    **dict.fromkeys((REPLICA_SET.name, STATEFUL_SET.name, JOB.name), _POD_CONTROLLER),
+    **dict.fromkeys((REPLICA_SET.name, STATEFUL_SET.name), _POD_CONTROLLER),
+    JOB.name: _JOB,
 }
 
 

@@ -37,7 +37,9 @@ from policies.values.handover import NODE_POOL, OWN_LABEL
 from policies.values.health import STANDARD_CONDITIONS
 from policies.values.node_sizes import ACCELERATOR_LABELS, is_accelerator
 from policies.values.pods import (
+    CHECKPOINTS,
     GATED,
+    INDEX_FAILURES,
     LATENCY,
     MOVE_FOR_LOAD,
     POD_GROUP_KINDS,
@@ -57,7 +59,7 @@ from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
 _VERBATIM: Final = frozenset(
     {"phase", "operator", "effect", "protocol", "state", "landing", "confidence", "contested", "access_modes"}
-    | {"node_features", "declared_features", "cause", "status", "role", "verdict"}
+    | {"node_features", "declared_features", "cause", "status", "role", "verdict", "on_eviction"}
 )
 _KINDS: Final = frozenset({*KINDS, *POD_GROUP_KINDS})
 _FOR_SERVICE: Final = "forService"
@@ -132,6 +134,8 @@ _WORDS: Final = frozenset(
         *VETO_KEYS,
         *STANDARD_CONDITIONS,
         SURGE,
+        CHECKPOINTS,
+        INDEX_FAILURES,
         MOVE_FOR_LOAD,
         SCALE_DOWN_DISABLED,
         *ROLE_MARKS,
@@ -270,7 +274,7 @@ class _Mask:
 
         Free text becomes an empty string. An annotation that protected the pod still does so with an empty value.
         """
-        if key == STEERED_TO:
+        if key in {STEERED_TO, INDEX_FAILURES}:
             return self.text(value)
         if key == LATENCY:
             with suppress(ValueError):

@@ -23,6 +23,7 @@ from policies.values.cluster import Cluster, NodeCondition, Pdb, Taint, Workload
 from policies.values.enrolment import ENROLL
 from policies.values.evictions import Benefit, Candidate, Landing, RecordState, Verdict
 from policies.values.health import ContainerHealth, PodCondition, PodHealth
+from policies.values.jobs import JobPhase, JobState, OnEviction
 from policies.values.plans import CONSOLIDATION
 from policies.values.pods import (
     Constraints,
@@ -210,6 +211,17 @@ def _workload(name, rng, *, kind="Deployment", **given):
     return workload, pods, template
 
 
+def _job(rng):
+    workload, pods, template = _workload("train", rng, kind="Job")
+    flags = dict.fromkeys(("checkpoints", "awaits_exit", "has_deadline", "has_peers"), True)
+    counts = dict.fromkeys(("wanted", "backoff_limit", "backoff_limit_per_index", "failed", "terminating"), 2)
+    job = JobState(
+        namespace=SHOP, name="train", phase=JobPhase.DRAINING, on_eviction=OnEviction.IGNORE, **flags | counts
+    )
+    workload = replace(workload, wanted=None, update_revision=None, annotations={marks.CHECKPOINTS: "true"})
+    return workload, pods, replace(template, job=job)
+
+
 def _storage():
     claim = Claim(namespace=SHOP, name="shared", volume="disk", storage_class="fast")
     unbound = Claim(namespace=SHOP, name="own", node="n1", owners=frozenset({"uid-db-0"}), terminating=True)
@@ -260,7 +272,7 @@ def full_snapshot(seed):
     """Return the cluster and its ledger."""
     rng = random.Random(seed)
     made = [_workload(name, rng, **fields) for name, fields in PODS.items()]
-    made += [_workload("db", rng, kind="StatefulSet"), _workload("alone", rng, kind="ReplicaSet")]
+    made += [_workload("db", rng, kind="StatefulSet"), _workload("alone", rng, kind="ReplicaSet"), _job(rng)]
     pods = [pod for _, own, _ in made for pod in own]
     pods.append(make_pod("static", namespace=SHOP, owner=None, static=True))
     templates = {one.controller_uid: replace(one, edited=one.controller_uid == "uid-alone") for _, _, one in made}

@@ -6,6 +6,7 @@ from typing import Final
 from policies.eviction import pace
 from policies.eviction.benefit import is_for_load, is_no_better, verdict_of
 from policies.eviction.context import EvictionContext
+from policies.eviction.jobs import moves_with_siblings
 from policies.model.eviction import CoolDown
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import (
@@ -75,7 +76,7 @@ def check_in_flight(candidate: Candidate, context: EvictionContext) -> Refusal |
     """
     ref = context.ref(candidate)
     others = tuple(in_flight(ref, context))
-    if len(others) < context.per_workload:
+    if len(others) < context.per_workload or moves_with_siblings(candidate.pod, context):
         return None
     if pace.is_paced(candidate, context):
         if pace.may_join(candidate, context, _flying(candidate, context)):
@@ -134,7 +135,7 @@ def check_starting(candidate: Candidate, context: EvictionContext) -> Refusal | 
     and are blocked only once that many pods are starting.
     """
     starting = starting_siblings(candidate, context)
-    if len(starting) < context.per_workload:
+    if len(starting) < context.per_workload or moves_with_siblings(candidate.pod, context):
         return None
     if pace.is_paced(candidate, context) and len(starting) <= len(_flying(candidate, context)):
         return None  # they are replacements, which `in-flight` counts

@@ -19,6 +19,7 @@ from typing import Final, TypeAlias
 
 from policies.eviction import pace
 from policies.eviction.context import EvictionContext
+from policies.eviction.jobs import moves_as_job
 from policies.eviction.rails import (
     cluster,
     failed_starts,
@@ -451,7 +452,7 @@ def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
     grace, most = candidate.pod.grace_seconds, context.policy.plan.max_grace
-    if grace <= most:
+    if grace <= most or moves_as_job(candidate.pod, context):
         return None
     message = (
         f"{candidate.pod} has a grace period of {format_duration(grace)}, but plan.maxGrace is {format_duration(most)}"

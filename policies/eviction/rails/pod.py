@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.jobs import keeps_checkpoints, moves_as_job, why_job_stays
 from policies.eviction.rule_scope import CompiledRuleScope
 from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope, opts_out
 from policies.values import pods
@@ -145,8 +146,10 @@ _JOB_KINDS: Final = frozenset(name for name, kind in KINDS.items() if kind.finis
 
 
 def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
-    """Job and CronJob pods are never evicted while they run: their work would be lost.
+    """Job and CronJob pods are not evicted while they run: their work would be lost.
 
+    With `plan.waitForJobs`, one that is annotated `bayplan.dev/checkpoints: "true"` moves for a waiting pod,
+    [if that cannot fail the Job](../checkpoints.md).
     After they have ended, a rule may remove them if its `scope.ownerKinds.include` names their kind.
     """
     settings = context.policy.rules.get(candidate.rule)
@@ -155,8 +158,16 @@ def check_job(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     ref, owner = context.ref(candidate), candidate.pod.owner
     if not _JOB_KINDS & {ref.kind if ref else "", owner.kind if owner else ""}:
         return None
-    loss = "has run a Job and would lose its logs" if candidate.pod.ended else "runs a Job and would lose its work"
-    return Refusal(JOB, f"{candidate.pod} {loss}", Scope.WORKLOAD)
+    pod = candidate.pod
+    if pod.ended:
+        return Refusal(JOB, f"{pod} has run a Job and would lose its logs", Scope.WORKLOAD)
+    if not context.policy.plan.wait_for_jobs and not keeps_checkpoints(pod, context.cluster):
+        return Refusal(JOB, f"{pod} runs a Job and would lose its work", Scope.WORKLOAD)
+    why = why_job_stays(pod, context)
+    if moves_as_job(pod, context):
+        return None if why is None else Refusal(JOB, why, Scope.WORKLOAD)
+    message = f"{pod} runs a Job, which moves only to make room for a waiting pod"
+    return Refusal(JOB, message if why is None else f"{message}; {why}", Scope.WORKLOAD)
 
 
 COMPLETED: Final = "completed"

@@ -4,6 +4,7 @@ from typing import Final
 
 from policies.eviction import pace
 from policies.eviction.context import EvictionContext
+from policies.eviction.jobs import moves_as_job
 from policies.eviction.rails.state import is_single, opts_in
 from policies.feasibility.replacement import replacement_scheduler
 from policies.model.policy import Policy
@@ -131,7 +132,7 @@ def check_ready_floor(candidate: Candidate, context: EvictionContext) -> Refusal
     if left < floor and pace.is_paced_plan(context):  # its outright evictions wait until its surges have succeeded
         ready = context.view.ready_in(context.ref(candidate))
         left += sum(one.candidate.surge and one.candidate.pod.uid in ready for one in context.victims)
-    if left >= floor or candidate.surge:
+    if left >= floor or candidate.surge or moves_as_job(candidate.pod, context):
         return None
     ref = context.ref(candidate)
     setting = f"{context.section}.minReadyReplicas"

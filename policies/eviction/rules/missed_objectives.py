@@ -132,7 +132,7 @@ def _proposal(seen: SignalAnalysis, sufferers: Sequence[Replica], gain: CureGain
     pods = [pod for pod in seen.bound_pods.on(node) if pod.uid not in taken and scores.get(str(pod), 0.0) >= least]
     neighbours = tuple(
         _candidate(seen, pod, easiest, gain).noting(sufferers={easiest.pod.uid: 1.0}, excess_use=excess)
-        for pod in sorted(pods, key=lambda pod: (-scores[str(pod)], str(pod)))
+        for pod in sorted(pods, key=lambda pod: (-scores[str(pod)], pod.priority, str(pod)))
     )
     overload = Overload(
         resource=CPU, additive=True, score=easiest.use, gap=excess, needed=0.0, pods=neighbours, for_objective=True

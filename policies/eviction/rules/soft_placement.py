@@ -44,7 +44,7 @@ def _propose(aim: Aim, find: _Finder, given: RuleInput) -> Iterator[Proposal]:
 
     def order(finding: _Finding) -> tuple[object, ...]:
         pod, badness, _ = finding
-        return -badness, move_cost(pod, given.policy), -pod.created_at, pod.name
+        return -badness, move_cost(pod, given.policy), pod.priority, -pod.created_at, pod.name
 
     found: dict[object, dict[str, _Finding]] = {}
     for finding in sorted((one for one in find(given) if may_propose(one[0], given)), key=order):

@@ -1,0 +1,75 @@
+"""Decode the parts of a Job that decide whether it survives an eviction."""
+
+from collections.abc import Iterable, Mapping
+from typing import Any, Final
+
+from policies.values.jobs import JobPhase, JobState, OnEviction
+from policies.values.pods import CHECKPOINTS
+
+_Raw = Mapping[str, Any]
+_BUILT_IN: Final = "kubernetes.io/job-controller"
+_DECIDED: Final = frozenset({"Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"})
+_DISRUPTED: Final = "DisruptionTarget"
+
+
+def decode_job_state(raw: _Raw) -> JobState:
+    """Read a Job's state, with the API server's defaults.
+
+    Raises:
+        KeyError, TypeError, ValueError, AttributeError: the object is malformed.
+    """
+    meta, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
+    succeeded, per_index = _count(status, "succeeded"), spec.get("backoffLimitPerIndex")
+    phase, wanted = _phase(raw, succeeded), int(spec.get("parallelism", 1))
+    rules = (spec.get("podFailurePolicy") or {}).get("rules") or ()
+    if phase in {JobPhase.ENDING, JobPhase.DRAINING}:
+        wanted = int(status.get("active") or 0)
+    elif spec.get("completions") is not None:
+        wanted = max(0, min(wanted, int(spec["completions"]) - succeeded))
+    named = spec.get("completionMode") == "Indexed" and bool(spec["template"]["spec"].get("subdomain"))
+    return JobState(
+        namespace=meta["namespace"],
+        name=meta["name"],
+        wanted=wanted,
+        phase=phase,
+        checkpoints=(meta.get("annotations") or {}).get(CHECKPOINTS) == "true",
+        on_eviction=_on_eviction(rules),
+        backoff_limit=int(spec.get("backoffLimit", 6 if per_index is None else 2**31 - 1)),
+        backoff_limit_per_index=None if per_index is None else int(per_index),
+        failed=_count(status, "failed"),
+        terminating=int(status.get("terminating") or 0),
+        awaits_exit=bool(rules) or spec.get("podReplacementPolicy") == "Failed",
+        has_deadline=spec.get("activeDeadlineSeconds") is not None,
+        has_peers=named and wanted > 1,
+    )
+
+
+def _count(status: _Raw, outcome: str) -> int:
+    return int(status.get(outcome) or 0) + len((status.get("uncountedTerminatedPods") or {}).get(outcome) or ())
+
+
+def _phase(raw: _Raw, succeeded: int) -> JobPhase:
+    spec, conditions = raw["spec"], (raw.get("status") or {}).get("conditions") or ()
+    decided = any(one.get("type") in _DECIDED and one.get("status") == "True" for one in conditions)
+    if decided or spec.get("suspend") or raw["metadata"].get("deletionTimestamp"):
+        return JobPhase.ENDING
+    if (spec.get("managedBy") or _BUILT_IN) != _BUILT_IN:
+        return JobPhase.DELEGATED
+    return JobPhase.DRAINING if succeeded and spec.get("completions") is None else JobPhase.RUNNING
+
+
+def _on_eviction(rules: Iterable[_Raw]) -> OnEviction:
+    """Return the worst action up to the first rule that surely matches. A program may answer SIGTERM with any code."""
+    worst = OnEviction.IGNORE
+    for rule in rules:
+        patterns = {(one["type"], one.get("status") or "True") for one in rule.get("onPodConditions") or ()}
+        matches = (_DISRUPTED, "True") in patterns
+        if not matches and {name for name, _ in patterns} == {_DISRUPTED}:
+            continue
+        if rule["action"] == OnEviction.COUNT:
+            worst = OnEviction.COUNT
+        elif rule["action"] != OnEviction.IGNORE:
+            return OnEviction.FAIL
+        if matches:
+            return worst
+    return OnEviction.COUNT

@@ -1,0 +1,114 @@
+"""Jobs that keep checkpoints, and ties of priority, under `recommended-v2`."""
+
+import pytest
+
+from policies.values.pods import CHECKPOINTS
+from simulator.cluster import as_job, deployment
+from simulator.kube.encoding import manifest
+from simulator.kube.objects import merged
+from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
+from tests.simulator.test_plan_surges import plans
+
+pytestmark = pytest.mark.slow
+IGNORING = {"rules": [{"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}]}
+
+
+def start_job(shop, *nodes, grace=30, scheduler="bayplan-scheduler", **job):
+    """Start pods of one core. The pod that waits needs all but one core of n1."""
+    shop.deploy("fixed", "n2", uses=0.1, requests=3, annotations=PINNED)
+    shop.use["train"] = shop.use["fixed"]
+    spec = {"terminationGracePeriodSeconds": grace, "schedulerName": scheduler}
+    pods = {"replicas": len(nodes), "cores": 1, "annotations": {CHECKPOINTS: "true"}, "spec": spec}
+    shop.server.put(as_job(deployment("train", namespace="shop", **pods), completions=len(nodes), **job))
+    for pod, name in zip(shop.pods("train"), nodes, strict=True):
+        shop.server.bind(pod["metadata"]["name"], name, "shop")
+    arrive(shop)
+
+
+def arrive(shop):
+    shop.enforce(preset="recommended-v2")
+    shop.wait(45)
+    shop.deploy("new", None, uses=0.1, requests=7)
+
+
+def ending(shop):
+    assert shop.until(lambda: any(plan.phase.ended for plan in plans(shop)), 600), told(shop)
+    return [plan.reason for plan in plans(shop)]
+
+
+def told(shop):
+    return " ".join(one["message"] for one in shop.server.all("events", "shop") if one["reason"] == "NoPlan")
+
+
+@pytest.mark.parametrize(
+    "job",
+    [
+        {"backoffLimit": 3},
+        {"backoffLimit": 3, "grace": 0},
+        {"backoffLimit": 0, "podFailurePolicy": IGNORING, "grace": 120},
+    ],
+)
+def test_three_pods_of_a_job_move_and_their_room_is_held_through_its_back_off(job):
+    with RecommendedShop(nodes=2) as shop:
+        start_job(shop, *["n1"] * 4, **job)
+
+        assert ending(shop) == ["every wanted pod is bound"]
+        assert (shop.places("new"), shop.places("train")) == ({"n1": 1}, {"n1": 1, "n2": 3})
+
+
+def test_a_sibling_that_finishes_meanwhile_is_not_awaited():
+    with RecommendedShop(nodes=2) as shop:
+        start_job(shop, "n1", "n1", "n2")
+        sibling = shop.pods("train")[2]
+        assert shop.until(shop.evicted, 60)
+
+        shop.server.put(merged(sibling, {"status": {"phase": "Succeeded"}}))
+
+        assert ending(shop) == ["every wanted pod is bound"]
+        assert shop.places("train") == {"n1": 1, "n2": 2}
+
+
+@pytest.mark.parametrize(
+    ("job", "words"),
+    [
+        ({"backoffLimit": 2}, "Job shop/train would have 3 failed pods with a backoffLimit of 2, backoffLimit: 3 or"),
+        ({"scheduler": "default-scheduler"}, "schedulerName: bayplan-scheduler would be enough"),
+    ],
+)
+def test_the_waiting_pod_is_told_what_to_change(job, words):
+    with RecommendedShop(nodes=2) as shop:
+        start_job(shop, *["n1"] * 4, **job)
+        shop.wait(30)
+
+        assert words in told(shop)
+        assert not shop.evicted()
+
+
+def ranked(shop, priority, cores):
+    shop.server.put(manifest("priorityclasses", name=f"p{priority}") | {"value": priority})
+    return pod_spec(requests={"cpu": str(cores)}) | {"priorityClassName": f"p{priority}"}
+
+
+@pytest.mark.parametrize(
+    ("priorities", "moved"), [((1, 2, 3), "a"), ((3, 1, 2), "b"), ((2, 3, 1), "c"), ((3, 2, 1, 1), "b")]
+)
+def test_a_plan_moves_the_lowest_priority_unless_that_takes_more_moves(priorities, moved):
+    with RecommendedShop(nodes=3) as shop:
+        for app, name, priority in zip("abcd", ("n1", "n2", "n3", "n3"), priorities, strict=False):
+            shop.deploy(app, name, uses=0.1, spec=ranked(shop, priority, 2))
+        arrive(shop)
+
+        assert shop.until(lambda: plans(shop), 30)
+        assert [one.workload.name for one in plans(shop)[0].disruptions] == [moved]
+
+
+@pytest.mark.parametrize(("priorities", "moved"), [((1, 2), "a"), ((2, 1), "b")])
+def test_of_two_like_pods_the_lower_priority_moves_for_load(priorities, moved):
+    with RecommendedShop(nodes=2) as shop:
+        shop.cluster.scraper.noise = 0
+        for app, priority in zip("ab", priorities, strict=True):
+            shop.deploy(app, "n1", uses=4.5, spec=ranked(shop, priority, 1))
+        shop.enforce(preset="recommended-v2")
+
+        assert shop.until(shop.records, 600)
+        assert shop.records()[0].workload.name == moved
