@@ -250,7 +250,7 @@ def _overload(analysis: SignalAnalysis, trouble: _Trouble, ranked: tuple[Candida
 
 
 def _order(pod: Pod, *, score: float, slack: float | None) -> tuple[float, float, int, str]:
-    """Sort by pod score, largest first; then by average slack, lowest first and unknown last; then by priority and name."""
+    """Sort by pod score, largest first; then by average slack, lowest first and unknown last; then by priority."""
     return -round_to_tolerance(score), math.inf if slack is None else slack, pod.priority, str(pod)
 
 
