@@ -6,13 +6,15 @@ Permissions for unused features are not checked, since an installation may omit 
 import zlib
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import chain
 from typing import Final
 
 from bayplan.doctor import enrolment, scheduler
-from bayplan.doctor.findings import Finding, error
+from bayplan.doctor.autoscalers.finding import find_deployed, has_live_status
+from bayplan.doctor.findings import CannotCheckError, Finding, error
 from bayplan.doctor.installation import (
     DESCHEDULER,
     EXTENDER,
@@ -29,9 +31,11 @@ from bayplan.doctor.installation import (
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.steering import CONFIGURATION
+from sources.kube.api import Forbidden
 from sources.kube.fence import FENCE
 from sources.kube.leases import PAUSE
 from sources.kube.listing import DESCHEDULER_KINDS, LEADER, path_of
+from sources.kube.scale_ups import STATUS_NAME
 from sources.kube.workload_index import INDEXED_KINDS
 
 _REVIEWS: Final = "/apis/authorization.k8s.io/v1/subjectaccessreviews"
@@ -128,6 +132,20 @@ def _enrolment_rights(policy: Policy, own: str) -> Iterator[NeededRight]:
     yield from (NeededRight("delete", "pods", namespace) for namespace in policy.scope.namespaces.include or ("",))
 
 
+def _autoscaler_rights(installation: InstallationReader) -> Iterator[NeededRight]:
+    """Yield what `plan.waitForAutoscaler` needs beside the autoscalers that the user can see."""
+    needed: list[NeededRight] = []
+    with suppress(Forbidden, CannotCheckError):
+        if has_live_status(installation) or find_deployed(installation):
+            needed.append(NeededRight("get", "configmaps", "kube-system", STATUS_NAME))
+    with suppress(Forbidden):
+        if (installation.find("/apis/karpenter.sh/v1/nodepools") or {}).get("items"):
+            needed += _rights("list", "nodepools.karpenter.sh", "nodeclaims.karpenter.sh")
+    if needed:
+        yield from needed
+        yield from (NeededRight("list", "events", one) for one in installation.policy.scope.namespaces.include or ("",))
+
+
 def _drain_rights(own: str) -> Iterator[NeededRight]:
     yield NeededRight("get", "nodes")
     yield NeededRight("get", f"validatingadmissionpolicies.{_ADMISSION}", name=FENCE)
@@ -198,6 +216,7 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
     return chain(
         descheduler_rights(policy, own, once="--once" in container.words, optional=used),
         _enrolment_rights(policy, own) if enrols else (),
+        _autoscaler_rights(installation) if policy.plan.asks_autoscalers else (),
         _drain_rights(own) if installation.serves_drains else (),
     )
 

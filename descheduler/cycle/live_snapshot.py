@@ -6,6 +6,7 @@ from typing import TypeAlias
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
 from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on_one_clock
+from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.reporting import reporter
 from policies.model.policy import Policy
@@ -55,6 +56,7 @@ def take_live_snapshot(
         use=_use(seen, cluster, policy),
         deviations=save_deviations(seen, live_pods(cluster.pods.values())),
         tolerances=tolerances,
+        autoscaler_waits=AutoscalerWatch(api, clock).waits(cluster, policy),
     )
     return snapshot, {**state.troubles, **unread}
 

@@ -13,6 +13,7 @@ from descheduler.ledger.keeper import Ledger, LedgerKeeper, LedgerUnreadable, on
 from descheduler.moves.evicting import EvictionGate
 from descheduler.moves.rereading import ClusterSource, ContextReader, ControlsReader, StopTracker
 from descheduler.moves.surging import Mover
+from descheduler.plans.autoscalers import AutoscalerWatch
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.replicas import Replicas
 from descheduler.plans.store import PlanStore, SlotKeeper
@@ -152,6 +153,11 @@ class PlanDependencies:
     rejection: Callable[[], str | None] = lambda: None
     stops: StopTracker = field(default_factory=StopTracker)
     latest: Callable[[], tuple[LoadMeasurements, float]] = lambda: (NOTHING_MEASURED, -math.inf)
+    autoscalers: AutoscalerWatch = field(init=False)
+
+    def __post_init__(self) -> None:
+        """Start without a reading of the autoscalers."""
+        object.__setattr__(self, "autoscalers", AutoscalerWatch(self.api, self.clock))
 
     @property
     def controls(self) -> ControlsReader:

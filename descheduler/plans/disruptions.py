@@ -17,6 +17,7 @@ from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
 from policies.plans import progress
+from policies.plans.autoscalers import AUTOSCALER
 from policies.plans.end_state import NO_NODE
 from policies.plans.failures import overtaken_steps, without_steps
 from policies.plans.gains import left_by_itself
@@ -98,7 +99,15 @@ class PlanProgressMonitor:
 
     def check(self, progress: Progress) -> StopReason | None:
         """Return why a waiting plan must stop before its deadline, or None."""
-        return overtaken(progress) or self._stop_reason()
+        return overtaken(progress) or self._stop_reason() or self.check_autoscalers()
+
+    def check_autoscalers(self) -> StopReason | None:
+        """Stop a plan that can still be undone if a node is being bought for its pod."""
+        deps, policy = self.guard.deps, self.loaded.policy
+        if self.evicted_at or not (self.plan.disruptions and policy.plan.asks_autoscalers):
+            return None
+        refusal = deps.autoscalers.check(self.plan, self.look()[0], policy)
+        return None if refusal is None else StopReason(word=AUTOSCALER, reason=refusal.message, overtaken=True)
 
     def _stop_reason(self) -> StopReason | None:
         """Return why a waiting plan must stop. Policy changes are ignored, as all evictions are done."""
@@ -136,7 +145,7 @@ class DisruptionRunner:
                 return None
             why = stop_reason.reason
             # A surge that is undone has still cost a start, so the plan must not be tried again at once.
-            failed = self._surges.begun and stop_reason.word != YIELDED
+            failed = self._surges.begun and stop_reason.word not in {YIELDED, AUTOSCALER}
             return replace(stop_reason, overtaken=False) if failed else stop_reason
         finally:
             self._surges.give_back(why)
@@ -301,6 +310,7 @@ class DisruptionRunner:
         # Checked before anything is written for the step, and again right before the eviction call.
         stop_reason = (
             overtaken(progress)
+            or self._watch.check_autoscalers()
             or self._watch.guard.check_all()
             or self._scaled_away(step, cluster)
             or self._evictions.evict(step, cluster.pods.get(step.uid))

@@ -112,6 +112,7 @@ class DryRunner:
                 tolerances=self.snapshot.tolerances if policy.learns_tolerances else NO_TOLERANCES,
             ),
         )
+        context = replace(context, autoscaler_waits=self.snapshot.autoscaler_waits)
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)
 

@@ -34,6 +34,7 @@ from policies.feasibility.occupancy import (
     why_attach_limits_unknown,
 )
 from policies.feasibility.replacement import Replacements
+from policies.plans.autoscalers import check_autoscaler
 from policies.plans.gains import GangNeed, gang_needs
 from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
@@ -179,7 +180,8 @@ def _unplaceable(pod: Pod, context: EvictionContext, scope: PodScope) -> Refusal
     why = why_attach_limits_unknown(context.cluster)
     if why is not None and attachments(pod, context.cluster):
         return Refusal(NOT_PLACED, f"{pod}: {why}")
-    return next(_shared_volumes(pod, context, others=lambda other: other.node is None and str(other) < str(pod)), None)
+    shared = _shared_volumes(pod, context, others=lambda other: other.node is None and str(other) < str(pod))
+    return next(shared, None) or check_autoscaler(pod, context.autoscaler_waits, context.policy)
 
 
 def _state(pod: Pod, now: float) -> str | None:

@@ -299,6 +299,11 @@ class Triggers:
         self._failed.set()
         self.nudged.set()
 
+    def ask_again(self) -> None:
+        """Treat the waiting pods as if they had just failed."""
+        self.pace.forget()
+        self._failed.set()
+
     def look(self) -> None:
         """Request a plan if the policy's trigger is due."""
         trigger = self.policy().policy.plan.trigger

@@ -224,7 +224,7 @@ class PlanService:
             clock=setting.clock,
             pods=setting.pods,
             pace=lambda: self.triggers.pace,
-            between_attempts=self._close_idle_solver,
+            between_attempts=self._between_attempts,
         )
 
     def _deps(self, gate: EvictionGate) -> PlanDependencies:
@@ -365,6 +365,12 @@ class PlanService:
             self._opened()
         if solves or (self.queue.busy and self._setting.leads()):
             self.replicas.look()
+
+    def _between_attempts(self) -> None:
+        self._close_idle_solver()
+        setting = self._setting
+        if self.planner.deps.autoscalers.has_news(setting.pods, setting.policy().policy, now=setting.reader.now()):
+            self.triggers.ask_again()
 
     def _close_idle_solver(self) -> None:
         setting = self._setting

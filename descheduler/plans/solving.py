@@ -40,7 +40,7 @@ from policies.plans.surges import order_surges
 from policies.plans.ties import tie_of
 from policies.values.cluster import NODES, PODS
 from policies.values.evictions import Refusal
-from policies.values.plans import RULE, Plan
+from policies.values.plans import RELIEF, RULE, Plan
 from sources.kube import api
 from sources.runtime import Clock
 
@@ -337,7 +337,9 @@ class RequestSolver:
         question = replace(
             first,
             context=replace(
-                context, surge_obstacle=first.context.surge_obstacle, autoscaler_of=first.context.autoscaler_of
+                self._with_autoscalers(context),
+                surge_obstacle=first.context.surge_obstacle,
+                autoscaler_of=first.context.autoscaler_of,
             ),
             time_limit=min(first.time_limit, REPAIR_SECONDS),
             solved=SolvedStates(),
@@ -398,7 +400,7 @@ class RequestSolver:
         if idle and not any(tie_of(pod, context.policy) for pod in cluster.pods.values() if pod.deferred is not None):
             return PlanningResult(outcome=NOTHING_PENDING, computed=ComputedPlan(why_none=NOTHING_PENDING))
         return SolveInput(
-            context=context,
+            context=self._with_autoscalers(context),
             time_limit=limit,
             policy_hash=self.loaded.hash,
             solved=self.memory.solved,
@@ -408,6 +410,11 @@ class RequestSolver:
             purpose=self.request.purpose,
             give_way=self.give_way if self.request.purpose.name == RULE else None,
         )
+
+    def _with_autoscalers(self, context: EvictionContext) -> EvictionContext:
+        if self.request.purpose.name not in {RULE, RELIEF}:  # the others place no pending pod
+            return context
+        return replace(context, autoscaler_waits=self.deps.autoscalers.waits(context.cluster, context.policy))
 
     def plan_of(self, computed: ComputedPlan) -> Plan | PlanningResult:
         """Return the plan, or the attempt's result if there is none."""

@@ -20,6 +20,7 @@ from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, RecordState, Refusal, Urgency, Victim
 from policies.values.index import ClusterIndex
 from policies.values.pods import Pod
+from policies.values.scale_ups import AutoscalerWait
 from policies.values.sightings import Sightings
 from policies.values.signals import NodeStanding
 from policies.values.surges import Autoscaler
@@ -111,6 +112,7 @@ class EvictionContext:
     troubled: Collection[str] = ()  # nodes with a sustained overload
     samples: Samples = field(default_factory=Samples, repr=False, compare=False)
     has_ledger: bool = True
+    autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)  # for plans, by pending pod
     tolerances: Tolerances = field(default=NO_TOLERANCES, repr=False, compare=False)
     view: ClusterIndex = field(default=_EMPTY_INDEX, repr=False, compare=False)
     chosen: VictimIndex = field(default=_NO_VICTIMS, repr=False, compare=False)

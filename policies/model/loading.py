@@ -81,6 +81,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "for_negative_priority"),
     ("plan", "repairs"),
     ("plan", "violations"),
+    ("plan", "wait_for_autoscaler"),
     ("plan", "wait_for_jobs"),
     ("scope", "enrolment"),
     ("signals", "count_unmeasurable_nodes"),

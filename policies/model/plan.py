@@ -400,6 +400,11 @@ class Plan(Section):
         description="How long a plan may wait for a Job's pod to end and be replaced; for such pods it takes the place "
         "of `maxGrace`. Only Jobs annotated `bayplan.dev/checkpoints` move. Default 0s: none does.",
     )
+    wait_for_autoscaler: Seconds = Field(
+        default=0.0,
+        description="How long a pending pod is left to Cluster Autoscaler or Karpenter while that adds a node for it "
+        "(docs/autoscalers.md). Needs the component `plan-autoscalers`. Default 0s: plans do not ask.",
+    )
     hold: Literal["reservations", "all"] = Field(
         default="reservations",
         description="Whether other pods may use unreserved room while a plan runs, or all wait, as in the paper. "
@@ -462,6 +467,11 @@ class Plan(Section):
         """Whether plans are computed at all."""
         wanted = self.trigger != "off" or self.relief or self.violations or bool(self.keep_room)
         return wanted or self.consolidation.enabled
+
+    @property
+    def asks_autoscalers(self) -> bool:
+        """Whether pending pods may be left to an autoscaler."""
+        return self.trigger != "off" and self.wait_for_autoscaler > 0
 
     def serves(self, priority: int) -> bool:
         """Return whether pending pods of this priority are eligible for a plan."""

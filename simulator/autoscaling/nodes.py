@@ -12,6 +12,7 @@ from typing import Final
 
 from policies.values.handover import DELETION_CANDIDATE
 from policies.values.resources import CPU, MEMORY
+from simulator.autoscaling.announcing import Announcer
 from simulator.autoscaling.fitting import FitSimulation, blocks_drain, is_daemon
 from simulator.controllers.daemons import DAEMON_SETS, DaemonSets
 from simulator.controllers.standard import NODES
@@ -88,7 +89,9 @@ class ClusterAutoscaler:
         self._unremovable: dict[str, float] = {}  # until when
         self._draining: dict[str, float] = {}  # since when
         self._scale_down_at = 0.0
+        self._announcer = Announcer()
         with server.writing() as writer:
+            self._announcer.write_status(writer, buying=False)
             for raw in [*writer.store.listed(NODES)]:
                 writer.patch(NODES, key_of(raw), _IN_GROUP)
             for change in existing_objects(writer):
@@ -125,7 +128,8 @@ class ClusterAutoscaler:
             waiting = self._fit_pending_pods(fits)
             too_new = all(writer.clock.now() - _created(one.raw) < _NEW_POD_AGE for one in waiting)
             if not too_new:
-                self._scale_up(waiting, fits)
+                self._scale_up(waiting, fits, writer)
+            self._announcer.write_status(writer, buying=bool(self._booting))
             self._find_unneeded(fits, writer)
             fits.revert()
             for name in [*self._draining]:
@@ -157,15 +161,17 @@ class ClusterAutoscaler:
         nodes = [*self._nodes_in_service(), *self._booting]
         return [info for info in pods if not info.pod.nominated_node and not fits.place(info, nodes)]
 
-    def _scale_up(self, pods: Sequence[PodInfo], fits: FitSimulation) -> None:
+    def _scale_up(self, pods: Sequence[PodInfo], fits: FitSimulation, writer: Writer) -> None:
         """Order as many nodes as the pods need when the largest are packed first."""
         new: list[str] = []
         for info in sorted(pods, key=lambda one: (-one.pod.requests[CPU], -one.pod.requests[MEMORY])):
-            if not fits.place(info, new) and self.size < self.group.max_size:
+            placed = bool(fits.place(info, new))
+            if not placed and self.size < self.group.max_size:
                 name = f"node-{self._last_number + 1}"
-                if fits.place_on_new_node(info, self.group.template(name)):
+                if placed := fits.place_on_new_node(info, self.group.template(name)):
                     new.append(name)
                     self._order(name)
+            self._announcer.tell(info.raw, writer, buying=placed)
 
     def _order(self, name: str) -> None:
         def register() -> None:

@@ -150,6 +150,7 @@ _BELOW: Final = {
     "attachable": "attachable",
     "services": "service",
     "suspects": "time",
+    "autoscaler_waits": "cause",
     "slow_since": "time",
 }
 _NUMBER: Final = re.compile(r"[+-]?\d+")

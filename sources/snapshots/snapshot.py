@@ -13,6 +13,7 @@ from pydantic import ConfigDict, TypeAdapter
 from policies.values.cluster import Cluster, Node, Pdb, Workload, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Constraints, Group, Pod
+from policies.values.scale_ups import AutoscalerWait
 from policies.values.signals import NodeStanding
 from policies.values.templates import PodTemplate
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
@@ -41,6 +42,7 @@ class Snapshot:
     lacks: Mapping[str, str] = field(default_factory=dict)
     partial: str | None = None
     tolerances: Tolerances = NO_TOLERANCES
+    autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)  # by pod UID
 
     @property
     def is_measured(self) -> bool:
@@ -83,6 +85,7 @@ class SnapshotDocument:
     use: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     deviations: Mapping[str, Mapping[str, tuple[float, ...]]] = field(default_factory=dict)
     tolerances: Tolerances | None = None
+    autoscaler_waits: Mapping[str, AutoscalerWait] = field(default_factory=dict)
 
 
 ADAPTER: Final = TypeAdapter(SnapshotDocument)
@@ -115,6 +118,7 @@ def document(snapshot: Snapshot) -> SnapshotDocument:
         records=snapshot.records,
         standings=tuple(snapshot.standings.values()),
         use=snapshot.use,
+        autoscaler_waits=snapshot.autoscaler_waits,
         deviations=snapshot.deviations,
         tolerances=snapshot.tolerances if snapshot.tolerances.services else None,
     )
@@ -153,6 +157,7 @@ def snapshot_of(saved: SnapshotDocument) -> Snapshot:
         records=saved.records,
         standings=standings,
         use=saved.use,
+        autoscaler_waits=saved.autoscaler_waits,
         deviations=saved.deviations,
         tolerances=saved.tolerances or NO_TOLERANCES,
     )

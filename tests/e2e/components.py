@@ -14,6 +14,7 @@ _RIGHTS = {
     "consolidation": {"verb": "patch", "resource": "nodes"},
     "devices": {"verb": "list", "group": "resource.k8s.io", "resource": "resourceslices"},
     "plan-nominate": {"verb": "patch", "resource": "pods", "subresource": "status"},
+    "plan-autoscalers": {"verb": "list", "resource": "events"},
     "scalable-owners": {"verb": "get", "group": "apps.kruise.io", "resource": "clonesets", "subresource": "scale"},
 }
 _REVIEWS = "/apis/authorization.k8s.io/v1/subjectaccessreviews"

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from datetime import datetime
 from itertools import pairwise
 from typing import Final
 
@@ -12,12 +11,10 @@ from bayplan.doctor.installation import InstallationReader, Raw
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.api import Forbidden
 from sources.kube.listing import list_raw
+from sources.kube.scale_ups import STATUS_PATH, is_live_status
 
 # The name of an image or a program. OpenShift's operator only starts the autoscaler, and RKE2's scales CoreDNS.
 _PROGRAM: Final = re.compile(r"(?<!hardened-)cluster-autoscaler(?!-(\w+-)?operator)[^/\s]*(\s|$)")
-_STATUS: Final = "/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status"
-_UPDATED: Final = "cluster-autoscaler.kubernetes.io/last-updated"
-_ABANDONED_AFTER: Final = 3600.0  # arbitrary; it is written every 10 s by default
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,11 +63,5 @@ def _read_flags(container: Raw) -> dict[str, str]:
 
 def has_live_status(installation: InstallationReader) -> bool:
     """Return whether a Cluster Autoscaler writes its status. The ConfigMap can outlast it."""
-    status = installation.find(_STATUS)
-    if status is None:
-        return False
-    try:
-        day, time, offset, *_ = (status["metadata"].get("annotations") or {}).get(_UPDATED, "").split()
-        return installation.clock.now() - datetime.fromisoformat(f"{day}T{time}{offset}").timestamp() < _ABANDONED_AFTER
-    except ValueError:
-        return True
+    status = installation.find(STATUS_PATH)
+    return status is not None and is_live_status(status, installation.clock.now())

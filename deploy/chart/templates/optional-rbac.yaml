@@ -21,3 +21,12 @@
   {{- end -}}
   {{- include "bayplan.grant" (merge (dict "name" "bayplan-scalable-owners" "rules" $rules) $scope) -}}
 {{- end -}}
+
+{{- $plans := not (has (dig "plan" "trigger" "off" $policy | toString) (list "off" "false")) -}}
+{{- if and $plans (regexMatch "[1-9]" (dig "plan" "waitForAutoscaler" 0 $policy | toString)) -}}
+  {{- $status := dict "apiGroups" (list "") "resources" (list "configmaps") "resourceNames" (list "cluster-autoscaler-status") "verbs" (list "get") -}}
+  {{- $claims := dict "apiGroups" (list "karpenter.sh") "resources" (list "nodepools" "nodeclaims") "verbs" (list "list") -}}
+  {{- include "bayplan.grant" (dict "root" . "name" "bayplan-plan-autoscalers" "rules" (list $status $claims)) -}}
+  {{- $events := dict "apiGroups" (list "") "resources" (list "events") "verbs" (list "list") -}}
+  {{- include "bayplan.grant" (merge (dict "name" "bayplan-plan-autoscaler-events" "rules" (list $events)) $scope) -}}
+{{- end -}}
