@@ -264,3 +264,14 @@ def test_shipped_daemon_sets_tolerate_a_closed_node():
     shipped = [raw for layout in LAYOUTS for raw in rendered(layout) if raw["kind"] == "DaemonSet"]
 
     assert {TOLERATION in raw["spec"]["template"]["spec"]["tolerations"] for raw in shipped} == {True}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("more", "present", "lacks"), [([], 1, True), ([], 0, False), (["plan-autoscalers"], 1, False)]
+)
+def test_the_rights_to_hear_an_autoscaler_are_missed_only_beside_one(more, present, lacks):
+    fake = Draining(more=more, plan={"trigger": "scheduling-failure", "waitForAutoscaler": "10m"})
+    fake.objects += [status()] * present
+
+    assert ("list events" in fake.report("rights")) == lacks

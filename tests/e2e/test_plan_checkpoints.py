@@ -7,12 +7,11 @@ from controlplane.waiting import wait_until
 from policies.values.pods import CHECKPOINTS
 from tests.e2e.components import component
 from tests.e2e.planning import small
+from tests.e2e.tied import recommended_v2
 
 
 def test_a_job_moves_once_it_has_a_retry_to_spare(plans):
-    scene, policy = plans.scene, plans.policy()
-    policy["scope"] |= {"namespaces": {"include": [scene.namespace], "exclude": []}, "enrolment": False}
-    policy |= {"preset": "recommended-v2", "signals": {"prometheus": {"url": plans.placing.prometheus.url}}}
+    scene, policy = plans.scene, recommended_v2(plans)
     policy["eviction"]["surge"] = {"enabled": False}
     (full,), (spare,) = scene.nodes(1, small()), scene.nodes(1, small("500m"))
     job = objects.job("train", shape=replace(plans.shape("250m"), annotations={CHECKPOINTS: "true"}))

@@ -2,10 +2,13 @@
 
 import pytest
 
+from policies.model.loading import load_preset
 from policies.values.pods import CHECKPOINTS
 from simulator.cluster import as_job, deployment
 from simulator.kube.encoding import manifest
 from simulator.kube.objects import merged
+from simulator.scenarios.model import ScenarioSpec
+from simulator.scenarios.trial import ScenarioTrial
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_plan_surges import plans
 
@@ -82,6 +85,27 @@ def test_the_waiting_pod_is_told_what_to_change(job, words):
 
         assert words in told(shop)
         assert not shop.evicted()
+
+
+@pytest.mark.parametrize("limit", [0, 1])
+def test_a_scenario_has_jobs(limit):
+    job = {"kind": "Job", "backoffLimit": limit, "annotations": {CHECKPOINTS: "true"}, "startOn": ["node-1", "node-2"]}
+    parts = {
+        "nodes": {"count": 2, "cpu": 4},
+        "workloads": [
+            job | {"name": "train", "replicas": 2},
+            {"name": "new", "kind": "Job", "replicas": 0, "requests": {"cpu": "3500m"}},
+        ],
+        "events": [{"at": "10s", "scale": {"workload": "new", "replicas": 1}}],
+    }
+    spec = ScenarioSpec.model_validate(
+        {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "2m"} | parts
+    )
+    trial = ScenarioTrial(spec, load_preset("recommended-v2").policy, installed=True)
+
+    bound = [sum("nodeName" in pod["spec"] for pod in trial.cluster.server.all("pods")) for _ in trial.steps()]
+
+    assert bound[-1] == 2 + limit
 
 
 def ranked(shop, priority, cores):
