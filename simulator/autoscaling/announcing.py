@@ -4,7 +4,7 @@ import math
 from datetime import UTC, datetime
 from typing import Final
 
-from simulator.kube.objects import Raw, timestamp
+from simulator.kube.objects import Raw, kind_of, timestamp
 from simulator.kube.writes import Writer
 from sources.kube.scale_ups import STATUS_NAME, STATUS_UPDATED
 
@@ -28,7 +28,8 @@ class Announcer:
         meta = {"namespace": about["namespace"], "name": f"{about['name']}.{reason.lower()}.{now:.0f}"}
         event = {"apiVersion": "v1", "kind": "Event", "metadata": meta, "involvedObject": about | {"kind": "Pod"}}
         message = "a node was ordered" if buying else "no node can be added"
-        writer.put(event | {"type": "Normal", "reason": reason, "message": message, "lastTimestamp": timestamp(now)})
+        event |= {"type": "Normal", "reason": reason, "message": message, "lastTimestamp": timestamp(now)}
+        writer.put(event, kind_of(event))
 
     def write_status(self, writer: Writer, *, buying: bool) -> None:
         """Say whether any node is on its way."""
@@ -39,4 +40,5 @@ class Announcer:
         updated = {STATUS_UPDATED: f"{datetime.fromtimestamp(now, UTC):%Y-%m-%d %H:%M:%S %z %Z}"}
         meta = {"namespace": "kube-system", "name": STATUS_NAME, "annotations": updated}
         text = f"clusterWide:\n  scaleUp:\n    status: {'InProgress' if buying else 'NoActivity'}\n"
-        writer.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"status": text}})
+        raw = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"status": text}}
+        writer.put(raw, kind_of(raw))

@@ -19,6 +19,7 @@ from policies.values.resources import milli, whole
 from simulator import cluster, loads
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.controllers.daemons import ScheduledDaemonSets
+from simulator.controllers.jobs import JOBS, Jobs
 from simulator.controllers.standard import DisruptionController, Kubelets
 from simulator.controllers.workloads import Deployments, ReplicaSets, StatefulSets, active
 from simulator.kube.objects import Raw, merged
@@ -118,7 +119,7 @@ class ScenarioTrial:
         if any(event.change_node for event in scenario.events):
             self.measures["misplacedPodSeconds"] = 0.0
         self._gaps = GapMeter(self.cluster.clock)
-        workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets()
+        workloads = _ProbeBlindDeployments(), _NumberingReplicaSets(), StatefulSets(), Jobs()
         controllers = *workloads, Kubelets(start_after=2.0), DisruptionController(), self._gaps
         driver = DeviceDriver(scenario.nodes.devices)
         self.cluster.server.replace_controllers(*controllers, driver, self.cluster.kube_scheduler)
@@ -370,7 +371,8 @@ def _adapted(policy: Policy, scenario: ScenarioSpec) -> Policy:
     resources = {
         name: one for name, one in signals.resources.items() if name in _SIMULATED or is_working_set(name, one)
     }
-    enrols = policy.enrols and SECOND_SCHEDULER in policy.scope.scheduler_names
+    has_jobs = any(one.kind == JOBS.name for one in scenario.workloads)  # enrolment would leave them out
+    enrols = policy.enrols and SECOND_SCHEDULER in policy.scope.scheduler_names and not has_jobs
     names = (SECOND_SCHEDULER if enrols else DEFAULT_SCHEDULER,)
     scope = policy.scope.model_copy(update={"scheduler_names": names, "enrolment": enrols})
     signals = signals.model_copy(update={"resources": resources})
