@@ -46,6 +46,9 @@ def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(k
     old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
 
     before, after = (take_policy(one, values.get("namespace", NAMESPACE)) for one in (old, new))
+    new = {
+        name: raw for name, raw in new.items() if not name[2].startswith(("bayplan-plan-autoscaler", "bayplan-devices"))
+    }
     assert new | {scheduler: None} == old | {scheduler: None}
     assert after.policy.model_dump(exclude=added) == before.policy.model_dump(exclude=added)
     assert after.policy.protects_services == (values.get("layout") != "descheduler")

@@ -1,8 +1,10 @@
 """Jobs that keep checkpoints, and ties of priority, under `recommended-v2`."""
 
+from contextlib import closing
+
 import pytest
 
-from policies.model.loading import load_preset
+from policies.model.loading import load
 from policies.values.pods import CHECKPOINTS
 from simulator.cluster import as_job, deployment
 from simulator.kube.encoding import manifest
@@ -101,9 +103,14 @@ def test_a_scenario_has_jobs(limit):
     spec = ScenarioSpec.model_validate(
         {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Scenario", "duration": "2m"} | parts
     )
-    trial = ScenarioTrial(spec, load_preset("recommended-v2").policy, installed=True)
+    trial = ScenarioTrial(
+        spec, load("{preset: recommended-v2, eviction: {mode: enforce}}", file="policy").policy, installed=True
+    )
 
-    bound = [sum("nodeName" in pod["spec"] for pod in trial.cluster.server.all("pods")) for _ in trial.steps()]
+    with closing(trial.cluster):
+        bound = [
+            sum("nodeName" in pod["spec"] for pod in trial.cluster.server.all("pods", "default")) for _ in trial.steps()
+        ]
 
     assert bound[-1] == 2 + limit
 

@@ -19,6 +19,8 @@ plan:  # room for pods that wait
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
   alsoFor: [other-schedulers, daemon-sets, resizes, devices]  # whom else room is made for
   maxGrace: 10m  # a pod that waits is better seated late than never
+  waitForAutoscaler: 10m  # move nothing for a pod while a node is being bought for it
+  waitForJobs: 15m  # Jobs annotated bayplan.dev/checkpoints: "true" may move, and take this long to save and restart
   eviction:  # how fast room is made
     victimsPerWorkload: rolling-update  # as many of a Deployment's pods at once as its maxSurge or maxUnavailable
     limits:  # none is below the price of one pod, 8
