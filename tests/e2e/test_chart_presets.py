@@ -96,3 +96,9 @@ def test_plans_of_recommended_v2_get_the_loop(values, kind, plans):
 
     assert (kind, NAMESPACE, "bayplan-descheduler") in objects
     assert take_policy(objects).policy.plan.active == plans
+
+
+def test_recommended_v2_gets_no_rights_for_plans_in_the_layout_without_them():
+    old, new = (render(layout="descheduler", preset=name) for name in ("recommended", "recommended-v2"))
+
+    assert new.keys() == old.keys()

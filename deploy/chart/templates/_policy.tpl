@@ -138,7 +138,7 @@ another policy, which moves pods that the installed one protects.
       {{- $_ := set $patch "signals" (dict "source" "none") -}}
     {{- end -}}
     {{- if and (eq $.Values.layout "descheduler") (eq . "recommended-v2") (not (hasKey ($own.plan | default dict) "trigger")) -}}
-      {{- $_ := set $patch "plan" (dict "trigger" "off") -}}
+      {{- $_ := set $patch "plan" (dict "trigger" "off" "alsoFor" list) -}}
     {{- end -}}
     {{- $signals := $own.signals | default dict -}}
     {{- $source := (($.Values.policy).signals).source | default (and $.Values.kubelets "kubelet") | default $signals.source | toString -}}
