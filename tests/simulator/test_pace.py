@@ -102,3 +102,34 @@ def test_a_pod_that_is_slow_to_end_moves_only_if_no_other_will_do(other, moved):
 
         assert shop.until(shop.evicted, 120)
         assert shop.evicted() == [moved]
+
+
+def test_a_wave_is_no_larger_than_the_quota_allows():
+    with RecommendedShop(nodes=4) as shop:
+        named = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "few", "namespace": "shop"}}
+        shop.server.put(named | {"spec": {"hard": {"pods": "10"}}})
+        crowd(shop, strategy=rolling(3))
+
+        assert watch(shop, 200) == (True, 6, 4), reasons(shop)
+
+
+def test_no_pod_of_a_wave_goes_while_one_replacement_is_unready():
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(3))
+        assert shop.until(lambda: sum(map(is_ready, shop.pods("web"))) == 7, 60)
+        (new,) = (pod for pod in shop.pods("web") if pod["spec"]["nodeName"] == "n3")
+
+        shop.server.put(merged(new, {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}))
+        shop.wait(60)
+
+        assert (shop.evicted(), detached(shop)) == ([], 3)
+
+
+def test_large_pods_in_a_row_do_not_wait_for_a_limit_or_a_cool_down():
+    with RecommendedShop(nodes=6) as shop:
+        shop.deploy("web", *[f"n{at % 6 + 1}" for at in range(18)], uses=0.2, spec=pod_spec(requests={"cpu": "1"}))
+        shop.enforce(preset="recommended-v2")
+        for name in ("first", "second", "third"):
+            shop.deploy(name, None, uses=0.2, requests=7.5)
+
+            assert shop.until(lambda: None not in shop.places(name), 150), name  # noqa: B023  # asked in this turn
