@@ -76,7 +76,7 @@ class Run:
         self.steps.append(f"evict {pod.name}")
         return next(self._answers, EvictionAnswer(AnswerKind.ACCEPTED))
 
-    def prepare(self, draft, _candidate, *, plan):
+    def prepare(self, draft, _candidate, *, plan, **_):
         """Let every pod surge."""
         return replace(draft, surge=Surge(phase=SurgePhase.RECORDED, plan=plan))
 
