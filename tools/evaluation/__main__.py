@@ -17,12 +17,14 @@ from evaluation.latency import runs as latency
 from evaluation.objectives import runs as objectives
 from evaluation.placement import report as placement
 from evaluation.recorded import report as recorded
+from evaluation.seating import runs as seating
 
 STUDIES: Final[Sequence[pages.Study]] = (
     recorded.STUDY,
     objectives.STUDY,
     autoscaled.STUDY,
     latency.STUDY,
+    seating.STUDY,
     placement.STUDY,
     pages.Study(experiments=runs.EXPERIMENTS, blocks=tables.blocks, draw=plots.draw),
     preset_changes.STUDY,

@@ -1,4 +1,4 @@
-"""A simulated cluster of workloads under the preset `recommended`, on which seeded runs are played.
+"""A simulated cluster of workloads, on which seeded runs are played.
 
 It uses only the simulator and API objects, so that it works unchanged while the services' code moves.
 """
@@ -65,13 +65,13 @@ class Stage:
     `on_call` hears each call of a descheduler, and returns its answer. `on_start` hears of each new descheduler.
     """
 
-    def __init__(self, seed: int) -> None:
+    def __init__(self, seed: int, *, cores: float = CORES) -> None:
         self._use: dict[str, Profile] = {}
         self._sizes: dict[str, MemoryProfile] = {}
         self._growth: dict[str, Sequence[MemoryGrowth]] = {}
         self.cluster = SimulatedCluster(
             seed=seed,
-            machine=Machine(cores=CORES),
+            machine=Machine(cores=cores),
             loads=DemandModel(profiles=self._use),
             memory=MemoryModel(profiles=self._sizes, growth=self._growth),
             solve_pace=SolvePace(resident=False, effort=0.1),
@@ -95,7 +95,7 @@ class Stage:
         cores: float = 0.5,
         uses: float | None = None,
         gib: float | None = None,
-        starts_in: int = 5,
+        starts_in: int | None = 5,
         namespace: str = "shop",
         kind: str = "Deployment",
         pinned: bool = False,
@@ -103,13 +103,14 @@ class Stage:
     ) -> None:
         """Create a workload whose first pods start on `nodes`; None is left to kube-scheduler.
 
-        Each pod requests `cores` and as many GiB, and by default uses half of both.
+        Each pod requests `cores` and as many GiB, and by default uses half of both. Without `starts_in` it has no probe.
         """
         spec = {"terminationGracePeriodSeconds": 5} | (spec or {})
         marks = PINNED if pinned else None
         raw = deployment(app, namespace=namespace, replicas=len(nodes), cores=cores, annotations=marks, spec=spec)
-        probe = {"tcpSocket": {"port": 80}, "initialDelaySeconds": starts_in}
-        raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+        if starts_in is not None:
+            probe = {"tcpSocket": {"port": 80}, "initialDelaySeconds": starts_in}
+            raw["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
         self.namespaces[app] = namespace
         self.set_load(app, cores / 2 if uses is None else uses)
         self._sizes[app] = MemoryProfile(size=(cores / 2 if gib is None else gib) * GIB)
