@@ -84,11 +84,12 @@ class Cluster:
         body = {"metadata": metadata, "spec": {"trigger": trigger} | spec, "status": {"phase": phase}}
         self.tell("PlacementPlan", body)
 
-    def findings(self, of_rules=None, **limits):
+    def findings(self, of_rules=None, apart=None, **limits):
         """Return what is found wrong."""
         rules = SoakRules(
             limits=NO_LIMITS | limits,
             rule_limits=of_rules or {},
+            apart=apart or {},
             users=frozenset({OURS}),
             outsiders=frozenset({"drain"}),
         )
@@ -169,6 +170,37 @@ def test_rules_own_limit_counts_its_moves_and_its_relief_plans(cluster):
     assert cluster.findings({"buoyancy": [Limit("cluster", 1, 600)]}) == (
         "relief moved web-2 from n1 to n2 at 00:00:00: 2 moves within 600 s in the cluster; the limit of buoyancy is 1",
     )
+
+
+def test_rule_that_is_counted_apart_has_only_its_own_limit_which_may_grow_with_the_replicas(cluster):
+    cluster.deploy("web", "n1", "n1")
+    for name, to in (("web-0", "n2"), ("web-1", "n2"), ("web-0+", "n3")):
+        cluster.move(name, to, rule="plan")
+    cluster.move("web-1+", "n3", rule="memory")
+    apart = {"plan": [Limit("workload", 1, 600, or_replicas=True)]}
+
+    (found,) = cluster.findings(apart=apart, single=[Limit("workload", 1, 600)])
+
+    assert found.endswith("3 moves within 600 s in the workload t/web; the limit of plan is 2")
+
+
+@pytest.mark.parametrize(("replicas", "found"), [(4, True), (5, False)])
+def test_more_surges_at_once_than_a_rollout_has_are_found(cluster, replicas, found):
+    cluster.deploy("web", *["n1"] * replicas)
+    cluster.detach("web-0")
+    cluster.detach("web-1")
+
+    assert any("surge at once, expected at most 1" in one for one in cluster.findings()) == found
+
+
+@pytest.mark.parametrize(("node", "found"), [("n1", 0), ("n2", 1)])
+def test_only_its_own_node_is_room_for_a_tied_pod(cluster, node, found):
+    terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
+    tie = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": terms}}}
+    cluster.deploy("web", "n1", cpu="4")
+    cluster.deploy("agent", "", affinity=tie)
+
+    assert len(cluster.waits()) == found
 
 
 def test_consolidation_is_counted_apart(cluster):

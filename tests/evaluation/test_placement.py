@@ -36,7 +36,8 @@ def test_every_variant_has_a_valid_policy_that_carries_out_plans():
     for name, variant in runs.VARIANTS.items():
         policy = loading.load(runs.policy_of("periodic", variant), file=name).policy
 
-        assert (policy.carries_out_plans, policy.plan.time_limit) == (True, variant.seconds)
+        assert policy.carries_out_plans
+        assert variant.preset or policy.plan.time_limit == variant.seconds
 
 
 @pytest.mark.parametrize(

@@ -8,9 +8,11 @@ from evaluation import pages
 from evaluation.autoscaled.runs import ARMS, policy_of
 from evaluation.contention.variants import VARIANTS, soft_limit
 from evaluation.objectives import runs as objectives
+from evaluation.placement import runs as placement
 from evaluation.recorded import runs as recorded
 from evaluation.recorded.services import enforcing
 from evaluation.recorded.strategies import BASELINE, RECOMMENDED, preset
+from evaluation.seating import playing as seating
 from policies.model.loading import load
 from policies.model.policy import Policy
 from simulator.preset_changes import describe_changes
@@ -31,6 +33,10 @@ def _policies() -> Iterator[tuple[str, str, Policy]]:
     yield "objectives", objectives.PRESET, enforcing(objectives.policy_of("with"))
     if (consolidating := policy_of(ARMS["consolidation"])) is not None:
         yield "consolidation", RECOMMENDED, consolidating
+    for layout in ("extender", "webhook"):
+        yield f"waiting pods, {layout}", seating.PRESET, load(seating.policy_of(layout), file=layout).policy
+    unchanged = placement.policy_of("scheduling-failure", placement.VARIANTS[placement.PRESET])
+    yield "A: the last column", placement.PRESET, load(unchanged, file="A").policy
     for label in _CONTENTION:
         variant = VARIANTS[label]
         yield f"B and C: {label}", str(variant.preset), load(str(variant.policy()), file=label).policy

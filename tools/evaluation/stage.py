@@ -103,7 +103,8 @@ class Stage:
     ) -> None:
         """Create a workload whose first pods start on `nodes`; None is left to kube-scheduler.
 
-        Each pod requests `cores` and as many GiB, and by default uses half of both. Without `starts_in` it has no probe.
+        Each pod requests `cores` and as many GiB, and by default uses half of both.
+        A `starts_in` of None means no probe.
         """
         spec = {"terminationGracePeriodSeconds": 5} | (spec or {})
         marks = PINNED if pinned else None

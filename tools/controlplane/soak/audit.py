@@ -9,7 +9,16 @@ from controlplane.findings import Finding
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import AuditedRequest, ObjectRevision
 from controlplane.soak.leftovers import left_behind
-from controlplane.soak.moves import NO_RULE, AuditedMove, Limit, over_limits, over_rule_limits, sent_back, trace_moves
+from controlplane.soak.moves import (
+    NO_RULE,
+    AuditedMove,
+    Limit,
+    over_limits,
+    over_max_surge,
+    over_rule_limits,
+    sent_back,
+    trace_moves,
+)
 from controlplane.soak.room import pending_beside_room
 
 AUDITED_KINDS: Final = frozenset(
@@ -23,11 +32,12 @@ class SoakRules:
 
     `limits` is keyed by `AuditedMove.budget`, and `rule_limits` by rule. `users` are Bayplan's, and `outsiders` others
     who evict. `longest_open` bounds how long a node may be closed, and a plan, record or hold unfinished. `held` has
-    the UIDs of the pods for which a drain has waited.
+    the UIDs of the pods for which a drain has waited. The rules in `apart` have only these limits, and use up no other.
     """
 
     limits: Mapping[str, Sequence[Limit]]
     rule_limits: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
+    apart: Mapping[str, Sequence[Limit]] = field(default_factory=dict)
     users: frozenset[str] = frozenset()
     outsiders: frozenset[str] = frozenset()
     held: frozenset[str] = frozenset()
@@ -72,7 +82,9 @@ def audit_soak(
     moves = trace_moves(changes, evicted=evicted, held=rules.held)
     others = (
         *(f"{move}, expected a record" for move in moves if move.done and move.rule == NO_RULE),
-        *over_limits(moves, rules.limits),
+        *over_limits([move for move in moves if move.rule not in rules.apart], rules.limits),
+        *over_rule_limits(moves, rules.apart),
+        *over_max_surge(moves),
         *over_rule_limits(moves, rules.rule_limits),
         *pending_beside_room(changes, longest=rules.longest_pending, until=until),
         *left_behind(changes, longest=rules.longest_open),

@@ -22,16 +22,21 @@ SWAP: Final = "swap"
 NO_RULE: Final = "no rule"
 _FOR_RULE: Final = "forRule."
 _REPLACED_WITHIN: Final = 90.0  # seconds after an eviction; a later pod is there for another reason
+_MAX_SURGE: Final = 0.25
 _ROUNDING: Final = 1.0  # records have whole seconds
 
 
 @dataclass(frozen=True, slots=True)
 class Limit:
-    """At most `most` moves may begin within `window` seconds in one workload, namespace, node or the cluster."""
+    """At most `most` moves may begin within `window` seconds in one workload, namespace, node or the cluster.
+
+    With `or_replicas`, as many as the workload has replicas, if that is more.
+    """
 
     scope: Literal["workload", "namespace", "node", "cluster"]
     most: int
     window: float
+    or_replicas: bool = False
 
 
 @dataclass(slots=True, kw_only=True, eq=False)
@@ -46,6 +51,7 @@ class AuditedMove:
 
     pod: str
     workload: Key
+    replicas: int
     source: str
     began: float
     rule: str
@@ -129,9 +135,11 @@ class _Tracer:
         planned = plan is not None and plan["spec"]["trigger"] != SWAP  # a swap counts as two single moves
         pods = (body for (kind, _, _), body in self.state.objects.items() if kind == "Pod")
         departing = (one for one in pods if not is_active_pod(one) or one["metadata"]["uid"] in self.surging)
+        workload = self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"])
         move = AuditedMove(
             pod=metadata["name"],
-            workload=self.state.workload(pod) or ("Pod", metadata["namespace"], metadata["name"]),
+            workload=workload,
+            replicas=self.state.objects.get(workload, {}).get("spec", {}).get("replicas", 1),
             source=pod["spec"].get("nodeName", ""),
             began=seen.at,
             seen=seen,
@@ -199,9 +207,18 @@ def _exceeded(move: AuditedMove, peers: Sequence[AuditedMove], limits: Sequence[
     for limit in limits:
         where, since = move.counted_in(limit.scope), move.began - limit.window + _ROUNDING
         count = sum(one.began > since and one.counted_in(limit.scope) == where for one in peers)
-        if count > limit.most:
+        if count > (most := max(limit.most, move.replicas * limit.or_replicas)):
             place = f"{limit.scope} {where}".strip()
-            yield f"{move}: {count} moves within {limit.window:g} s in the {place}; {name} is {limit.most}"
+            yield f"{move}: {count} moves within {limit.window:g} s in the {place}; {name} is {most}"
+
+
+def over_max_surge(moves: Sequence[AuditedMove]) -> Iterator[str]:
+    """Yield each surge beyond what the default rolling update has at once."""
+    surges = [one for one in moves if one.ended > one.began]
+    for at, move in enumerate(surges):
+        count = sum(one.workload == move.workload and one.ended > move.began for one in surges[: at + 1])
+        if count > (most := max(1, math.ceil(_MAX_SURGE * move.replicas))):
+            yield f"{move}: {count} of {move.replicas} replicas surge at once, expected at most {most}"
 
 
 def sent_back(moves: Sequence[AuditedMove], *, within: float) -> Iterator[Finding]:

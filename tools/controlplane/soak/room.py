@@ -134,7 +134,10 @@ def _tolerates(toleration: Object, taint: Object) -> bool:
 
 
 def _is_selected(node: Object, pod: Object) -> bool:
-    return matches({"matchLabels": pod["spec"].get("nodeSelector")}, _labels(node))
+    required = ((pod["spec"].get("affinity") or {}).get("nodeAffinity") or {}).get(_REQUIRED) or {}
+    fields = (one for term in required.get("nodeSelectorTerms", ()) for one in term.get("matchFields", ()))
+    named = all(node["metadata"]["name"] in one["values"] for one in fields)  # as a DaemonSet ties its pod
+    return named and matches({"matchLabels": pod["spec"].get("nodeSelector")}, _labels(node))
 
 
 def _terms(pod: Object, kind: str) -> Sequence[Object]:

@@ -32,12 +32,14 @@ class Player:
         self._name = f"actor {index} ({self._actor.kind})"
         self._left: list[str] = []
         self._rounds, self._over, self._idle_at = 0, False, -math.inf
-        self._advanced_at = 0.0
+        self._advanced_at, self._returns_at = 0.0, math.inf
 
     def rests(self, *, since: float) -> bool:
         """Return whether nothing more will come of it, if the cluster stays as it has been `since` then."""
         actor = self._actor
         if self._recorder.now <= actor.begins + actor.notice < math.inf:
+            return False
+        if self._returns_at < math.inf:
             return False
         will_reopen = actor.reopens and min(actor.timeout, actor.rounds) < math.inf
         return self._over or (self._idle_at > since and not will_reopen)
@@ -50,6 +52,10 @@ class Player:
         hangs = self._recorder.now - self._advanced_at > _HANGS_AFTER
         if (hangs or age >= min(actor.timeout, actor.notice)) and not self._over:
             self._end()
+        if self._recorder.now >= self._returns_at:
+            self._returns_at = math.inf
+            self._recorder.remark(actor.node, "returns")
+            self._set_closed(closed=False)
         if age == actor.notice:
             self._switch_off()
         if age >= 0 and not self._over and age % actor.every == 0:
@@ -76,6 +82,8 @@ class Player:
         left, outcome, self._over = self._remaining(), self._recorder.outcome, True
         (outcome.gave_up if left else outcome.finished)[self._index] = self._recorder.now
         self._recorder.remark(self._name, f"gives up on {', '.join(left)}" if left else "has finished")
+        if not left and self._actor.node:
+            self._returns_at = self._recorder.now + self._actor.returns_after
         if left and self._actor.reopens and self._actor.notice == math.inf:
             self._set_closed(closed=False)
 

@@ -7,7 +7,7 @@ from enum import Enum, auto
 from itertools import chain, repeat
 
 from evaluation.differential.outcomes import CutShutdown, Outcome
-from evaluation.differential.scenes import Scene
+from evaluation.differential.scenes import NEWCOMER, Scene
 
 
 class HarmKind(Enum):
@@ -70,6 +70,9 @@ def count_benefits(pair: Pair) -> Counter[str]:
         counts["gaps without Bayplan"] += alone > 0
         counts["gaps saved"] += fair and alone > 0 == held
         counts["gaps shortened"] += fair and alone > held > 0 and pair.held.ready[workload.name][-1][1] > 0
+    for name, outcome in (("without", pair.alone), ("with", pair.held)):
+        if NEWCOMER in outcome.ready:
+            counts[f"last pods seated {name} Bayplan"] = outcome.ready[NEWCOMER][-1][1]
     return counts
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields
 from evaluation.differential.comparison import Pair, count_benefits, find_harms
 from evaluation.differential.exceptions import name_exception
 from evaluation.differential.runs import play
-from evaluation.differential.scenes import Actor, Scene, Workload, draw_scene
+from evaluation.differential.scenes import STANDALONE, Actor, Scene, Workload, draw_scene, draw_v2_scene
 from evaluation.known.causes import KnownFinding
 
 
@@ -21,9 +21,9 @@ class Judgement:
     timeline: str
 
 
-def judge_seed(seed: int) -> Judgement:
+def judge_seed(seed: int, preset: str = STANDALONE) -> Judgement:
     """Judge the scene of a seed."""
-    return judge(draw_scene(seed))
+    return judge(draw_scene(seed) if preset == STANDALONE else draw_v2_scene(seed))
 
 
 def judge(scene: Scene) -> Judgement:
@@ -31,6 +31,7 @@ def judge(scene: Scene) -> Judgement:
     pair = Pair(scene=scene, alone=play(scene, bayplan=False), held=play(scene, bayplan=True))
     harms = [(name_exception(harm, pair), harm.text) for harm in find_harms(pair)]
     counts = count_benefits(pair) + Counter(f"actors: {one.kind}" for one in scene.actors)
+    counts.update(f"moves by {rule}" for rule in pair.held.moved.values())
     counts["holds"] = len({one.pod for one in pair.held.requests if one.answer == "held"})
     return Judgement(
         findings=tuple(text for name, text in harms if name is None),
@@ -44,6 +45,8 @@ def _tell(pair: Pair) -> Iterator[str]:
     scene = pair.scene
     growth = f"a new node takes {scene.boot_time} s" if scene.boot_time else "no node is added"
     yield f"free cores: {scene.free}; {growth}; drains: {scene.settings or 'as shipped'}"
+    if scene.newcomer:
+        yield f"a pod of {scene.newcomer} cores arrives last"
     yield from (f"workload: {_describe(one)}" for one in scene.workloads)
     yield from (f"actor {index}: {_describe(one)}" for index, one in enumerate(scene.actors))
     for title, outcome in (("without Bayplan", pair.alone), ("with Bayplan", pair.held)):

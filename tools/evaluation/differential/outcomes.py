@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
+from evaluation.differential.scenes import NAMESPACE
 from simulator.kube.objects import Raw
 from simulator.kube.server import ApiServer
 from simulator.kube.store import StoreChange
@@ -52,6 +53,7 @@ class Outcome:
     requests: list[Request] = field(default_factory=list)
     changes: list[PodChange] = field(default_factory=list)
     remarks: list[tuple[float, str]] = field(default_factory=list)
+    moved: dict[str, str] = field(default_factory=dict)  # by pod, the rule for which Bayplan itself began to move it
     seconds: float = 0.0
     rested: bool = True
 
@@ -70,7 +72,7 @@ class Recorder:
 
     def __init__(self, server: ApiServer) -> None:
         self.outcome = Outcome()
-        self.pods = {one.pod: one for one in (_read(pod, at=0.0) for pod in server.peek("pods"))}
+        self.pods = {one.pod: one for one in (_read(pod, at=0.0) for pod in server.peek("pods") if _is_watched(pod))}
         self._server, self._began = server, server.monotonic()
         self._said: dict[str, str] = defaultdict(str)
         for one in self.pods.values():
@@ -89,10 +91,14 @@ class Recorder:
             self.outcome.remarks.append((self.now, f"{subject}: {text}"))
 
     def react(self, change: StoreChange, writer: Writer) -> None:  # noqa: ARG002  # the controller protocol
-        """Record a change of a pod or a hold."""
+        """Record a change of a pod, a hold or a move."""
         if change.kind.name == "EvictionHold" and (status := change.now.get("status")):
             self.remark(f"hold of {change.now['spec']['pod']['name']}", f"{status['phase']}, {status.get('message')}")
-        if change.kind is not PODS:
+        if change.kind.name == "EvictionRecord" and change.type == "ADDED":
+            pod, rule = change.now["spec"]["pod"]["name"], change.now["spec"]["rule"]
+            self.outcome.moved[pod] = rule
+            self.remark(f"move of {pod}", rule)
+        if change.kind is not PODS or not _is_watched(change.now):
             return
         new = _read(change.now, at=self.now)
         if change.type == "DELETED":
@@ -112,6 +118,10 @@ class Recorder:
         if not counts or counts[-1][1] != count:
             counts.append((self.now, count))
         return count
+
+
+def _is_watched(pod: Raw) -> bool:
+    return bool(pod["metadata"]["namespace"] == NAMESPACE)
 
 
 def _read(pod: Raw, *, at: float) -> PodChange:

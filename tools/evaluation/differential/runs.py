@@ -10,11 +10,12 @@ import yaml
 
 from evaluation.differential.acting import Player
 from evaluation.differential.outcomes import Outcome, Recorder
-from evaluation.differential.scenes import NAMESPACE, Scene, Workload
+from evaluation.differential.scenes import NAMESPACE, NEWCOMER, V2, Scene, Workload
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, budget, deployment, node
 from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Rights, rights_of
+from simulator.loads import Profile
 from simulator.services import OWN, SimulatedDescheduler, SolvePace, policy_file
 from simulator.webhooks import SimulatedWebhook
 
@@ -23,9 +24,11 @@ _ROLES: Final = (
     "common/descheduler-rbac",
     *(f"components/{one}/rbac" for one in ("surge", "surge-extended", "drains")),
 )
+_V2_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment",)))
 _RUNNING_AFTER: Final = 2  # seconds from a pod's binding
 _AGE: Final = 600.0  # of the first pods
 _RETRIED_WITHIN: Final = 15  # seconds, until the scheduler and an autoscaler have looked at a Pending pod again
+_MOVES_WITHIN: Final = 150  # seconds, until a plan or evening out has begun
 _LONGEST: Final = 3600  # seconds
 
 
@@ -34,18 +37,26 @@ def play(scene: Scene, *, bayplan: bool) -> Outcome:
     with closing(SimulatedCluster(start_after=_RUNNING_AFTER)) as cluster:
         _populate(cluster, scene)
         if bayplan:
-            _install(cluster, scene.settings)
+            _install(cluster, scene)
         cluster.run(3)
         server, recorder = cluster.server, Recorder(cluster.server)
         players = [
             Player(scene, index, server=server, recorder=recorder, catch_up=cluster.step)
             for index in range(len(scene.actors))
         ]
-        while not (rested := _rests(scene, recorder, players)) and recorder.now < _LONGEST:
-            for player in players:
-                player.step()
-            _settle(cluster)
-            cluster.clock.advance(1)
+
+        def rest(*, after: float) -> bool:
+            while not (recorder.now >= after and _rests(scene, recorder, players)) and recorder.now < _LONGEST:
+                for player in players:
+                    player.step()
+                _settle(cluster)
+                cluster.clock.advance(1)
+            return recorder.now < _LONGEST
+
+        rested = rest(after=0)
+        if scene.preset == V2:
+            server.put(deployment(NEWCOMER, namespace=NAMESPACE, replicas=1, cores=scene.newcomer))
+            rested = rest(after=recorder.now + _MOVES_WITHIN)
         recorder.outcome.seconds, recorder.outcome.rested = recorder.now, rested
         server.leave(recorder)
         return recorder.outcome
@@ -73,7 +84,10 @@ def _rests(scene: Scene, recorder: Recorder, players: Sequence[Player]) -> bool:
 
 def _populate(cluster: SimulatedCluster, scene: Scene) -> None:
     server = cluster.server
-    cluster.scraper.interval = 2 * _LONGEST  # the preset reads no signal
+    if scene.preset == V2:
+        cluster.loads.profiles = {one.name: Profile(cores=one.cores / 10, latency=0.05) for one in scene.workloads}
+    else:
+        cluster.scraper.interval = 2 * _LONGEST  # the preset reads no signal
     cluster.enrol(NAMESPACE)  # the simulator calls an actor's admission only there
     for name, free in scene.free.items():
         used = sum(one.cores * one.nodes.count(name) for one in scene.workloads)
@@ -99,27 +113,33 @@ def _manifests(workload: Workload) -> list[Raw]:
     made = deployment(name, namespace=NAMESPACE, replicas=len(workload.nodes), cores=workload.cores, spec=spec)
     probe = {"tcpSocket": {"port": 8080}, "initialDelaySeconds": workload.start - _RUNNING_AFTER}
     made["spec"]["template"]["spec"]["containers"][0]["readinessProbe"] = probe
+    if workload.objective:
+        made["metadata"]["annotations"] = {"bayplan.dev/latency": "p99 <= 250ms"}
     if workload.recreate:
         made["spec"]["strategy"] = {"type": "Recreate"}
     pdb = merged(budget(name, namespace=NAMESPACE), {"spec": {"maxUnavailable": None, **workload.pdb}})
     return [made, pdb] if workload.pdb else [made]
 
 
-def _install(cluster: SimulatedCluster, settings: Raw) -> None:
-    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "preset": "standalone"}
-    text = yaml.safe_dump({**head, "eviction": {"mode": "enforce"}, "drains": {"enabled": True, **settings}})
+def _install(cluster: SimulatedCluster, scene: Scene) -> None:
+    head = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "Policy", "preset": scene.preset}
+    text = yaml.safe_dump({**head, "eviction": {"mode": "enforce"}, "drains": {"enabled": True, **scene.settings}})
     server, policy = cluster.server, policy_file(text)
     server.put(_read("components/surge-extended/fence")[0])
+    if scene.preset == V2:
+        cluster.install_extender(policy)
     cluster.admission = [
-        SimulatedWebhook(server, policy, name=f"webhook-{index}", rights=_rights("webhook")) for index in range(2)
+        SimulatedWebhook(server, policy, name=f"webhook-{index}", rights=_rights("webhook", scene))
+        for index in range(2)
     ]
     cluster.descheduler = SimulatedDescheduler(
-        server, cluster.scraper, policy, pace=SolvePace(resident=False), rights=_rights("descheduler")
+        server, cluster.scraper, policy, pace=SolvePace(resident=False), rights=_rights("descheduler", scene)
     )
 
 
-def _rights(service: str) -> Rights:
-    return rights_of((raw for name in _ROLES for raw in _read(name)), f"bayplan-{service}", namespace=OWN)
+def _rights(service: str, scene: Scene) -> Rights:
+    roles = _V2_ROLES if scene.preset == V2 else _ROLES
+    return rights_of((raw for name in roles for raw in _read(name)), f"bayplan-{service}", namespace=OWN)
 
 
 @cache

@@ -9,7 +9,9 @@ from typing import Final, Literal
 from simulator.kube.objects import Raw
 
 NAMESPACE: Final = "shop"
+NEWCOMER: Final = "new"
 ANONYMOUS: Final = "anonymous"
+STANDALONE, V2 = PRESETS = "standalone", "recommended-v2"
 _ACCOUNT: Final = "system:serviceaccount:kube-system:"
 _PDBS: Final[tuple[Raw, ...]] = ({}, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAvailable": "50%"})
 _SETTINGS: Final[Raw] = {"heldCallers": ["*"], "fullCapacity": True}
@@ -27,6 +29,7 @@ class Workload:
     pdb: Raw = field(default_factory=dict)
     apart: bool = False  # a required anti-affinity gives each pod its own node
     recreate: bool = False
+    objective: bool = False  # for its latency
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,6 +48,7 @@ class Actor:
     rounds: float = math.inf
     timeout: float = math.inf
     reopens: bool = False  # whether it opens the node when it gives up
+    returns_after: float = math.inf  # seconds from its success until it opens the node
     parallel: float = math.inf  # a round ends at so many refusals
     burst: bool = False  # whether a round is over before any cache has seen its first eviction
     per_round: float = math.inf  # accepted evictions
@@ -63,6 +67,8 @@ class Scene:
     actors: tuple[Actor, ...]
     boot_time: int = 0  # of the nodes that an autoscaler adds; 0 if there is none
     settings: Raw = field(default_factory=dict)  # of the policy's section `drains`
+    preset: str = STANDALONE
+    newcomer: int = 0  # the cores of a pod that arrives once the actors rest
 
 
 def draw_scene(seed: int) -> Scene:
@@ -91,6 +97,22 @@ def draw_scene(seed: int) -> Scene:
     # Only some replacements fit, so it matters which of them come first.
     needed = sum(one.cores * one.nodes.count("n1") for one in workloads)
     return replace(scene, free=dict.fromkeys(nodes, 0) | {nodes[-1]: dice.randrange(1, needed)})
+
+
+def draw_v2_scene(seed: int) -> Scene:
+    """Return the scene of a seed for `recommended-v2`, with a node that returns, a pod that waits and an objective."""
+    scene, dice = draw_scene(seed), random.Random(f"{V2} {seed}")  # noqa: S311  # repeatable by design
+    first, *others = scene.workloads
+    if not dice.randrange(3):
+        others.append(Workload(name="wide", nodes=("n1", "n2", "n3") * 4))
+    returns = dice.choice((math.inf, 20, 60)) if len(scene.actors) == 1 else math.inf
+    return replace(
+        scene,
+        preset=V2,
+        workloads=(replace(first, objective=True), *others),
+        actors=tuple(replace(one, returns_after=returns) if one.notice == math.inf else one for one in scene.actors),
+        newcomer=max(scene.free.values()) + dice.choice((0, 1, 2)),
+    )
 
 
 def _draw_workload(name: str, nodes: Sequence[str], pdbs: Sequence[Raw], dice: random.Random) -> Workload:

@@ -12,7 +12,7 @@ from typing import Final
 from evaluation.experiments import ResultSet, RunResult, Setting
 from evaluation.intervals import MeanInterval, mean_interval
 from evaluation.pages import ResultsByName, Study, table
-from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, GAPS, NODES, PRIORITIES, TRIGGERS, WAITS
+from evaluation.placement.runs import CELLS, DEFAULT, EXPERIMENTS, GAPS, NODES, PRESET, PRIORITIES, TRIGGERS, WAITS
 
 _CELL: Final = ("nodes", "priorities", "gap")
 
@@ -218,9 +218,15 @@ def blocks(results: ResultsByName) -> dict[str, str]:
     matrix, pooled = _matrix(results), [*product(NODES, PRIORITIES)]
     default, variants, solvers = (results[f"placement-{name}"] for name in (DEFAULT, "variants", "solvers"))
     base = _on_traces_of(variants, results["placement-periodic"])
-    summary = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in matrix.values()), strict=True)
+    preset = results["placement-preset"]
+    lifted = ResultSet(_on_traces_of(preset, results["placement-scheduling-failure"]))
+    columns = matrix | {
+        "the same, on a sample": PairedRuns.of(lifted, default),
+        f"`{PRESET}`, on that sample": PairedRuns.of(preset, default),
+    }
+    summary = zip(_SUMMARY, *(_row(runs, _SUMMARY) for runs in columns.values()), strict=True)
     return {
-        "placement-summary": table(["", *matrix], summary),
+        "placement-summary": table(["", *columns], summary),
         "placement-cells": _by_cell(matrix, CELLS, _BY_CELL),
         "placement-losses": _losses(matrix),
         "placement-prices": _prices(results["placement-price"], results["placement-scheduling-failure"], default),

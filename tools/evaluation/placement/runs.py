@@ -19,6 +19,7 @@ from simulator.traces.playback import TRACE_PACE, TracePlayback
 
 DEFAULT: Final = "default"
 BASE: Final = "as in the matrix"
+PRESET: Final = "recommended-v2"
 TRIGGERS: Final = ("stable-queue", "periodic", "scheduling-failure")
 NODES, PRIORITIES, GAPS = (16, 32), (1, 4), (4, 8, 16)
 CELLS: Final = tuple(product(NODES, PRIORITIES, GAPS))
@@ -33,10 +34,11 @@ _POLICY: Final = Path(__file__).with_name("policy.yaml")
 class PlacementVariant:
     """A deviation from the matrix: a patch of the policy's `plan`, the scheduler's preemption, and the solver's time.
 
-    `cost` is the estimated processor time relative to a run of the matrix.
+    A `preset` replaces the whole policy. `cost` is the estimated processor time relative to a run of the matrix.
     """
 
     plan: Raw = field(default_factory=dict)
+    preset: str = ""
     preemption: bool = True
     seconds: float = TRACE_PACE.seconds
     effort: float = TRACE_PACE.effort
@@ -72,11 +74,14 @@ _SOLVERS: Final = {
     "Algorithm 8 as released": _algorithm_8("released"),
     "Algorithm 8 repaired": _algorithm_8("repaired"),
 }
-VARIANTS: Final = _PAPER_MODES | _OWN_MODES | _SOLVERS
+VARIANTS: Final = _PAPER_MODES | _OWN_MODES | _SOLVERS | {PRESET: PlacementVariant(preset=PRESET)}
 
 
 def policy_of(trigger: str, variant: PlacementVariant) -> str:
     """Return the policy of a run as YAML."""
+    if variant.preset:
+        scope = {"schedulerNames": ["default-scheduler"], "enrolment": False}
+        return yaml.safe_dump({"preset": variant.preset, "scope": scope, "eviction": {"mode": "enforce"}})
     plan = variant.plan | {"trigger": trigger, "timeLimit": f"{variant.seconds:g}s"}
     return yaml.safe_dump(merged(yaml.safe_load(_POLICY.read_bytes()), {"plan": plan}))
 
@@ -130,12 +135,21 @@ def _other_paper_modes() -> Iterable[tuple[str, str]]:
             yield trigger, name
 
 
+def _preset_sample() -> Experiment:
+    """Return one trace of each seed, in cells that have every size, number of priorities and gap between them."""
+    cells = (16, 1, 16), (32, 4, 16), (16, 4, 8), (32, 1, 8), (16, 1, 4)
+    modes = [("scheduling-failure", PRESET)]
+    parts = [_experiment("preset", modes, cells=[cell], seeds=[seed]) for cell, seed in zip(cells, SEEDS, strict=True)]
+    return replace(parts[0], runs=[run for part in parts for run in part.runs])
+
+
 CHECK: Final = _experiment(
     "check", product((DEFAULT, "periodic"), [BASE]), cells=[(16, 4, 8)], seeds=SEEDS[:1], seconds=60
 )
 EXPERIMENTS: Final = (
     CHECK,
     *(_experiment(trigger, [(trigger, BASE)]) for trigger in (DEFAULT, *TRIGGERS)),
+    _preset_sample(),
     _experiment("price", [("scheduling-failure", "price 1")], seeds=SEEDS[:1]),
     _experiment(
         "variants",

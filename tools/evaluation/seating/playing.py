@@ -117,9 +117,8 @@ class _Witness:
         if meta["name"] != _WAITING:
             self._gaps.react(change, writer)
         if change.kind.name == "Event" and change.type == "ADDED":
-            self._tell(
-                f"{self.now:4.0f} s  {meta['name'].partition('.')[0]} {raw['reason']}: {raw.get('note') or raw.get('message')}"
-            )
+            subject = meta["name"].partition(".")[0]
+            self._tell(f"{self.now:4.0f} s  {subject} {raw['reason']}: {raw.get('note') or raw.get('message')}")
         if change.kind.name != "Pod" or not app_of(raw):
             return
         if app_of(raw) == _WAITING and self.seated is None and raw["spec"].get("nodeName"):

@@ -1,4 +1,4 @@
-"""Compares the soaks of a seed with every feature on and under `recommended` alone.
+"""Compares the soaks of a seed with every feature on and under the preset alone.
 
 Once an optional move has been made, other pods run on each node, so a single emergency shows luck as well as what the
 optional features cost. Long soaks are therefore judged by their totals.
@@ -6,11 +6,13 @@ optional features cost. Long soaks are therefore judged by their totals.
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from statistics import mean, median
 from typing import Final, NamedTuple
 
 from evaluation.known.causes import KnownFinding
 from evaluation.soak.runs import CYCLE, Soak, run
+from evaluation.soak.setting import V1
 
 _TOLERANCE: Final = CYCLE + 1.0  # the cycles of two runs drift apart by fractions of a second
 _KINDS: Final = ("load", "memory")
@@ -59,11 +61,10 @@ class SoakPair(NamedTuple):
             yield f"lost for memory: {', '.join(together.lost)}; alone only {len(alone.lost)} pods"
 
 
-def run_pair(seed: int, *, minutes: float, steering: str = "extender") -> SoakPair:
-    """Run a seed with every feature on, and under `recommended` alone."""
-    return SoakPair(
-        run(seed, minutes=minutes, steering=steering), run(seed, minutes=minutes, steering=steering, optional=False)
-    )
+def run_pair(seed: int, *, minutes: float, steering: str = "extender", preset: str = V1) -> SoakPair:
+    """Run a seed with every feature on, and under the preset alone."""
+    play = partial(run, seed, minutes=minutes, steering=steering, preset=preset)
+    return SoakPair(play(), play(optional=False))
 
 
 class Total(NamedTuple):

@@ -15,6 +15,7 @@ from typing import Final
 from evaluation.crashes.drains import Drainer
 from evaluation.crashes.late_undos import LateUndos
 from evaluation.soak.setting import FIXED_NODES, NAMESPACES
+from evaluation.soak.waiting import WaitingPods
 from evaluation.stage import CORES, GIB, HOST, Stage, app_of
 from simulator.controllers.standard import set_ready
 from simulator.kube.store import key_of
@@ -71,8 +72,11 @@ class Disturbances:
         """Whether all disturbances have begun and ended."""
         return self._stage.clock.monotonic() > self._passed_at
 
-    def schedule(self, dice: random.Random, *, first: float, last: float) -> None:
-        """Schedule the disturbances that begin between `first` and `last` seconds from now."""
+    def schedule(self, dice: random.Random, *, first: float, last: float, waiting: bool) -> None:
+        """Schedule the disturbances that begin between `first` and `last` seconds from now.
+
+        `waiting` adds those of `WaitingPods`.
+        """
         kinds: Sequence[Callable[[random.Random], None]] = (
             *[self._roll_out, self._scale] * 2,
             self._add_load,
@@ -83,6 +87,7 @@ class Disturbances:
             self._spoil_node,
             self._kill_descheduler,
             self._kill_extender,
+            *(WaitingPods(self._stage, later=self._later, tell=self._tell).kinds if waiting else ()),
         )
         while first < last:
             span = min(_STORM, last - first)

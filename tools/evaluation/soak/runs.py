@@ -26,7 +26,20 @@ from evaluation.known.evidence import Evidence
 from evaluation.soak.achievements import count_plans, node_minutes
 from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
-from evaluation.soak.setting import HEADROOM, HOLDS, LIMITS, RULE_LIMITS, add_crowded_apps, autoscale, policy, populate
+from evaluation.soak.setting import (
+    HEADROOM,
+    HOLDS,
+    LIMITS,
+    RULE_LIMITS,
+    V1,
+    V2,
+    V2_APART,
+    V2_LIMITS,
+    add_crowded_apps,
+    autoscale,
+    policy,
+    populate,
+)
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
 from simulator.kube.store import StoreChange
@@ -127,7 +140,13 @@ class _History:
 
 
 def run(
-    seed: int, *, minutes: float, optional: bool = True, steering: str = "extender", full_capacity: bool = False
+    seed: int,
+    *,
+    minutes: float,
+    optional: bool = True,
+    steering: str = "extender",
+    full_capacity: bool = False,
+    preset: str = V1,
 ) -> Soak:
     """Disturb a cluster for `minutes`, let it come to rest, and audit all that happened.
 
@@ -145,14 +164,15 @@ def run(
             stage.server.faults.add(log, user=user, times=math.inf)
         apps = populate(stage, dice)
         disturbances = Disturbances(stage, apps, drainer)
-        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes)
+        disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes, waiting=preset == V2)
         for app in dice.sample(apps, _AUTOSCALED):
             autoscalers.add(stage.namespaces[app], app, phase=dice.random())
         add_crowded_apps(stage, dice)
         UnevenReplicas(stage, apps, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
         stage.install(
-            policy(optional=optional, drains=holding, steering=steering, full_capacity=full_capacity), after=_AGE
+            policy(optional=optional, drains=holding, steering=steering, full_capacity=full_capacity, preset=preset),
+            after=_AGE,
         )
         if holding:
             drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=_FAILING_NOTES)
@@ -163,7 +183,8 @@ def run(
         while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
             stage.run(CYCLE)
         rules = SoakRules(
-            limits=LIMITS,
+            limits=V2_LIMITS if preset == V2 else LIMITS,
+            apart=V2_APART if preset == V2 else {},
             rule_limits=RULE_LIMITS if optional else {},
             users=frozenset({*stage.users, GIVE_BACK}),
             outsiders=frozenset({DRAIN}),

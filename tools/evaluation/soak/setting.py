@@ -23,7 +23,7 @@ _SCAN_INTERVAL: Final = 10
 _REQUIRED: Final = "requiredDuringSchedulingIgnoredDuringExecution"
 _PREFERRED: Final = "preferredDuringSchedulingIgnoredDuringExecution"
 
-_ALONE: Final[Raw] = {"preset": "recommended", "eviction": {"mode": "enforce"}}
+V1, V2 = PRESETS = "recommended", "recommended-v2"
 _RULES: Final[Raw] = {
     # The policy refuses to even out and to empty the same nodes.
     "lowNodeUtilization": {"scope": {"nodeSelector": {"matchLabels": {"pool": "fixed"}}}},
@@ -45,7 +45,7 @@ _OPTIONAL: Final[Raw] = {
 _BY_WEBHOOK: Final[Raw] = {
     "steering": {"by": "webhook"},
     "scope": {"schedulerNames": ["default-scheduler"]},
-    "plan": dict.fromkeys(("trigger", "relief", "violations", "keepRoom")),
+    "plan": dict.fromkeys(("trigger", "relief", "violations", "keepRoom")),  # as the preset has them
 }
 STEERINGS: Final[Mapping[str, Raw]] = {
     "extender": {},
@@ -58,6 +58,9 @@ LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     PLAN: (Limit("workload", 1, 600), Limit("node", 5, 600), Limit("cluster", 40, 600)),
     CONSOLIDATION: (Limit("workload", 3, 600), Limit("cluster", 60, 600)),
 }
+_V2_PLANS: Final = (Limit("workload", 8, 600, or_replicas=True), Limit("node", 16, 600), Limit("cluster", 40, 600))
+V2_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {**LIMITS, PLAN: _V2_PLANS}
+V2_APART: Final[Mapping[str, Sequence[Limit]]] = {"plan": _V2_PLANS, "evenOut": (Limit("cluster", 50, 600),)}
 RULE_LIMITS: Final[Mapping[str, Sequence[Limit]]] = {
     "duplicates": (Limit("cluster", 3, 600),),
     "expectedOverload": (Limit("cluster", 4, 600),),
@@ -74,9 +77,12 @@ HEADROOM: Final = HeadroomRules(
 HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
-def policy(*, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False) -> str:
-    """Return `recommended` as it is shipped but enforcing, with or without every optional feature."""
-    chosen = merged(merged(_ALONE, _OPTIONAL) if optional else _ALONE, STEERINGS[steering])
+def policy(
+    *, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False, preset: str = V1
+) -> str:
+    """Return a preset as it is shipped but enforcing, with or without every optional feature."""
+    alone = {"preset": preset, "eviction": {"mode": "enforce"}}
+    chosen = merged(merged(alone, _OPTIONAL) if optional else alone, STEERINGS[steering])
     return yaml.safe_dump(chosen | ({"drains": {"enabled": True, "fullCapacity": full_capacity}} if drains else {}))
 
 
