@@ -1,5 +1,6 @@
 """Plays a scene until it rests, alone or with the shipped services, rights and preset. It judges nothing."""
 
+import math
 from collections.abc import Sequence
 from contextlib import closing
 from functools import cache
@@ -28,7 +29,8 @@ _V2_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment",
 _RUNNING_AFTER: Final = 2  # seconds from a pod's binding
 _AGE: Final = 600.0  # of the first pods
 _RETRIED_WITHIN: Final = 15  # seconds, until the scheduler and an autoscaler have looked at a Pending pod again
-_MOVES_WITHIN: Final = 150  # seconds, until a plan or evening out has begun
+_PLANS_WITHIN, _EVENS_WITHIN = 20, 220  # seconds, until the first move has begun
+_PILE: Final = 5  # replicas
 _LONGEST: Final = 3600  # seconds
 
 
@@ -56,7 +58,9 @@ def play(scene: Scene, *, bayplan: bool) -> Outcome:
         rested = rest(after=0)
         if scene.preset == V2:
             server.put(deployment(NEWCOMER, namespace=NAMESPACE, replicas=1, cores=scene.newcomer))
-            rested = rest(after=recorder.now + _MOVES_WITHIN)
+            returned = any(one.returns_after < math.inf for one in scene.actors)
+            piled = returned and any(len(one.nodes) >= _PILE for one in scene.workloads)
+            rested = rest(after=recorder.now + (_EVENS_WITHIN if piled else _PLANS_WITHIN))
         recorder.outcome.seconds, recorder.outcome.rested = recorder.now, rested
         server.leave(recorder)
         return recorder.outcome
