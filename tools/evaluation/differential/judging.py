@@ -45,8 +45,6 @@ def _tell(pair: Pair) -> Iterator[str]:
     scene = pair.scene
     growth = f"a new node takes {scene.boot_time} s" if scene.boot_time else "no node is added"
     yield f"free cores: {scene.free}; {growth}; drains: {scene.settings or 'as shipped'}"
-    if scene.newcomer:
-        yield f"a pod of {scene.newcomer} cores arrives last"
     yield from (f"workload: {_describe(one)}" for one in scene.workloads)
     yield from (f"actor {index}: {_describe(one)}" for index, one in enumerate(scene.actors))
     for title, outcome in (("without Bayplan", pair.alone), ("with Bayplan", pair.held)):

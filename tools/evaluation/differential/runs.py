@@ -12,10 +12,13 @@ import yaml
 from evaluation.differential.acting import Player
 from evaluation.differential.outcomes import Outcome, Recorder
 from evaluation.differential.scenes import NAMESPACE, NEWCOMER, V2, Scene, Workload
+from policies.values.resources import milli
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, budget, deployment, node
+from simulator.controllers.workloads import active
 from simulator.kube.objects import Raw, merged
 from simulator.kube.rbac import Rights, rights_of
+from simulator.kube.server import ApiServer
 from simulator.loads import Profile
 from simulator.services import OWN, SimulatedDescheduler, SolvePace, policy_file
 from simulator.webhooks import SimulatedWebhook
@@ -35,7 +38,7 @@ _LONGEST: Final = 3600  # seconds
 
 
 def play(scene: Scene, *, bayplan: bool) -> Outcome:
-    """Play a scene."""
+    """Play a scene. Under `recommended-v2`, it ends with a pod that fits nowhere."""
     with closing(SimulatedCluster(start_after=_RUNNING_AFTER)) as cluster:
         _populate(cluster, scene)
         if bayplan:
@@ -57,13 +60,24 @@ def play(scene: Scene, *, bayplan: bool) -> Outcome:
 
         rested = rest(after=0)
         if scene.preset == V2:
-            server.put(deployment(NEWCOMER, namespace=NAMESPACE, replicas=1, cores=scene.newcomer))
+            server.put(deployment(NEWCOMER, namespace=NAMESPACE, replicas=1, cores=_most_free(server) + 1))
             returned = any(one.returns_after < math.inf for one in scene.actors)
             piled = returned and any(len(one.nodes) >= _PILE for one in scene.workloads)
             rested = rest(after=recorder.now + (_EVENS_WITHIN if piled else _PLANS_WITHIN))
         recorder.outcome.seconds, recorder.outcome.rested = recorder.now, rested
         server.leave(recorder)
         return recorder.outcome
+
+
+def _most_free(server: ApiServer) -> float:
+    """Return the most cores that are free on an open node, once the pods that shut down have gone."""
+    nodes = (
+        one for one in server.peek("nodes") if not any(map((one.get("spec") or {}).get, ("unschedulable", "taints")))
+    )
+    free = {one["metadata"]["name"]: milli(one["status"]["allocatable"]["cpu"]) for one in nodes}
+    for spec in (pod["spec"] for pod in active(server.peek("pods")) if pod["spec"].get("nodeName") in free):
+        free[spec["nodeName"]] -= milli(spec["containers"][0]["resources"]["requests"]["cpu"])
+    return max(free.values(), default=0) / 1000
 
 
 def _settle(cluster: SimulatedCluster) -> None:

@@ -68,7 +68,6 @@ class Scene:
     boot_time: int = 0  # of the nodes that an autoscaler adds; 0 if there is none
     settings: Raw = field(default_factory=dict)  # of the policy's section `drains`
     preset: str = STANDALONE
-    newcomer: int = 0  # the cores of a pod that arrives once the actors rest
 
 
 def draw_scene(seed: int) -> Scene:
@@ -100,7 +99,7 @@ def draw_scene(seed: int) -> Scene:
 
 
 def draw_v2_scene(seed: int) -> Scene:
-    """Return the scene of a seed for `recommended-v2`, with a node that returns, a pod that waits and an objective."""
+    """Return the scene of a seed for `recommended-v2`, with a node that returns and an objective."""
     scene, dice = draw_scene(seed), random.Random(f"{V2} {seed}")  # noqa: S311  # repeatable by design
     first, *others = scene.workloads
     if not dice.randrange(3):
@@ -111,7 +110,6 @@ def draw_v2_scene(seed: int) -> Scene:
         preset=V2,
         workloads=(replace(first, objective=True), *others),
         actors=tuple(replace(one, returns_after=returns) if one.notice == math.inf else one for one in scene.actors),
-        newcomer=max(scene.free.values()) + dice.choice((0, 1, 2)),
     )
 
 
