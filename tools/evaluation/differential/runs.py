@@ -28,7 +28,7 @@ _ROLES: Final = (
     "common/descheduler-rbac",
     *(f"components/{one}/rbac" for one in ("surge", "surge-extended", "drains")),
 )
-_V2_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment",)))
+_V2_ROLES: Final = (*_ROLES, *(f"components/{one}/rbac" for one in ("enrolment", "devices", "plan-autoscalers")))
 _RUNNING_AFTER: Final = 2  # seconds from a pod's binding
 _AGE: Final = 600.0  # of the first pods
 _RETRIED_WITHIN: Final = 15  # seconds, until the scheduler and an autoscaler have looked at a Pending pod again
