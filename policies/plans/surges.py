@@ -82,19 +82,32 @@ def order_surges(
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
     room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
     waiting = sorted(_by_waves(plan, context), key=lambda step: step.uid not in surge_only)
-    steps: list[PlanEntry] = []
-    while waiting:
+    steps, awaited = list[PlanEntry](), set[str | None]()
+
+    def has_room(step: PlanEntry) -> bool:
+        return all(other.source != step.target for other in waiting) or room.why_not_free(step) is None
+
+    def may_surge(step: PlanEntry) -> bool:
         # A workload that has just lost a pod is not fully available.
+        return step.uid in able and step.workload not in short and room.why_not_free(step) is None
+
+    def may_go(step: PlanEntry) -> bool:
+        return may_surge(step) or not (step.uid in able or step.uid in surge_only)
+
+    while waiting:
         occupied = {step.source for step in waiting if step.source in tight}
         unblocked = [step for step in waiting if step.target not in occupied] or waiting
-        possible = (step for step in unblocked if step.uid in able and step.workload not in short)
-        free = next((step for step in possible if room.why_not_free(step) is None), None)
+        # A replacement that waits for room must not wait for other surges as well.
+        unblocked = [step for step in unblocked if step.source in awaited and may_go(step)] or unblocked
+        free = next(filter(may_surge, unblocked), None)
         plain = (step for step in unblocked if step.uid not in surge_only)
-        chosen = free or min(plain, key=lambda step: step.uid in able, default=None)
+        chosen = free or min(plain, key=lambda step: (not has_room(step), step.uid in able), default=None)
         if chosen is None:
             return plan, tuple(waiting)
         if free is None:
             short.add(chosen.workload)
+            if not has_room(chosen):
+                awaited.add(chosen.target)
         waiting.remove(chosen)
         room.take(chosen)
         steps.append(replace(chosen, surge=free is not None))

@@ -32,7 +32,7 @@ class DeferredResizes:
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Grant the resizes that fit after a change to a pod."""
-        node = change.now["spec"].get("nodeName")
+        node = change.now["spec"].get("nodeName") if change.kind is PODS else None
         if node and _answer(change.now) == "Deferred":
             self._waiting[key_of(change.now)] = node
         for key in [key for key, name in self._waiting.items() if name == node]:

@@ -234,6 +234,40 @@ def test_a_swap_begins_with_the_pod_that_cannot_surge_anyway():
     assert site.fewest["a"] == 1
 
 
+ORDERS = {
+    "a chain": (
+        {"first": (500, "n1", "n2"), "surging": (400, "n2", "n3"), "last": (300, "n3", "n4")},
+        {"n1": 300, "n2": 500, "n3": 600, "n4": 700},
+        [("move", "last"), ("surge", "surging"), ("move", "first")],
+    ),
+    "a swap beside a surge": (
+        {"first": (600, "n1", "n2"), "last": (200, "n2", "n1"), "surging": (400, "n3", "n1")},
+        {"n1": 400, "n2": 400, "n3": 300, "n4": 1000},
+        [("move", "first"), ("move", "last"), ("surge", "surging")],
+    ),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("moves", "fixed", "order"), ORDERS.values(), ids=ORDERS)
+def test_an_evicted_pod_does_not_wait_for_a_later_surge(moves, fixed, order):
+    site = Surging(nodes=4, mode="observe", eviction=NO_FLOOR)
+    for app, (cpu, source, _) in moves.items():
+        site.deploy(app, cpu, source, change=None if app == "surging" else NO_SURGE)
+    for node, cpu in fixed.items():
+        site.deploy(f"fixed-{node}", cpu, node, change=NEVER)
+    site.deploy("new", 700)
+    targets = {app: target for app, (*_, target) in moves.items()} | {"new": min(fixed, key=fixed.get)}
+    site.solver.goes = {site.pods(app)[0]["metadata"]["uid"].removeprefix("uid-"): to for app, to in targets.items()}
+    site.wait(3)
+    computed = site.process().attempt().computed
+    by_name = sorted(computed.plan.entries, key=lambda entry: entry.pod)
+
+    plan, _ = order_surges(replace(computed.plan, entries=tuple(by_name)), computed.built.context, surge_only=())
+
+    assert [(step.verb, step.workload.name) for step in plan.disruptions] == order
+
+
 def test_a_single_replica_does_not_give_way_to_a_more_important_pod():
     site = Surging(nodes=1)
     site.scheduler.preemption = False
