@@ -87,12 +87,15 @@ def order_surges(
     def has_room(step: PlanEntry) -> bool:
         return all(other.source != step.target for other in waiting) or room.why_not_free(step) is None
 
-    def may_surge(step: PlanEntry) -> bool:
+    def is_able(step: PlanEntry) -> bool:
         # A workload that has just lost a pod is not fully available.
-        return step.uid in able and step.workload not in short and room.why_not_free(step) is None
+        return step.uid in able and step.workload not in short
+
+    def may_surge(step: PlanEntry) -> bool:
+        return is_able(step) and room.why_not_free(step) is None
 
     def may_go(step: PlanEntry) -> bool:
-        return may_surge(step) or not (step.uid in able or step.uid in surge_only)
+        return may_surge(step) or not (is_able(step) or step.uid in surge_only)
 
     while waiting:
         occupied = {step.source for step in waiting if step.source in tight}
@@ -101,7 +104,7 @@ def order_surges(
         unblocked = [step for step in unblocked if step.source in awaited and may_go(step)] or unblocked
         free = next(filter(may_surge, unblocked), None)
         plain = (step for step in unblocked if step.uid not in surge_only)
-        chosen = free or min(plain, key=lambda step: (not has_room(step), step.uid in able), default=None)
+        chosen = free or min(plain, key=lambda step: (is_able(step), not has_room(step)), default=None)
         if chosen is None:
             return plan, tuple(waiting)
         if free is None:

@@ -33,7 +33,7 @@ class WaitingPods:
         )
         stage.server.join(ScheduledDaemonSets())
         stage.server.join(DeferredResizes())
-        stage.deploy("wide", [None] * 12, cores=0.1, spec=_FIXED)
+        stage.deploy("wide", FIXED_NODES[1:] * 11, cores=0.05, spec=_FIXED)  # as if the first had just returned
         stage.deploy("checkout", [None] * 3)
         stage.set_load("checkout", 0.25, latency=0.05)  # it misses on a node that is two thirds busy
         objective = {"metadata": {"annotations": {"bayplan.dev/latency": "p99 <= 250ms"}}}
