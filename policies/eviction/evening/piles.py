@@ -4,28 +4,26 @@ Kubernetes keeps no time for an uncordoning, so a returned node is known by how 
 """
 
 import math
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Final
 
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.evening.heaps import HEAP, count_heaps, would_be_drained
 from policies.feasibility.node_filters import RejectedNodes
-from policies.feasibility.occupancy import Mask, Occupancy
+from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.preferences import ZONE, allowed_nodes
 from policies.values.cluster import Workload
 from policies.values.evictions import EvictionRecord
-from policies.values.index import occupied_node
-from policies.values.indexer import summarise
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY, PODS
 from policies.values.signals import Floats
 from policies.values.workload_kinds import traits_of
 
-# All arbitrary. kube-scheduler's own spreading leaves differences of one or two pods.
-_PILE: Final = 3  # pods more than on another node
-_GROSS_PILE: Final = 10  # so many more count even if other pods have filled that node by half
+# All arbitrary.
+_GROSS_PILE: Final = 10  # pods more than on another node, which count even if that has many other pods
 _LEAST_SURPLUS: Final = 2  # pods beyond an even share, over all nodes
 _GOES_ON_FOR: Final = 1200.0  # seconds after the last move; twice the window of the limits
 
@@ -37,37 +35,39 @@ def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
 
 
 def maybe_piled(context: EvictionContext, occupancy: Occupancy) -> Iterator[tuple[Workload, Pod]]:
-    """Yield the workloads that deserve a closer look, with one of their pods. A workload may come several times.
+    """Yield the workloads that deserve a closer look, with a pod from their largest heap."""
+    cluster, counts = context.cluster, count_heaps(context.cluster)
+    if not counts.heaps:
+        return
+    residents, largest = _residents(context, occupancy), dict[str, tuple[int, int, str]]()
+    fewest = int(residents.min(initial=len(cluster.pods)))
+    for (node, controller), count in counts.heaps.items():
+        if count >= _GROSS_PILE or 2 * fewest <= counts.on_node[node]:
+            heap = count, counts.on_node[node], node
+            largest[controller] = max(heap, largest.get(controller, heap))
+    pools: dict[int, tuple[int, int]] = {}
+    for controller, (count, neighbours, node) in largest.items():
+        pod = next(one for one in context.view.pods_on[node] if one.owner and one.owner.uid == controller)
+        ref = cluster.workload_of.get(pod.uid)
+        if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
+            continue
+        allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id
+        if id(allowed) not in pools:
+            pools[id(allowed)] = int(allowed.sum()), int(residents[allowed].min(initial=len(cluster.pods)))
+        nodes, fewest = pools[id(allowed)]
+        if (count >= _GROSS_PILE or 2 * fewest <= neighbours) and (count - 1) * nodes >= (workload.wanted or math.inf):
+            yield workload, pod
 
-    Only the nodes whose pods have changed are counted again.
-    """
-    cluster, rows, fullness = context.cluster, occupancy.rows.row, _fullness(occupancy)
-    fullness_if_filling = np.where(occupancy.rows.named(_targets(recent_evenings(context))), 0.0, fullness)
-    lowest, pools = fullness_if_filling.min(initial=1.0), dict[int, tuple[int, float]]()
-    for node, heaps in summarise(cluster.pods, occupied_node, _heaps).items():
-        for pod, count in heaps if node in rows else ():
-            most = math.inf if count >= _GROSS_PILE else fullness.item(rows[node]) / 2
-            ref = cluster.workload_of.get(pod.uid) if lowest <= most else None
-            if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
-                continue
-            allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id
-            if id(allowed) not in pools:
-                pools[id(allowed)] = int(allowed.sum()), fullness_if_filling[allowed].min(initial=1.0)
-            nodes, emptiest = pools[id(allowed)]
-            if emptiest <= most and (count - 1) * nodes >= (workload.wanted or math.inf):
-                yield workload, pod
 
+def _residents(context: EvictionContext, occupancy: Occupancy) -> Counts:
+    """Count each node's pods besides its own. A node that is being filled is still empty to the next workload."""
 
-def _heaps(pods: Collection[Pod]) -> Sequence[tuple[Pod, int]]:
-    """Return a pod and the number of pods for each controller that has many on one node."""
-    owners = [pod.owner.name for pod in pods if pod.owner]
-    if len(owners) - len(set(owners)) < _PILE - 1:
-        return ()
-    siblings: dict[tuple[str, str], list[Pod]] = {}
-    for pod in pods:
-        if pod.owner and not pod.terminating:
-            siblings.setdefault((pod.namespace, pod.owner.name), []).append(pod)
-    return [(group[0], len(group)) for group in siblings.values() if len(group) >= _PILE]
+    def count() -> Counts:
+        on_node, rows = count_heaps(context.cluster).on_node, occupancy.rows
+        counts = np.array([on_node.get(node, 0) for node in rows.row], np.int64)
+        return np.where(rows.named(_targets(recent_evenings(context))), 0, counts)
+
+    return context.view.memo((_residents, context.observing), count)
 
 
 def _fullness(occupancy: Occupancy, *, adding: Pod | None = None) -> Floats:
@@ -80,16 +80,18 @@ def _fullness(occupancy: Occupancy, *, adding: Pod | None = None) -> Floats:
     return np.asarray(np.max(shares, axis=0))
 
 
-def _in_service_since(occupancy: Occupancy) -> Floats:
-    """Return when each node got its oldest pod or became Ready, whichever is later; infinity for an empty one."""
-    first = summarise(occupancy.cluster.pods, occupied_node, _first_bound)
-    return np.array([max(first.get(node.name, math.inf), node.ready_since or 0.0) for node in occupancy.rows.nodes])
+def _in_service_since(among: Mask, occupancy: Occupancy) -> Floats:
+    """Return when some nodes got their oldest pod or became Ready, whichever is later; infinity for an empty one."""
+    since: Floats = occupancy.view.memo(_in_service_since, lambda: np.full(len(among), np.nan))
+    for row in np.flatnonzero(among & np.isnan(since)):
+        node = occupancy.rows.nodes[row]
+        oldest = next(filter(would_be_drained, sorted(occupancy.view.pods_on.get(node.name, ()), key=_came_at)), None)
+        since[row] = math.inf if oldest is None else max(_came_at(oldest), node.ready_since or 0.0)
+    return since
 
 
-def _first_bound(pods: Collection[Pod]) -> float:
-    oldest_first = sorted(pods, key=lambda pod: pod.bound_at or pod.created_at)
-    drainable = (pod for pod in oldest_first if not (pod.terminating or pod.static or traits_of(pod.owner).per_node))
-    return next((pod.bound_at or pod.created_at for pod in drainable), math.inf)
+def _came_at(pod: Pod) -> float:
+    return pod.bound_at or pod.created_at
 
 
 def _targets(records: Sequence[EvictionRecord]) -> set[str]:
@@ -160,15 +162,15 @@ class Pile:
     def _shares(self) -> tuple[Floats, Floats]:
         return _fullness(self._occupancy), _fullness(self._occupancy, adding=self.pod)
 
-    def _away_while_piling(self, source: str) -> Mask:
+    def _away_while_piling(self, source: str, among: Mask) -> Mask:
         """Return the nodes that show no sign of service from before a node had more than its share.
 
         The others were there to be chosen, and placement, by load or otherwise, has decided against them.
         """
-        times = sorted(pod.bound_at or pod.created_at for pod in self.staying.get(source, ()))
-        since = self._context.view.memo(_in_service_since, lambda: _in_service_since(self._occupancy))
+        times, since = sorted(map(_came_at, self.staying.get(source, ()))), _in_service_since(among, self._occupancy)
         piled_at = max(times[: self.share + 1], default=0.0)
-        return np.where(self.counts > 0, since > piled_at, since >= piled_at)  # a burst is bound within one second
+        # A burst is bound within one second.
+        return np.asarray(among & np.where(self.counts > 0, since > piled_at, since >= piled_at))
 
     @cached_property
     def _passed_over(self) -> Mask:
@@ -181,14 +183,15 @@ class Pile:
 
         A move must even out both the numbers of pods and their parts of the nodes' sizes, so none is ever reversed.
         """
-        rows, counts, sizes, (fullness, with_pod) = self._occupancy.rows, self.counts, self._sizes, self._shares
+        rows, counts, sizes, context = self._occupancy.rows, self.counts, self._sizes, self._context
         row = rows.row[source]
         fewer = counts[row] - counts
-        empty = (2 * fullness <= fullness[row]) | rows.named(_targets(recent_evenings(self._context)))
-        returned = self._away_while_piling(source) & (fewer >= np.where(empty, _PILE, _GROSS_PILE))
-        short = self._begun | (self._starved & (returned | self._passed_over))
+        empty = 2 * _residents(context, self._occupancy) <= count_heaps(context.cluster).on_node.get(source, 0)
+        returned = self._away_while_piling(source, self._starved & (fewer >= np.where(empty, HEAP, _GROSS_PILE)))
+        short = self._begun | returned | (self._starved & self._passed_over)
         evens = (fewer > 1) & ((counts + 0.5) * sizes[row] < (counts[row] - 0.5) * sizes)
         yield RejectedNodes("with enough of the workload's pods", ~(short & evens))
+        fullness, with_pod = self._shares
         yield RejectedNodes("that would be fuller than the pod's node", with_pod > fullness[row] + 1e-9)
         zones = rows.codes(ZONE) + 1
         in_zone = np.bincount(zones, counts)[zones]

@@ -39,7 +39,7 @@ _TROUBLE: Final = "piled-up pods"
 _ONLY_SURGES: Final = "a workload is evened out only by surges"
 _BUSIER: Final = "that would be busier than the pod's node"
 _MOST_CANDIDATES: Final = 30  # of a workload
-_MOST_WORKLOADS: Final = 20  # that a cycle looks at closely, besides those that are being evened out
+_MOST_WORKLOADS: Final = 10  # that a cycle looks at closely, besides those that are being evened out
 _TURN: Final = 600.0  # seconds after which others get their turn, if there are more
 _NOISE: Final = 0.05  # of a node; arbitrary: what idle nodes differ by
 # `covers` has checked the scope, and a surge under way must not seem needless because something was not read.

@@ -6,11 +6,13 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.evening.heaps import count_heaps
 from policies.eviction.rails.order import first_refusal
 from policies.scope import steered_nodes
-from policies.values.cluster import Taint
+from policies.values.cluster import Cluster, Taint
 from policies.values.evictions import as_evidence
 from policies.values.handover import DELETION_CANDIDATE, NODE_POOL
+from policies.values.indexer import Indexer
 from policies.values.pods import NO_EVICT
 from policies.values.resources import Resources
 from policies.values.surges import TEMPLATE_HASH, Strategy
@@ -195,3 +197,15 @@ def test_an_evening_leaves_limits_cool_downs_and_nodes_to_others():
     context = EvictionContext(cluster=site.cluster, policy=site.policy, observing=False, records=site.records)
     assert first_refusal(make_candidate(context.view.pods_on["n1"][0]), context) is None
     assert not steered_nodes(site.records, now=context.now, avoid_source=600)
+
+
+def test_heaps_follow_the_pods_and_leave_earlier_counts_alone():
+    pods = pile(3, 1, 2)
+    before = Cluster(now=NOW, pods=Indexer({pod.uid: pod for pod in pods}))
+    first, owner = count_heaps(before), pods[0].owner.uid
+    changes = {pods[0].uid: replace(pods[0], terminating=True), pods[3].uid: None, "new": replace(pods[5], uid="new")}
+
+    second = count_heaps(replace(before, pods=before.pods.updated(changes)))
+
+    assert (second.heaps, second.on_node) == ({("n3", owner): 3}, {"n1": 2, "n3": 3})
+    assert first == count_heaps(replace(before, pods=dict(before.pods)))
