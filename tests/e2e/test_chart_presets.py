@@ -40,7 +40,12 @@ def take_policy(objects, namespace=NAMESPACE):
 def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(key, values):
     prefix = "preset: " if key == "policyText" else ""
     scheduler = ("ConfigMap", values.get("namespace", NAMESPACE), "bayplan-scheduler-configuration")
-    added = {"rules": {"objectives"}, "objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
+    added = {
+        "rules": {"objectives", "evenOut"},
+        "objectives": True,
+        "signals": {"calm_step"},
+        "steering": {"sample_nodes"},
+    }
     added, values = added | {"plan": True}, values | {"descheduler": {"kind": "Deployment"}}
 
     old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
