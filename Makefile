@@ -253,8 +253,8 @@ e2e-node-upgrade: $(INSTALLED) debian-packages build-control-plane ## drain 20 n
 	$(BIN)/pytest -rfEP -m 'e2e and node_upgrade' tests/e2e
 
 .PHONY: e2e-churn
-e2e-churn: $(INSTALLED) debian-packages build-control-plane ## measure how many Pending pods get room without the extender (8 min; SEED=0)
-	$(BIN)/pytest -rfEP -m 'e2e and landings' tests/e2e/test_churn.py
+e2e-churn: $(INSTALLED) debian-packages build-control-plane ## measure how many Pending pods get room without the extender (15 min; ONLY=plain or keeper, SEED=0)
+	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_churn.py
 
 .PHONY: e2e-landings
 e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where steered replacements land among 50 and 500 nodes; filter with ONLY=WORD

@@ -12,6 +12,7 @@ from descheduler.ledger.keeper import LedgerUnreadable
 from descheduler.plans.disruptions import DisruptionRunner, PlanProgressMonitor
 from descheduler.plans.guard import AbortWatcher, PlanGuard, RepairStop, retry_transient
 from descheduler.plans.installation import install
+from descheduler.plans.keeping import PlanKeepers
 from descheduler.plans.nominations import Nominator
 from descheduler.plans.outcome import (
     FAILED,
@@ -29,7 +30,7 @@ from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
 from policies.plans import end_state, validation
 from policies.plans.lifecycle import VALIDATED
-from policies.values.plans import Plan, PlanPhase
+from policies.values.plans import UNHELD, Plan, PlanPhase
 from sources.kube import api
 from sources.kube.decode_fields import MalformedObject
 
@@ -71,6 +72,7 @@ class PlanExecutor:
         self._status = PlanStatusWriter(guard.deps, guard.plan)
         self._watch = PlanProgressMonitor(guard, self._loaded, guard.deps.reader.snapshot)
         self._nominator = Nominator(guard.deps.api, guard.plan)
+        self._keepers = PlanKeepers(guard.deps, guard.plan)
         self._end = FAILED
 
     def run(self) -> ExecutionResult:
@@ -85,7 +87,10 @@ class PlanExecutor:
 
     def _run_revision(self) -> None:
         with self._deps.reader.following(self._guard.plan) as self._watch.surroundings:
-            self._end = self._stages()
+            try:
+                self._end = self._stages()
+            finally:
+                self._keepers.end()
             if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
                 self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
             if self._end.phase is not PlanPhase.COMPLETED:
@@ -142,6 +147,8 @@ class PlanExecutor:
         if stop_reason is not None:
             self._status.unmet("Installed", stop_reason)
             return aborted(stop_reason)
+        if self._loaded.policy.plan.keeper and self._guard.plan.trigger == UNHELD:
+            self._keepers.start(self._deps.reader.snapshot)
         if self._loaded.policy.steers_by_webhook:
             self._status.met("Installed", "Acknowledged", "the steering webhook is alive")
             return None

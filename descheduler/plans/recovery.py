@@ -10,6 +10,7 @@ from typing import Final
 
 from descheduler.plans import outcome
 from descheduler.plans.context import PlanDependencies
+from descheduler.plans.keeping import end_abandoned_keepers
 from descheduler.plans.store import closed
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.model.loading import LoadedPolicy
@@ -139,6 +140,7 @@ class PlanRecovery:
         return len(done) == len(unfinished)
 
     def _close(self, plan: Plan, cluster: Cluster) -> Plan | None:
+        end_abandoned_keepers(self.deps, plan, cluster)
         owed = self._owed.get(plan.name)
         wanted = _taken_over(plan, cluster) if owed is None else _as_owed(plan, owed.plan)
         ended = self.deps.store.close(wanted)

@@ -153,7 +153,8 @@ class PlanSolver:
             if isinstance(answer, Refusal):
                 return built, solution, answer
             answer, stuck = order_surges(answer, built.context, surge_only=built.surge_only)
-            if not stuck and built.context.unheld and (contests := [*find_contests(answer, built.context)]):
+            contests = [*find_contests(answer, built.context, before_keepers=True)] if built.context.unheld else []
+            if contests and not stuck:
                 contested += 1
                 if contested > _MOST_CONTESTED or stop.is_set():
                     return built, solution, contests[0].refusal

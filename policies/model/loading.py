@@ -79,6 +79,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "consolidation", "pack"),
     ("plan", "consolidation"),
     ("plan", "for_negative_priority"),
+    ("plan", "keeper"),
     ("plan", "repairs"),
     ("plan", "violations"),
     ("plan", "wait_for_autoscaler"),

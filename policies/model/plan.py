@@ -433,6 +433,12 @@ class Plan(Section):
         "first. Needs the component `plan-nominate`. Default false: needed only above 100 nodes, if the "
         "scheduler samples nodes.",
     )
+    keeper: Flag = Field(
+        default=False,
+        description="Whether an idle pod closes a node to rivals while it is freed for a pod that no extender sees. "
+        "Needs the component `plan-keeper`. Default false: it takes the right to create Jobs, and an older "
+        "kube-scheduler may leave a refused pod waiting for five more minutes.",
+    )
     keep_room: tuple[KeepRoom, ...] = Field(
         default=(),
         description="Pod sizes to keep room for, most important first (docs/keeping-room.md). In any mode, the "

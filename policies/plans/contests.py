@@ -7,6 +7,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
+from policies.plans.keepers import keepers_for
 from policies.plans.unheld import is_unheld
 from policies.scope import PodScope, is_unbound
 from policies.values.evictions import Refusal, Scope
@@ -43,11 +44,15 @@ def are_alike(one: Pod, other: Pod) -> bool:
     return one is other or (one.owner is not None and (one.owner, one.requests) == (other.owner, other.requests))
 
 
-def find_contests(plan: Plan, context: EvictionContext) -> Iterator[Contest]:
-    """Yield a contest for each node that a plan would free for another pod than the one it is meant for."""
+def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool = False) -> Iterator[Contest]:
+    """Yield a contest for each node that a plan would free for another pod than the one it is meant for.
+
+    With `before_keepers`, the keepers that the plan will get count. Later, only those in the cluster do.
+    """
     pods, policy = context.cluster.pods, context.policy
     scope, occupancy = PodScope.of(policy.scope, context.own_namespace), context.new_occupancy()
     waiting = sorted(filter(_is_queued, select(pods, is_unbound)), key=queue_order)
+    keepers = [*keepers_for(plan, context.cluster)] if before_keepers and policy.plan.keeper else []
     for node in sorted({step.source or "" for step in plan.disruptions} & occupancy.rows.row.keys()):
         here = {entry.uid for entry in plan.entries if entry.target == node}
         placed = [pod for pod in waiting if pod.uid in here]
@@ -62,6 +67,7 @@ def find_contests(plan: Plan, context: EvictionContext) -> Iterator[Contest]:
             if pod.priority > last.priority or is_unheld(pod, policy, scope)
             if pod.priority >= last.priority or not last.preempts or last.devices  # or it would be preempted
             if not any(are_alike(pod, one) for one in placed)
+            if not any(keeper.node == node and keeper.repels(pod) for keeper in keepers)
         ]
         if rival := rivals and _first_in_the_way(rivals, placed=placed, victims=victims, occupancy=occupancy):
             yield Contest(pod=last, rival=rival, node=node)

@@ -13,6 +13,7 @@ _RIGHTS = {
     "surge-extended": {"verb": "list", "group": "autoscaling", "resource": "horizontalpodautoscalers"},
     "consolidation": {"verb": "patch", "resource": "nodes"},
     "devices": {"verb": "list", "group": "resource.k8s.io", "resource": "resourceslices"},
+    "plan-keeper": {"verb": "create", "group": "batch", "resource": "jobs", "namespace": OWN},
     "plan-nominate": {"verb": "patch", "resource": "pods", "subresource": "status"},
     "plan-autoscalers": {"verb": "list", "resource": "events"},
     "scalable-owners": {"verb": "get", "group": "apps.kruise.io", "resource": "clonesets", "subresource": "scale"},

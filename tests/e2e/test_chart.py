@@ -91,6 +91,7 @@ def test_chart_renders_the_objects_of_kustomize(kustomize, policy_of, folder, va
     ("folder", "values"),
     [
         ("components/devices", {"policy": {"plan": {"alsoFor": ["devices"]}}}),
+        ("components/plan-keeper", {"policy": {"plan": {"keeper": True}}}),
         ("components/plan-nominate", {"policy": {"plan": {"nominate": True}}}),
         ("components/scalable-owners", {"policy": {"eviction": {"scalableOwners": OWNERS}}}),
         ("components/plan-autoscalers", {"policy": {"plan": {"trigger": "periodic", "waitForAutoscaler": "5m"}}}),

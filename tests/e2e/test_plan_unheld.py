@@ -1,8 +1,13 @@
 """Room for a pod of the stock scheduler under `recommended-v2`. The layout `webhook` is in `test_webhook_steering`."""
 
 from controlplane import objects
+from controlplane.api import ApiRefusedError
 from controlplane.objects import PodShape
 from controlplane.waiting import wait_until
+from descheduler.plans.keeping import _job
+from launching.cluster_objects import OWN
+from policies.plans.keepers import Keeper
+from simulator.kube.objects import merged
 from tests.e2e.components import component
 from tests.e2e.planning import Lot, small
 from tests.e2e.scenes import node_of
@@ -27,3 +32,32 @@ def test_a_pod_that_waited_before_bayplan_came_is_seated_ahead_of_the_extenders_
         assert (plan["spec"]["trigger"], plan["status"]["phase"]) == ("unheld", "Completed")
         assert [node_of(pod) for app in ("large", "rival") for pod in scene.pods(app)] == [freed, ""]
         assert [surge.end for surge in plans.judge().surges] == ["evicted"] * 2
+
+
+def test_the_fence_admits_only_keepers(services):
+    plane, keeper = services.plane, Keeper(node="n1", key="app", values=("web",), priority=0, priority_class="")
+    job = _job("bayplan-keeper-trial", keeper)
+    (container,) = job["spec"]["template"]["spec"]["containers"]
+    containers = [{"image": "other"}, {"command": ["true"]}, {"resources": {"requests": {"cpu": "1"}}}]
+    pods = [
+        {"serviceAccountName": "other"},
+        {"automountServiceAccountToken": True},
+        {"volumes": [{"name": "data", "emptyDir": {}}]},
+        {"priorityClassName": "system-node-critical"},
+        *({"containers": [container | one]} for one in containers),
+    ]
+    templates = [{"metadata": {"labels": {"app": "web"}}}, *({"spec": one} for one in pods)]
+    specs = [{"activeDeadlineSeconds": None}, {"parallelism": 2}, *({"template": one} for one in templates)]
+
+    def refusal(change):
+        try:
+            api.call("POST", f"/apis/batch/v1/namespaces/{OWN}/jobs", merged(job, change), dryRun="All")
+        except ApiRefusedError as error:
+            return str(error)
+        return ""
+
+    with component(plane, "plan-keeper"), plane.connect(plane.service_account_token(OWN, "bayplan-descheduler")) as api:
+        wait_until(lambda: "only its keepers" in refusal({"metadata": {"name": "other"}}), "the fence")
+
+        assert refusal({}) == ""
+        assert [one for one in specs if "a keeper m" not in refusal({"spec": one})] == []

@@ -147,6 +147,23 @@ def test_a_pending_pod_gets_room_under_recommended_v2(case, prometheus):
     assert (node_of(large), case.landing(), case.phases()) == (case.source, case.calm, ["Done"])
 
 
+def test_a_keeper_holds_the_room_against_a_rival_and_then_opens_the_node(case, prometheus):
+    case.lay_out(requested=3).request(case.busy, 7.5)
+    case.measure_pod(case.old, 0.1)
+    case.deploy("large", cpu="7500m")
+    changes = {"plan": {"keeper": True, "eviction": {"minPodAge": "0s"}}, "eviction": {"readyFor": "4s"}}
+    policy = steering_policy(prometheus, gates=True, preset="recommended-v2", **changes)
+
+    with component(case.scene.plane, "plan-keeper"), case.descheduler(policy):
+        case.wait(case.phases, "a surge")
+        case.scene.pod("rival", objects.PodShape(cpu="6"))
+        (large,) = case.scene.wait_ready("large", 1)
+        on_source = {"fieldSelector": f"spec.nodeName={case.source}"}
+        case.wait(lambda: not case.scene.api.items(f"/api/v1/namespaces/{OWN}/pods", **on_source), "the keeper to go")
+
+    assert [*map(node_of, (large, *case.scene.pods("rival")))] == [case.source, ""]
+
+
 def test_the_replacement_in_a_drain_is_not_changed(case, policy, webhook):
     drained = DrainCase(case.scene, case.watch).add("web", minAvailable=1)
     reviewed = webhook.metric(ANSWERS)

@@ -200,3 +200,36 @@ def test_no_pod_leaves_if_its_companion_may_not(detached):
 
         assert shop.until_ended().phase == "Aborted"
         assert {record.surge.phase for record in shop.records()} == {"Undone"}
+
+
+def test_a_keeper_holds_the_room_against_waiting_and_new_rivals():
+    with _Crowded("webhook") as shop:
+        shop.server.put(deployment("waiting", namespace="other", replicas=1, cores=5))
+        shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}}, plan={"keeper": True})
+        shop.until_surging()
+
+        shop.add("rival", None, cpu=2, **ON_N1)
+
+        assert (shop.until_ended().phase, shop.places("large")) == ("Completed", {"n1": 1})
+        assert shop.until(lambda: not shop.server.all("pods", "bayplan-system"), 9)
+
+
+def test_a_new_leader_ends_the_keepers_of_its_predecessor():
+    with _Crowded("webhook") as shop:
+        shop.start(plan={"keeper": True})
+        shop.until_surging()
+        shop.cluster.throttle(1, user="descheduler")
+
+        shop.restart()
+
+        assert shop.server.all("jobs")
+        assert shop.until(lambda: not shop.server.all("jobs"), 60)
+
+
+def test_a_plan_goes_on_without_a_keeper_that_cannot_be_created():
+    with _Crowded("webhook") as shop:
+        shop.cluster.throttle(900, path="*/bayplan-system/jobs")
+        shop.start(plan={"keeper": True})
+        shop.until_surging()
+
+        assert (len(shop.server.all("jobs")), shop.until_ended().phase) == (0, "Completed")

@@ -24,6 +24,7 @@
   {{- $skipped = append $skipped "overlays/webhook/certificates-" -}}
 {{- end -}}
 {{- if include "bayplan.gates" . }}{{ $folders = append $folders "components/steering-gates" }}{{ end -}}
+{{- if dig "plan" "keeper" false $policy }}{{ $folders = append $folders "components/plan-keeper" }}{{ end -}}
 {{- /* A single run could never move a pod for load, as the kubelets and metrics-server keep no history. It closes no node and serves no drain. */ -}}
 {{- /* A waiting pod would have to wait for the next run, and each run would search anew for one that never fits. */ -}}
 {{- $trigger := dig "plan" "trigger" "off" $policy | default "off" -}}

@@ -10,6 +10,7 @@ from policies.eviction.context import preview_context
 from policies.model.loading import load
 from policies.plans.contests import find_contests
 from policies.plans.failures import part_for
+from policies.plans.keepers import keepers_for
 from policies.plans.lifecycle import failed_plan_cool_downs
 from policies.plans.unheld import back_off_key, left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
@@ -113,3 +114,21 @@ def test_a_pod_rests_longer_after_each_stored_failure(failures, rest):
     (placed,) = (entry for entry in plans[0].entries if not entry.disrupts)
 
     assert failed_plan_cool_downs(plans, POLICY, now=NOW)[back_off_key(placed.workload, placed.uid)] == NOW + rest
+
+
+@pytest.mark.parametrize(
+    ("slots", "changes", "expected"),
+    [
+        (4, {"labels": {"app": "large", "pod-template-hash": "1"}}, [("pod-template-hash", "")]),
+        (4, {"priority": 9, "priority_class": "high"}, [("app", "high")]),
+        (4, {"priority": 2 * 10**9, "priority_class": "system-cluster-critical"}, [("app", "")]),
+        (4, {"labels": {}}, []),
+        (3, {}, []),
+    ],
+)
+def test_a_keeper_needs_a_pod_slot_and_a_label_and_ranks_like_the_wanted_pod(slots, changes, expected):
+    cluster = make_cluster([make_node(pods=slots)], [*VICTIMS, replace(LARGE, **changes)])
+
+    found = keepers_for(plan_of(cluster, left="n2", large="n1"), cluster)
+
+    assert [(keeper.key, keeper.priority_class) for keeper in found] == expected

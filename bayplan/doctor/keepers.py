@@ -1,0 +1,23 @@
+"""Checks the right that `plan.keeper` needs, and its fence."""
+
+from collections.abc import Iterator
+from typing import Final
+
+from bayplan.doctor.findings import Finding, error
+from bayplan.doctor.installation import DESCHEDULER, InstallationReader
+from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.doctor.surge import why_unfenced
+
+_INSTALL: Final = "add deploy/components/plan-keeper, or upgrade the chart with this policy"
+
+
+def check_keepers(installation: InstallationReader) -> Iterator[Finding]:
+    """Report that the descheduler cannot run keepers, or that it can run any Job."""
+    if not installation.policy.plan.keeper:
+        return
+    needed = [NeededRight(verb, "jobs.batch", installation.namespace) for verb in ("create", "delete")]
+    for account in sorted({one.account for one in installation.containers if one.service == DESCHEDULER}):
+        if missing := [right.verb for right in needed if not is_allowed(installation, account, right)]:
+            yield error(f"plan.keeper is on, but {account} may not {' or '.join(missing)} Jobs", _INSTALL)
+        elif why := why_unfenced(installation, account, fence="bayplan-plan-keeper"):
+            yield error(f"{account} may run any Job in {installation.namespace}: {why}", _INSTALL)

@@ -1,0 +1,18 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: bayplan-plan-keeper
+  namespace: bayplan-system
+rules:
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [create, delete]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: bayplan-plan-keeper
+  namespace: bayplan-system
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: bayplan-plan-keeper}
+subjects:
+- {kind: ServiceAccount, name: bayplan-descheduler, namespace: bayplan-system}
