@@ -17,7 +17,7 @@ class ScenarioAssertion:
 
 
 def check_vetoes(vetoed: set[RunningPod], *, running: Collection[RunningPod], refused: bool) -> ScenarioAssertion:
-    """Check that the veto rail refused an eviction, and that every pod that opts out is still on its node."""
+    """Check that a veto was put to the test (`refused`), and that every pod that opts out is still on its node."""
     return ScenarioAssertion(
         f"{len(vetoed)} pods that opt out of eviction were not moved", refused and vetoed <= {*running}
     )

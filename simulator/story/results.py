@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from html import escape
 from typing import Final
 
+from policies.values.plans import RULE
 from simulator.story.assertions import ScenarioAssertion, check_evictions, check_vetoes
 from simulator.story.observations import OVERLOADED_ABOVE
 from simulator.story.run import SCENARIO_DURATION, STEP, ScenarioFrame, ScenarioRun
@@ -72,23 +73,20 @@ def _no_gap(ours: ScenarioRun) -> ScenarioAssertion:
 
 
 def _veto(ours: ScenarioRun) -> ScenarioAssertion:
-    """Check that the veto rail refused an eviction, and that no vetoed pod was moved."""
+    """Check that no vetoed pod was moved, although they caused both spikes and their nodes had to give a pod."""
     vetoed = {pod for pod in ours.beginning if pod.app in {ENCODER.name, IMPORTER.name}}
-    return check_vetoes(vetoed, running=ours.ending, refused=any(rail == "veto" for _, rail in ours.refused))
+    relieved = {one.source for one in ours.moves if one.rule != RULE}
+    passed_over = {pod.app for pod in vetoed if pod.node in relieved}
+    return check_vetoes(vetoed, running=ours.ending, refused=passed_over == {ENCODER.name, IMPORTER.name})
 
 
 def _budget(ours: ScenarioRun) -> ScenarioAssertion:
-    """Check that a pod was held back by the eviction limits and evicted later."""
-    waited = {
-        move.pod: ours.evicted[move.pod] - one.at
-        for (subject, rail), one in reversed(ours.refused.items())
-        for move in ours.moves
-        if rail == "limits" and subject in {move.pod, move.source} and ours.evicted.get(move.pod, 0.0) > one.at
-    }
-    longest = max(waited, key=lambda pod: waited[pod], default="no pod")
-    lasted = waited.get(longest, 0.0) / 60
+    """Check that a move for load followed the plan, and that no limit held it back."""
+    planned = [ours.evicted.get(one.pod, SCENARIO_DURATION) for one in ours.moves if one.rule == RULE]
+    followed = bool(planned) and any(at > max(planned) for at in ours.evicted.values())
     return ScenarioAssertion(
-        f"the eviction limits delayed the eviction of {longest} by {lasted:.1f} minutes", bool(waited)
+        f"the plan's {len(planned)} moves have limits of their own, and did not delay the overloaded node's relief",
+        followed and all(rail != "limits" for _, rail in ours.refused),
     )
 
 
