@@ -17,7 +17,7 @@ from policies.plans.gains import victim_is_running
 from policies.plans.reservations import place_for, place_of, remaining_counts, scale_requests, unbound_pins
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Refusal, Scope
-from policies.values.plans import RULE, Plan, PlanEntry
+from policies.values.plans import RULE, SWAP, Plan, PlanEntry
 from policies.values.pods import Pod
 from policies.values.resources import Resources
 
@@ -80,45 +80,67 @@ def order_surges(
     }
     if not able and not tight:
         return plan, tuple(step for step in plan.disruptions if step.uid in surge_only)
-    room, short = TargetRoom(plan, context), set[WorkloadRef | None]()
-    waiting = sorted(_by_waves(plan, context), key=lambda step: step.uid not in surge_only)
-    steps, awaited = list[PlanEntry](), set[str | None]()
-
-    def has_room(step: PlanEntry) -> bool:
-        return all(other.source != step.target for other in waiting) or room.why_not_free(step) is None
-
-    def is_able(step: PlanEntry) -> bool:
-        # A workload that has just lost a pod is not fully available.
-        return step.uid in able and step.workload not in short
-
-    def may_surge(step: PlanEntry) -> bool:
-        return is_able(step) and room.why_not_free(step) is None
-
-    def may_go(step: PlanEntry) -> bool:
-        return may_surge(step) or not (is_able(step) or step.uid in surge_only)
-
-    while waiting:
-        occupied = {step.source for step in waiting if step.source in tight}
-        unblocked = [step for step in waiting if step.target not in occupied] or waiting
-        # A replacement that waits for room must not wait for other surges as well.
-        unblocked = [step for step in unblocked if step.source in awaited and may_go(step)] or unblocked
-        free = next(filter(may_surge, unblocked), None)
-        plain = (step for step in unblocked if step.uid not in surge_only)
-        chosen = free or min(plain, key=lambda step: (is_able(step), not has_room(step)), default=None)
-        if chosen is None:
-            return plan, tuple(waiting)
-        if free is None:
-            short.add(chosen.workload)
-            if not has_room(chosen):
-                awaited.add(chosen.target)
-        waiting.remove(chosen)
-        room.take(chosen)
-        steps.append(replace(chosen, surge=free is not None))
+    order = _Order(plan, context, able=able, surge_only=surge_only)
+    while order.waiting:
+        if stuck := order.advance(tight):
+            return plan, stuck
+    steps = order.steps
     placements = (entry for entry in plan.entries if not entry.disrupts)
     if not any(step.surge for step in steps):
         return replace(plan, entries=(*steps, *placements)) if tight else plan, ()
     # A replacement may take minutes to start, which is too long to hold every other pod.
     return replace(plan, entries=(*steps, *placements), hold="reservations"), ()
+
+
+class _Order:
+    """Chooses one step after the other. `able` has the UIDs of the pods that could surge if their targets had room."""
+
+    def __init__(self, plan: Plan, context: EvictionContext, *, able: set[str], surge_only: Collection[str]) -> None:
+        self.waiting = sorted(_by_waves(plan, context), key=lambda step: step.uid not in surge_only)
+        self.steps: list[PlanEntry] = []
+        self._context, self._able, self._surge_only = context, able, surge_only
+        self._room = TargetRoom(plan, context)
+        self._in_turn = plan.trigger == SWAP  # no solver could find it other moves
+        self._awaited: set[str | None] = set()  # the targets that evicted pods wait for
+
+    def advance(self, tight: Collection[str | None]) -> tuple[PlanEntry, ...]:
+        """Take the next step, or return the steps that need a surge and cannot have one."""
+        # A surge may take minutes or fail, so an evicted pod must not wait for one, unless that saves a gap.
+        if blocking := [step for step in self.waiting if step.source in self._awaited]:
+            if stuck := tuple(step for step in blocking if step.uid in self._surge_only):
+                return stuck
+            first = min(blocking, key=self._serves_alone)
+            self._take(first, surge=self._serves_alone(first) and self._may_surge(first))
+            return ()
+        occupied = {step.source for step in self.waiting if step.source in tight}
+        unblocked = [step for step in self.waiting if step.target not in occupied] or self.waiting
+        free = next(filter(self._may_surge, unblocked), None)
+        plain = (step for step in unblocked if step.uid not in self._surge_only)
+        chosen = free or min(plain, key=lambda step: (step.uid in self._able, self._must_wait(step)), default=None)
+        if chosen is None:
+            return tuple(self.waiting)
+        self._take(chosen, surge=free is not None)
+        return ()
+
+    def _take(self, step: PlanEntry, *, surge: bool) -> None:
+        if not surge:
+            # A workload that has just lost a pod is not fully available.
+            self._able -= {other.uid for other in self.waiting if other.workload == step.workload}
+            if self._able and not self._in_turn and self._must_wait(step):
+                self._awaited.add(step.target)
+        self.waiting.remove(step)
+        self._room.take(step)
+        self.steps.append(replace(step, surge=surge))
+
+    def _may_surge(self, step: PlanEntry) -> bool:
+        return step.uid in self._able and self._room.why_not_free(step) is None
+
+    def _must_wait(self, step: PlanEntry) -> bool:
+        """Return whether a step's target has room only after a later step."""
+        return any(other.source == step.target for other in self.waiting) and self._room.why_not_free(step) is not None
+
+    def _serves_alone(self, step: PlanEntry) -> bool:
+        return step.workload is None or len(self._context.view.ready_in(step.workload)) <= 1
 
 
 def _by_waves(plan: Plan, context: EvictionContext) -> Sequence[PlanEntry]:

@@ -234,6 +234,21 @@ def test_a_swap_begins_with_the_pod_that_cannot_surge_anyway():
     assert site.fewest["a"] == 1
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("homes", "expected"), [(["n1"], None), (["n1", "n3"], [("move", "a"), ("move", "b")])])
+def test_no_surge_takes_the_room_of_an_evicted_pod_that_waits_for_its_own(homes, expected):
+    site = Surging(nodes=3, mode="observe")
+    site.deploy("a", 500, *homes)
+    site.deploy("b", 300, "n2", "n3", change=NO_SURGE)
+    for node, cpu in (("n1", 300), ("n2", 500), ("n3", 1200 - 500 * len(homes))):
+        site.deploy(f"fixed-{node}", cpu, node, change=NEVER)
+    site.deploy("new", 400)
+
+    result = site.attempt()
+
+    assert (result.plan and sorted(steps(result))) == expected
+
+
 ORDERS = {
     "a chain": (
         {"first": (500, "n1", "n2"), "surging": (400, "n2", "n3"), "last": (300, "n3", "n4")},
