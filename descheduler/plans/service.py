@@ -288,7 +288,7 @@ class PlanService:
         The cycle's request comes first, then placing pending pods, then the purposes that have a period.
         """
         policy = self._setting.policy().policy
-        seen = self.planner.last_cycle and self.planner.last_cycle.cluster()
+        seen = self.planner.last_cycle.cluster() if self.planner.last_cycle else None
         # An attempt would list the cluster again.
         if policy.plan.trigger != "off" and (seen is None or waiting_in_scope(seen.pods, policy)):
             self.queue.ask(PlanRequest(trigger=ONCE))

@@ -150,7 +150,9 @@ def _costs(pod: Pod, columns: NodeColumns, *, usable: Mask, selected: Mask) -> _
     def missed(terms: Iterable[tuple[int, _Costs | Mask]]) -> _Costs:
         telling = [(weight, miss) for weight, miss in terms if (seen := miss[usable]).min() != seen.max()]
         heaviest = max((weight for weight, _ in telling), default=1)
-        return sum((miss * (weight / heaviest) for weight, miss in telling), np.zeros(len(usable)))
+        return sum(
+            (np.asarray(miss, np.float64) * (weight / heaviest) for weight, miss in telling), np.zeros(len(usable))
+        )
 
     taints = _avoided_taints(pod, columns)
     near = ((weight, columns.in_domain(term)) for weight, term in wishes.pods)

@@ -188,7 +188,7 @@ def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Contro
     pins = [(entry, cluster.pods.get(uid)) for uid, entry in plan.pins.items()]
     strays = {entry.uid for entry, pod in pins if pod is not None and pod.node not in {None, entry.target}}
     tied = {entry.uid: needs_room(entry, plan, cluster) for entry, _ in pins if entry.tie}
-    clearing = ways.sources | {step.source for step in plan.disruptions if _is_surging(step, cluster)} if tied else ()
+    clearing = {*ways.sources, *(step.source for step in plan.disruptions if tied and _is_surging(step, cluster))}
     for entry in (entry for entry, _ in pins if tied.get(entry.uid) is False):
         if entry.target in clearing or why_lost(entry, cluster):
             strays.add(entry.uid)

@@ -26,7 +26,12 @@ class Announcer:
             return
         self._told[about["uid"], reason] = now
         meta = {"namespace": about["namespace"], "name": f"{about['name']}.{reason.lower()}.{now:.0f}"}
-        event = {"apiVersion": "v1", "kind": "Event", "metadata": meta, "involvedObject": about | {"kind": "Pod"}}
+        event: dict[str, object] = {
+            "apiVersion": "v1",
+            "kind": "Event",
+            "metadata": meta,
+            "involvedObject": about | {"kind": "Pod"},
+        }
         message = "a node was ordered" if buying else "no node can be added"
         event |= {"type": "Normal", "reason": reason, "message": message, "lastTimestamp": timestamp(now)}
         writer.put(event, kind_of(event))
@@ -40,5 +45,5 @@ class Announcer:
         updated = {STATUS_UPDATED: f"{datetime.fromtimestamp(now, UTC):%Y-%m-%d %H:%M:%S %z %Z}"}
         meta = {"namespace": "kube-system", "name": STATUS_NAME, "annotations": updated}
         text = f"clusterWide:\n  scaleUp:\n    status: {'InProgress' if buying else 'NoActivity'}\n"
-        raw = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"status": text}}
+        raw: dict[str, object] = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {"status": text}}
         writer.put(raw, kind_of(raw))
