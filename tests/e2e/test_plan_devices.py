@@ -50,7 +50,7 @@ def test_a_pod_gets_its_devices_although_a_rival_wants_one(plans):
     plans.workload("large", 1, "100m", **claiming("of-4"))
     plans.wait_phase("Evicting", timeout=90)
     plans.pod("rival", "100m", **claiming("of-1"))
-    wait_until(lambda: "reserved" in decode_pod(scene.pods("rival")[0]).unscheduled, "the extender to refuse the rival")
+    wait_until(lambda: "promised" in decode_pod(scene.pods("rival")[0]).unscheduled, "the extender to refuse the rival")
     plan = plans.wait_end()
 
     assert plans.told_of(plan) == ("Completed", {"place": [first], "move": [second]})
