@@ -1,6 +1,7 @@
 """The real Cluster Autoscaler: how it treats a closed node, and that it removes the nodes that Bayplan hands over."""
 
-from contextlib import ExitStack
+import time
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, replace
 
 import pytest
@@ -11,7 +12,13 @@ from controlplane.objects import NodeShape, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import never, wait_until
 from policies.values.cluster import CLOSED_TAINT
+from policies.values.scale_ups import ScaleUpAnswer
+from sources.kube.client import connect
+from sources.kube.scale_ups import ScaleUpReader
+from sources.runtime import SystemClock
+from tests.e2e.components import component
 from tests.e2e.consolidating import Pool, consolidation_policy
+from tests.e2e.placing import granted
 from tests.e2e.planning import Lot
 
 pytestmark = [pytest.mark.autoscaler, pytest.mark.timeout(600)]
@@ -173,3 +180,22 @@ def test_a_pod_that_only_the_extender_refuses_buys_no_node(scene, cloud):
     cloud.keeps(nodes)
     refuse("does-not-fit", "2")
     cloud.wait_size(2)
+
+
+def test_its_answers_are_read_with_the_shipped_rights(cloud, scene):
+    cloud.group.add(1)
+    scene.pod("first", PodShape(cpu="3"))
+    scene.wait_bound("first")
+    cloud.start(unneeded_for=600)
+    fits, huge = (scene.pod(f"of-{cpu}", PodShape(cpu=cpu))["metadata"]["uid"] for cpu in ("3", "9"))
+
+    with component(scene.plane, "plan-autoscalers"), closing(connect(granted(scene.plane, "descheduler"))) as api:
+
+        def read():
+            return ScaleUpReader(api, SystemClock()).read([scene.namespace], now=time.time())
+
+        wait_until(lambda: read().events.keys() >= {fits, huge}, "both answers", interval=1, seen=read)
+        seen = read()
+
+    assert [seen.events[uid][0].answer for uid in (fits, huge)] == [ScaleUpAnswer.BUYING, ScaleUpAnswer.DECLINED]
+    assert seen.refused_at.keys() >= {fits, huge}
