@@ -1,6 +1,6 @@
 """Counts each controller's pods by node. Every cycle asks, so it costs only as much as pods have come or gone."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
 from policies.values.cluster import Cluster
@@ -12,10 +12,13 @@ HEAP: Final = 3  # pods; arbitrary: kube-scheduler's own spreading leaves differ
 
 
 class _Counts(NamedTuple):
-    """The pods that a drain would move. `heaps` has the counts of `HEAP` or more, by node and controller's UID."""
+    """The pods that a drain would move. `heaps` has the counts of `HEAP` or more, by node and controller's UID.
+
+    `arrivals` are the times at which a node's pods came, the earliest first.
+    """
 
     by_controller: Mapping[str, Mapping[str, int]]
-    on_node: Mapping[str, int]
+    arrivals: Mapping[str, Sequence[float]]
     heaps: Mapping[tuple[str, str], int]
 
 
@@ -24,36 +27,40 @@ def count_heaps(cluster: Cluster) -> _Counts:
     return as_indexer(cluster.pods).follow(_advance)
 
 
-def would_be_drained(pod: Pod) -> bool:
-    """Return whether a pod runs on a node, and would not be there after a drain."""
-    return bool(pod.node) and not (pod.terminating or pod.ended or pod.static or traits_of(pod.owner).per_node)
+def came_at(pod: Pod) -> float:
+    """Return when a pod came to its node."""
+    return pod.bound_at or pod.created_at
 
 
-def _place(pod: Pod | None) -> tuple[str, str] | None:
-    return (pod.node or "", pod.owner.uid if pod.owner else pod.uid) if pod and would_be_drained(pod) else None
+def _place(pod: Pod | None) -> tuple[str, str, float] | None:
+    if not (pod and pod.node) or pod.terminating or pod.ended or pod.static or traits_of(pod.owner).per_node:
+        return None
+    return pod.node, pod.owner.uid if pod.owner else pod.uid, came_at(pod)
 
 
 def _advance(known: _Counts | None, changes: Changes[Pod]) -> _Counts:
     known = known or _Counts({}, {}, {})
-    changed, heaps = dict[str, dict[str, int]](), dict(known.heaps)
+    by_controller, arrivals, heaps = dict(known.by_controller), dict(known.arrivals), dict(known.heaps)
+    changed: dict[str, tuple[dict[str, int], list[float]]] = {}
 
-    def add(place: tuple[str, str], pods: int) -> None:
-        node, controller = place
+    def add(node: str, controller: str, at: float, pods: int) -> None:
         if node not in changed:
-            changed[node] = dict(known.by_controller.get(node, {}))
-        if count := changed[node].pop(controller, 0) + pods:
-            changed[node][controller] = count
+            changed[node] = dict(by_controller.pop(node, {})), [*arrivals.pop(node, ())]
+        counts, times = changed[node]
+        (times.append if pods > 0 else times.remove)(at)
+        if count := counts.pop(controller, 0) + pods:
+            counts[controller] = count
         if count >= HEAP:
-            heaps[place] = count
+            heaps[node, controller] = count
         elif pods < 0:
-            heaps.pop(place, None)
+            heaps.pop((node, controller), None)
 
     for old, new in changes:
         left, joined = _place(old), _place(new)
         if left and left != joined:
-            add(left, -1)
+            add(*left, -1)
         if joined and left != joined:
-            add(joined, 1)
-    by_controller = {node: counts for node, counts in {**known.by_controller, **changed}.items() if counts}
-    on_node = {node: sum(changed[node].values()) if node in changed else known.on_node[node] for node in by_controller}
-    return _Counts(by_controller, on_node, heaps)
+            add(*joined, 1)
+    by_controller |= {node: counts for node, (counts, _) in changed.items() if counts}
+    arrivals |= {node: sorted(times) for node, (_, times) in changed.items() if times}
+    return _Counts(by_controller, arrivals, heaps)

@@ -7,11 +7,12 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Final
+from zlib import crc32
 
 import numpy as np
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.evening.heaps import HEAP, count_heaps, would_be_drained
+from policies.eviction.evening.heaps import HEAP, came_at, count_heaps
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
 from policies.feasibility.preferences import ZONE, allowed_nodes
@@ -26,6 +27,7 @@ from policies.values.workload_kinds import traits_of
 _GROSS_PILE: Final = 10  # pods more than on another node, which count even if that has many other pods
 _LEAST_SURPLUS: Final = 2  # pods beyond an even share, over all nodes
 _GOES_ON_FOR: Final = 1200.0  # seconds after the last move; twice the window of the limits
+_TURN: Final = 600.0  # seconds
 
 
 def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
@@ -35,18 +37,23 @@ def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
 
 
 def maybe_piled(context: EvictionContext, occupancy: Occupancy) -> Iterator[tuple[Workload, Pod]]:
-    """Yield the workloads that deserve a closer look, with a pod from their largest heap."""
+    """Yield the workloads that deserve a closer look, with a pod from their largest heap.
+
+    The order changes at each turn. Until then it holds whatever other heaps do, so that the first outlast their wait.
+    """
     cluster, counts = context.cluster, count_heaps(context.cluster)
     if not counts.heaps:
         return
     residents, largest = _residents(context, occupancy), dict[str, tuple[int, int, str]]()
     fewest = int(residents.min(initial=len(cluster.pods)))
     for (node, controller), count in counts.heaps.items():
-        if count >= _GROSS_PILE or 2 * fewest <= counts.on_node[node]:
-            heap = count, counts.on_node[node], node
+        if 2 * fewest <= (neighbours := len(counts.arrivals[node])) or count >= _GROSS_PILE:
+            heap = count, neighbours, node
             largest[controller] = max(heap, largest.get(controller, heap))
     pools: dict[int, tuple[int, int]] = {}
-    for controller, (count, neighbours, node) in largest.items():
+    turn = int(context.now // max(_TURN, 2 * context.policy.eviction.misplaced_wait))
+    for controller in sorted(largest, key=lambda uid: crc32(uid.encode(), turn)):
+        count, neighbours, node = largest[controller]
         pod = next(one for one in context.view.pods_on[node] if one.owner and one.owner.uid == controller)
         ref = cluster.workload_of.get(pod.uid)
         if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
@@ -63,8 +70,8 @@ def _residents(context: EvictionContext, occupancy: Occupancy) -> Counts:
     """Count each node's pods besides its own. A node that is being filled is still empty to the next workload."""
 
     def count() -> Counts:
-        on_node, rows = count_heaps(context.cluster).on_node, occupancy.rows
-        counts = np.array([on_node.get(node, 0) for node in rows.row], np.int64)
+        arrivals, rows = count_heaps(context.cluster).arrivals, occupancy.rows
+        counts = np.array([len(arrivals.get(node, ())) for node in rows.row], np.int64)
         return np.where(rows.named(_targets(recent_evenings(context))), 0, counts)
 
     return context.view.memo((_residents, context.observing), count)
@@ -80,18 +87,11 @@ def _fullness(occupancy: Occupancy, *, adding: Pod | None = None) -> Floats:
     return np.asarray(np.max(shares, axis=0))
 
 
-def _in_service_since(among: Mask, occupancy: Occupancy) -> Floats:
-    """Return when some nodes got their oldest pod or became Ready, whichever is later; infinity for an empty one."""
-    since: Floats = occupancy.view.memo(_in_service_since, lambda: np.full(len(among), np.nan))
-    for row in np.flatnonzero(among & np.isnan(since)):
-        node = occupancy.rows.nodes[row]
-        oldest = next(filter(would_be_drained, sorted(occupancy.view.pods_on.get(node.name, ()), key=_came_at)), None)
-        since[row] = math.inf if oldest is None else max(_came_at(oldest), node.ready_since or 0.0)
-    return since
-
-
-def _came_at(pod: Pod) -> float:
-    return pod.bound_at or pod.created_at
+def _in_service_since(occupancy: Occupancy) -> Floats:
+    """Return when each node got its oldest pod or became Ready, whichever is later; infinity for an empty one."""
+    arrivals, rows = count_heaps(occupancy.cluster).arrivals, occupancy.rows
+    oldest = [arrivals[node][0] if node in arrivals else math.inf for node in rows.row]
+    return np.asarray(np.maximum(oldest, [node.ready_since or 0.0 for node in rows.nodes]))
 
 
 def _targets(records: Sequence[EvictionRecord]) -> set[str]:
@@ -167,7 +167,8 @@ class Pile:
 
         The others were there to be chosen, and placement, by load or otherwise, has decided against them.
         """
-        times, since = sorted(map(_came_at, self.staying.get(source, ()))), _in_service_since(among, self._occupancy)
+        times = sorted(map(came_at, self.staying.get(source, ())))
+        since = self._occupancy.view.memo(_in_service_since, lambda: _in_service_since(self._occupancy))
         piled_at = max(times[: self.share + 1], default=0.0)
         # A burst is bound within one second.
         return np.asarray(among & np.where(self.counts > 0, since > piled_at, since >= piled_at))
@@ -186,7 +187,7 @@ class Pile:
         rows, counts, sizes, context = self._occupancy.rows, self.counts, self._sizes, self._context
         row = rows.row[source]
         fewer = counts[row] - counts
-        empty = 2 * _residents(context, self._occupancy) <= count_heaps(context.cluster).on_node.get(source, 0)
+        empty = 2 * _residents(context, self._occupancy) <= len(count_heaps(context.cluster).arrivals.get(source, ()))
         returned = self._away_while_piling(source, self._starved & (fewer >= np.where(empty, HEAP, _GROSS_PILE)))
         short = self._begun | returned | (self._starved & self._passed_over)
         evens = (fewer > 1) & ((counts + 0.5) * sizes[row] < (counts[row] - 0.5) * sizes)

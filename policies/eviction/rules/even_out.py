@@ -40,7 +40,7 @@ _ONLY_SURGES: Final = "a workload is evened out only by surges"
 _BUSIER: Final = "that would be busier than the pod's node"
 _MOST_CANDIDATES: Final = 30  # of a workload
 _MOST_WORKLOADS: Final = 10  # that a cycle looks at closely, besides those that are being evened out
-_TURN: Final = 600.0  # seconds after which others get their turn, if there are more
+_MOST_REFUSED: Final = 2  # of the fullest nodes; what holds all their pods is taken to hold the whole workload
 _NOISE: Final = 0.05  # of a node; arbitrary: what idle nodes differ by
 # `covers` has checked the scope, and a surge under way must not seem needless because something was not read.
 _PROTECTING: Final = tuple(rail for rail in RAILS if rail.hold > Hold.BRIEF and rail.name not in {SCOPE, READABLE})
@@ -70,14 +70,13 @@ def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
     for ref in begun:
         if ref and ref in context.cluster.workloads and (pods := context.view.pods_in(ref)):
             yield context.cluster.workloads[ref], pods[0]
-    found: dict[WorkloadRef, tuple[Workload, Pod]] = {}
+    found: set[WorkloadRef] = set()
     for workload, pod in maybe_piled(context, given.occupancy):
         if workload.ref not in begun and workload.ref not in found and given.covers(pod):
-            found[workload.ref] = workload, pod
-    refs = sorted(found, key=str)
-    turn = max(_TURN, 2 * given.policy.eviction.misplaced_wait)
-    first = int(context.now // turn) * _MOST_WORKLOADS % len(refs) if len(refs) > _MOST_WORKLOADS else 0
-    yield from (found[ref] for ref in (refs[first:] + refs[:first])[:_MOST_WORKLOADS])
+            found.add(workload.ref)
+            yield workload, pod
+            if len(found) == _MOST_WORKLOADS:
+                return
 
 
 def _proposal_for(pile: Pile, given: RuleInput) -> Proposal | None:
@@ -85,15 +84,16 @@ def _proposal_for(pile: Pile, given: RuleInput) -> Proposal | None:
     proposal = Proposal(rule="", trouble=_TROUBLE, workload=pile.workload.ref)
     sources = sorted((-count, node) for node in pile.staying if (count := pile.count_on(node)) > pile.share)
     ranked: list[tuple[int, Candidate]] = []
-    refusal: Refusal | None = None
+    refusals: list[Refusal] = []
     for _, node in sources[:_MOST_CANDIDATES]:
         found = _surplus_on(node, pile, given)
         if isinstance(found, Refusal):
-            refusal = refusal or found
+            refusals.append(found)
         else:
             ranked += enumerate(found, start=-pile.count_on(node))
-    if ranked:
-        refusal = _check_calm(pile, given.context)
+        if len(refusals) == _MOST_REFUSED and not ranked:
+            break
+    refusal = _check_calm(pile, given.context) if ranked else next(iter(refusals), None)
     if refusal is not None:
         return replace(proposal, refusal=replace(refusal, scope=Scope.WORKLOAD))
     candidates = tuple(one for _, one in sorted(ranked, key=lambda pair: pair[0])[:_MOST_CANDIDATES])
