@@ -9,6 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.values.cluster import Workload
 from policies.values.evictions import Candidate, EvictionRecord
 from policies.values.plans import RULE
+from policies.values.pods import Pod
 from policies.values.surges import Strategy, SurgePhase
 from policies.values.workload_kinds import traits_of
 
@@ -39,11 +40,34 @@ def most_at_once(candidate: Candidate, context: EvictionContext) -> int:
     if not candidate.surge:
         return max(1, strategy.max_unavailable)
     most = min(strategy.max_surge, (workload.wanted or 0) - 1)
+    if lacks_probe(candidate.pod, context):
+        most = min(most, spare_pods(candidate, context))
     if most <= 1 or candidate.pod.constraints.spread:  # kube-scheduler would count all the old pods in the skew
         return 1
     while most > 1 and scales_up_for(most, workload, context):
         most -= 1
     return most
+
+
+def lacks_probe(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a pod's replacement may be Ready before it serves, and the policy minds that."""
+    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
+    return not ((template and template.probed) or context.policy.eviction.surge.without_probe)
+
+
+def spare_pods(candidate: Candidate, context: EvictionContext) -> int:
+    """Return how many pods may surge without a probe: as many as could be evicted outright, which is never better.
+
+    That is only for paced moves that have to be surges. For others it is 0.
+    """
+    strategy, workload = _rolling_update(candidate, context), context.workload(candidate)
+    if strategy is None or workload is None or (context.purpose and not context.unheld):
+        return 0
+    wanted = workload.wanted or 0
+    # A PDB's own allowance would count the extra pods of open surges, and other workloads may draw on it too.
+    budgets = (min(wanted, pdb.healthy) - pdb.desired_healthy for pdb in context.view.pdbs_of(candidate.pod))
+    unavailable = max(1, strategy.max_unavailable) if context.purpose else strategy.max_unavailable
+    return max(0, min(unavailable, wanted - context.policy.eviction.min_ready_replicas, *budgets))
 
 
 def scales_up_for(extra: int, workload: Workload, context: EvictionContext) -> bool:

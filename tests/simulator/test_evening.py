@@ -13,8 +13,8 @@ from tests.simulator.scenarios.test_situations import enforced
 
 pytestmark = pytest.mark.slow
 
-# The pods of martishin/k8s-descheduler-benchmark, with a readiness probe.
-WEB = {"name": "web", "replicas": 60, "requests": {"cpu": "100m", "memory": "128Mi"}, "readiness": {"after": "5s"}}
+# The pods of martishin/k8s-descheduler-benchmark.
+WEB = {"name": "web", "replicas": 60, "requests": {"cpu": "100m", "memory": "128Mi"}, "readiness": {"probe": False}}
 PILED = WEB | {"startOn": ["node-1", "node-3"]}
 FEW = {"replicas": 12}
 OWN_SCHEDULER = {"scope": {"schedulerNames": ["default-scheduler"], "enrolment": False}}
@@ -60,7 +60,8 @@ def test_deschedbench_ends_even_and_never_below_60_ready(layout):
 
 @pytest.mark.parametrize("layout", ["base", "webhook"])
 def test_pods_that_are_young_from_an_upgrade_move_once_after_it(layout):
-    played = Played(WEB, minutes=13, policy=LAYOUTS[layout], events=drains(3, 1, 2, every=90))
+    probed = WEB | {"readiness": {"after": "5s"}}
+    played = Played(probed, minutes=13, policy=LAYOUTS[layout], events=drains(3, 1, 2, every=90))
 
     assert played.counts[240][1] == 0
     assert played.last == [20, 20, 20], str(played.counts)

@@ -148,6 +148,19 @@ def test_a_pod_that_cannot_surge_is_named_and_stays():
         assert ("no surge" in shop.why_none(), shop.plans()) == (True, [])
 
 
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_pods_without_a_probe_surge_as_they_could_be_evicted_one_at_a_time(layout):
+    with _Crowded(layout) as shop:
+        shop.add("plain", "n1", "n1", "n1", cpu=0.6, probe=False)
+        shop.start()
+
+        plan = shop.until_ended(within=300)
+
+        assert (plan.phase, shop.places("large")) == ("Completed", {"n1": 1}), plan.reason
+        first, second = sorted((one for one in shop.records() if "plain" in one.pod), key=lambda one: one.ended_at)
+        assert second.surge.started_at >= first.verification.ready_at + 30  # readyFor
+
+
 def test_of_two_pods_the_one_that_would_get_the_room_is_planned():
     with _Crowded("webhook") as shop:
         shop.add("older", None, cpu=7)

@@ -29,6 +29,7 @@ class RuleInput:
     analysis: SignalAnalysis | None
     shared: EvictionContext | None = field(default=None, repr=False, compare=False)
     settings: RuleSettings | None = None
+    rule: str = ""  # the running rule's name
 
     @property
     def signals(self) -> SignalAnalysis:
@@ -75,7 +76,7 @@ class RuleInput:
         """Return a candidate for a bound pod. `gain` takes the place of the rule's own for this pod."""
         workload = self.cluster.workload_of.get(pod.uid)
         return Candidate(
-            pod=pod, node=pod.node or "", rule="", reason=reason, workload=workload, evidence=evidence, gain=gain
+            pod=pod, node=pod.node or "", rule=self.rule, reason=reason, workload=workload, evidence=evidence, gain=gain
         )
 
 
@@ -106,7 +107,7 @@ class Rule:
         if self.needs_signals and given.analysis is None:
             return ()
         if self.settings is not None:
-            given = replace(given, shared=given.context, settings=self.settings)
+            given = replace(given, shared=given.context, settings=self.settings, rule=self.name)
         return tuple(self._marked(given))
 
     def _marked(self, given: RuleInput) -> Iterator[Proposal]:

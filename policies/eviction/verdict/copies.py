@@ -59,6 +59,8 @@ def check_copies(candidate: Candidate, context: EvictionContext, *, waived: Copi
         return SurgeObstacle(ObstacleKind.UNSUITED, why_not_covered(candidate, context))
     for row, kind in _rows_without(waived):
         if why := row(candidate.pod, workload, context):
+            if kind is ObstacleKind.NO_PROBE and pace.spare_pods(candidate, context):
+                continue
             wave = pace.wave_of(candidate, context) if kind is ObstacleKind.BUSY else ()
             if not wave or not is_only_busy_with(wave, workload, context.view):
                 return SurgeObstacle(kind, why)
@@ -206,8 +208,7 @@ def _no_template(pod: Pod, _workload: Workload, context: EvictionContext) -> str
 
 
 def _no_probe(pod: Pod, _workload: Workload, context: EvictionContext) -> str | None:
-    template = context.cluster.templates.get(pod.owner.uid) if pod.owner else None
-    if (template and template.probed) or context.policy.eviction.surge.without_probe:
+    if not pace.lacks_probe(pod, context):
         return None
     return "it has no readiness probe, and eviction.surge.withoutProbe is false"
 

@@ -9,7 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.evening.heaps import count_heaps
 from policies.eviction.rails.order import first_refusal
 from policies.scope import steered_nodes
-from policies.values.cluster import Cluster, Taint
+from policies.values.cluster import Cluster, Pdb, Taint
 from policies.values.evictions import as_evidence
 from policies.values.handover import DELETION_CANDIDATE, NODE_POOL
 from policies.values.indexer import Indexer
@@ -179,6 +179,31 @@ def test_one_pod_tries_the_node_before_waves_of_max_surge():
     assert [len(site.cycle()) for _ in range(4)] == [1, 3, 2, 0]
 
 
+@table(
+    ("unavailable", "floor", "budget", "waves"),
+    {
+        "maxSurge": (4, 2, None, [1, 3]),
+        "maxUnavailable": (2, 2, None, [1, 2]),
+        "the floor": (4, 17, None, [1, 1]),
+        "at the floor": (4, 18, None, [0, 0]),
+        "a PDB that counts an extra pod": (4, 2, (19, 16), [1, 2]),
+        "a PDB without slack": (4, 2, (18, 18), [0, 0]),
+        "a shared PDB": (4, 2, (36, 35), [0, 0]),
+    },
+)
+def test_without_a_probe_only_as_many_surge_as_may_be_unavailable(unavailable, floor, budget, waves):
+    site = Evening(pile(9, 0, 9), probed=False, eviction={"minReadyReplicas": floor})
+    ((ref, web),), (healthy, desired) = site.cluster.workloads.items(), budget or (0, 0)
+    status = {"disruptions_allowed": healthy - desired, "healthy": healthy, "desired_healthy": desired}
+    site.cluster = replace(
+        site.cluster,
+        workloads={ref: replace(web, strategy=Strategy(max_surge=3, max_unavailable=unavailable))},
+        pdbs=(Pdb(namespace=ref.namespace, name="web", selector=of_app("web"), **status),) if budget else (),
+    )
+
+    assert [len(site.cycle()) for _ in waves] == waves
+
+
 @pytest.mark.parametrize(("hours", "moves"), [(2, 0), (7, 1)])
 def test_a_node_that_loses_its_pods_again_is_not_filled_for_hours(hours, moves):
     earlier = Evening()
@@ -199,6 +224,17 @@ def test_an_evening_leaves_limits_cool_downs_and_nodes_to_others():
     assert not steered_nodes(site.records, now=context.now, avoid_source=600)
 
 
+@pytest.mark.slow
+def test_piles_take_turns_and_keep_theirs_while_others_come():
+    def in_turn(piles, *, later=0):
+        site = Evening([pod for at in range(piles) for pod in pile(3, app=f"app-{at}")], probed=False)
+        site.cluster = replace(site.cluster, now=NOW + later)
+        return {one.proposal.workload for one in site.decide()}
+
+    assert all(len(in_turn(piles) & in_turn(piles + 1)) >= 9 for piles in range(20, 24))
+    assert len({ref for turn in range(12) for ref in in_turn(20, later=600 * turn)}) == 20
+
+
 def test_heaps_follow_the_pods_and_leave_earlier_counts_alone():
     pods = pile(3, 1, 2)
     before = Cluster(now=NOW, pods=Indexer({pod.uid: pod for pod in pods}))
@@ -207,5 +243,6 @@ def test_heaps_follow_the_pods_and_leave_earlier_counts_alone():
 
     second = count_heaps(replace(before, pods=before.pods.updated(changes)))
 
-    assert (second.heaps, second.on_node) == ({("n3", owner): 3}, {"n1": 2, "n3": 3})
+    assert second.heaps == {("n3", owner): 3}
+    assert {node: len(times) for node, times in second.arrivals.items()} == {"n1": 2, "n3": 3}
     assert first == count_heaps(replace(before, pods=dict(before.pods)))
