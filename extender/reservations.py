@@ -29,6 +29,7 @@ class ReservationTracker:
     def __init__(self, cache: PodAndNodeCache) -> None:
         self._cache = cache
         self._entries: dict[str, _Entry] = {}
+        self._counted_until: dict[str, float] = {}  # by the UID of a pod that has filled a reservation
         self._lock = threading.Lock()
 
     def put(self, record: EvictionRecord, *, now: float) -> None:
@@ -42,8 +43,16 @@ class ReservationTracker:
                 self._entries[record.name].reservation = reservation
                 return
             # After a restart, or if the watch of records is behind, the replacement may already be there.
-            arrivals = (turn.pod for turn in self._cache.turns(reservation.node) if not turn.ended)
-            self._entries[record.name] = _Entry(reservation, filled=any(map(reservation.accepts, arrivals)))
+            entry = self._entries[record.name] = _Entry(reservation)
+            claimants = {one.claimed_by for one in self._entries.values()}
+            for turn in self._cache.turns(reservation.node):
+                if not turn.ended and turn.pod.uid not in claimants and reservation.accepts(turn.pod):
+                    self._fill(entry, turn.pod)
+
+    def _fill(self, entry: _Entry, pod: Pod) -> None:
+        """Let a bound pod fill only one reservation: in a wave, it is young enough for the next one too."""
+        if not entry.filled and pod.node is not None and pod.uid not in self._counted_until:
+            entry.filled, self._counted_until[pod.uid] = True, entry.reservation.until
 
     def remove(self, name: str) -> None:
         """Forget the reservation of a record, if it has one."""
@@ -57,13 +66,13 @@ class ReservationTracker:
         with self._lock:
             waiting = [entry for entry in self._entries.values() if not entry.filled]
             if claimed := next((entry for entry in waiting if entry.claimed_by == pod.uid), None):
-                claimed.claimed_by, claimed.filled = None, pod.node is not None
+                claimed.claimed_by = None
+                self._fill(claimed, pod)
                 return
             # Another replica may have answered for this pod.
             for entry in waiting:
                 if entry.reservation.node == pod.node and entry.reservation.accepts(pod):
-                    entry.filled = True
-                    return
+                    self._fill(entry, pod)
 
     def view(self, pod: Pod, *, now: float) -> ReservedNodes:
         """Return what the open reservations mean for a pod, without claiming one."""
@@ -88,4 +97,5 @@ class ReservationTracker:
         """Drop the reservations that have lapsed, and return the record names of the others."""
         with self._lock:
             self._entries = {name: entry for name, entry in self._entries.items() if now < entry.reservation.until}
+            self._counted_until = {uid: until for uid, until in self._counted_until.items() if now < until}
             return sorted(self._entries)

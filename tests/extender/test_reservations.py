@@ -92,6 +92,21 @@ def test_scale_up_sends_one_pod_for_each_reservation():
     assert [replica.passed(f"web-{name}") for name in "abc"] == [["n3"], ["n5"], ["n2", "n4"]]
 
 
+@pytest.mark.parametrize("asked", [True, False])
+def test_a_replacement_does_not_also_fill_the_next_reservation_of_its_wave(asked):
+    replica = Replica()
+    if asked:
+        replica.passed()
+    bound = replica.pod(node="n3", bound_at=replica.clock.now())
+    replica.cache.put(bound, now=replica.clock.now())
+    replica.tracker.pod_settled(bound)
+    replica.tracker.remove("first")
+
+    replica.record("second")
+
+    assert replica.passed("web-next") == ["n3"]
+
+
 def test_pods_of_a_rollout_and_older_pods_are_no_replacement():
     replica = Replica()
 
