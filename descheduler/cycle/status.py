@@ -253,10 +253,9 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    counted = [
-        one for one in context.records if context.uses_limits(one) and not context.policy.own_limits_of(one.rule)
-    ]
+    made = [*filter(context.uses_limits, context.records)]
     for limit in context.policy.eviction.limits:
+        counted = (one for one in made if context.policy.counts_against(one.rule, limit))
         usage = limit_usage(limit, counted, now=context.now)
         window = f"{limit.window:g}s"
         pairs = [(len(usage.get(key, ())), sized_for_key(limit, key, context.view).max) for key in usage or (None,)]

@@ -7,6 +7,7 @@ take a node past what a service there tolerates, and no moved pod joins it on a 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import islice
 from typing import Final
 
 import numpy as np
@@ -21,7 +22,7 @@ from policies.values.pods import Pod
 from policies.values.resources import CPU
 from policies.values.signals import Floats
 
-_MOST_PODS: Final = 100  # each is compared with every node, and no plan makes room for more
+_MOST_SIZES: Final = 100  # each is compared with every node, and no plan makes room for more
 _WHOLE: Final = 1000  # the parts into which a congested node's excess is divided
 
 
@@ -44,12 +45,14 @@ class Admission:
         room[:, load] = np.inf
         doubtful = np.array([not site.accepts for site in problem.sites])
         doubtful[[site for _, site in self._services]] = True
-        found = []
-        for at in sorted(left, key=lambda at: items[at].tier)[:_MOST_PODS]:
-            needs, sites = np.array(items[at].requests), [*problem.eligibility[items[at].eligible]]
+        # The newest first, or pods that wait for good would keep all others from being looked at.
+        left.sort(key=lambda at: (items[at].tier, -self.layout.pods[at].created_at))
+        alike, found = grouped(((items[at].eligible, items[at].requests), at) for at in left), list[int]()
+        for (eligible, requests), group in islice(alike.items(), _MOST_SIZES):
+            needs, sites = np.array(requests), [*problem.eligibility[eligible]]
             short = doubtful[sites] | (spare[sites] < needs[load]).any(axis=1)
-            if items[at].key not in self.layout.partition.tied and (short & (room[sites] >= needs).all(axis=1)).any():
-                found.append(at)
+            if (short & (room[sites] >= needs).all(axis=1)).any():
+                found += (at for at in group if items[at].key not in self.layout.partition.tied)
         return found
 
     def admitting(self, problem: Problem, admitted: Sequence[int]) -> Problem:

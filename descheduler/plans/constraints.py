@@ -369,17 +369,24 @@ def budgets(layout: ProblemLayout) -> tuple[Budget, ...]:
 def all_budgets(layout: ProblemLayout) -> tuple[tuple[Budget, ...], OutrightBudgets]:
     """Return the problem's budgets, and those that a paced plan is checked against once its surges are known."""
     context, refs = layout.context, layout.cluster.workload_of
-    in_all, at_once, fixed, surging = [*_pdbs(layout)], list[Budget](), list[Budget](), set[int]()
+    in_all, at_once, fixed, surging = list[Budget](), list[Budget](), list[Budget](), set[int]()
+    paced = dict[int, WorkloadRef]()
     for ref, members in grouped((refs[pod.uid], at) for at, pod in _running(layout)).items():
         candidate = _candidate(layout.cluster.pods[layout.pods[members[0]].uid])
         if not pace.is_paced(candidate, context) or _sizes_differ(members, layout):
             fixed += _fixed_pace(ref, members, layout)
             continue
         evictable = tuple(at for at in members if layout.pods[at].uid not in layout.partition.surge_only)
+        paced |= dict.fromkeys(members, ref)
         in_all.append(_floor(ref, members, layout))
         at_once.append(Budget(name=f"pods of {ref}", members=evictable, allowed=pace.most_at_once(candidate, context)))
         if evictable and find_obstacle(candidate, context) is None:
             surging.update(members)
+    shared = list[Budget]()
+    for pdb in _pdbs(layout):  # a step waits only for its own workload's replacements
+        covered = {*map(paced.get, pdb.members)}
+        (shared if None in covered or len(covered) > 1 else at_once).append(pdb)
+    in_all = shared + in_all
     outright = OutrightBudgets(
         in_all=_within_reach(in_all, layout) if surging else (), at_once=_within_reach(at_once, layout)
     )

@@ -13,6 +13,7 @@ from descheduler.plans.outcome import FAILED, PlanEnd, PlanStatusWriter, StopRea
 from descheduler.plans.surges import PlanSurges
 from policies.eviction.known_load import UNKNOWN_LOAD
 from policies.eviction.rails.history import IN_FLIGHT
+from policies.eviction.rails.limits import PDB
 from policies.eviction.rails.order import Trait, rails_with
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.model.loading import LoadedPolicy
@@ -188,7 +189,7 @@ class DisruptionRunner:
         """Evict a step's pod once enough replacements of its workload's earlier steps are available."""
         eviction = self._watch.loaded.policy.eviction
         ends = self._deps.clock.monotonic() + eviction.landing_timeout + eviction.ready_for
-        while (why := self._persist(step)) is not None and why.word == IN_FLIGHT and self._follows_sibling(step):
+        while (why := self._persist(step)) is not None and why.word in {IN_FLIGHT, PDB} and self._follows_sibling(step):
             if self._deps.clock.monotonic() >= ends or self._deps.pause(_TURN_POLL):
                 break
             if (stop_reason := self._watch.check(self._watch.look()[1])) is not None:

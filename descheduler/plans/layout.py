@@ -35,6 +35,7 @@ from policies.feasibility.occupancy import (
 )
 from policies.feasibility.replacement import Replacements
 from policies.plans.autoscalers import check_autoscaler
+from policies.plans.coming_room import left_to_coming_room
 from policies.plans.gains import GangNeed, gang_needs
 from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
@@ -107,6 +108,7 @@ def partition_pods(
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]
     left_out = {pod.uid: why for pod in waiting if (why := _unplaceable(pod, context, scope)) is not None}
+    left_out.update(left_to_coming_room([pod for pod in waiting if pod.uid not in left_out], bound, context))
     left_out.update(left_out_of_turn([pod for pod in waiting if pod.uid not in left_out], context, resting or {}))
     pending = [pod for pod in waiting if pod.uid not in left_out]
     judged, again = tee(bound if to_judge is None else to_judge(bound, pending, context))

@@ -15,7 +15,7 @@ from policies.values.plans import Plan
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OutrightBudgets:
-    """`in_all` holds PDBs and floors. `at_once` may be exceeded in turn, if each replacement can start at once."""
+    """`in_all` has floors and shared PDBs. `at_once` may be exceeded in turn, if no replacement waits for room."""
 
     in_all: tuple[Budget, ...] = ()
     at_once: tuple[Budget, ...] = ()

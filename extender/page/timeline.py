@@ -181,9 +181,11 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     if policy.consolidates:
         sections.append(("plan.consolidation", policy.plan.consolidation.limits, True))
     for section, limits, enforced in sections:
-        counted = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
-        counted = [one for one in counted if policy.own_limits_of(one.rule) in {None, section}]
+        made = [one for one in records if one.uses_limits or (not enforced and _observed_in_scope(one))]
+        counted = [one for one in made if policy.own_limits_of(one.rule) in {None, section}]
         for limit in limits:
+            if section == "eviction":
+                counted = [one for one in made if policy.counts_against(one.rule, limit)]
             sized = limit.for_size(pods) if pods and limit.scope == "cluster" else limit
             yield {"section": section} | _budget(sized, counted, now)
 

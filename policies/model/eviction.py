@@ -116,6 +116,13 @@ DEFAULT_LIMITS: Final = (
     Limit(scope="node", max=1, window=180.0),
     Limit(scope="cluster", max=10, window=600.0),
 )
+_DEFAULT_OF: Final = {one.scope: one for one in DEFAULT_LIMITS}
+
+
+def tightened(limits: Sequence[Limit]) -> list[Limit]:
+    """Return the limits that allow less than the default of their scope, at once or over time."""
+    pairs = ((one, _DEFAULT_OF[one.scope]) for one in limits)
+    return [one for one, usual in pairs if one.max < usual.max or one.max * usual.window < usual.max * one.window]
 
 
 class EmptyDirs(Section):
@@ -267,7 +274,8 @@ class Eviction(Section):
     limits: tuple[Limit, ...] = Field(
         default=DEFAULT_LIMITS,
         description="Evictions allowed per rolling window; all limits apply at once. A plain list replaces the whole "
-        "default. Default limits are low, as a move takes minutes to show its effect.",
+        "default. Default limits are low, as a move takes minutes to show its effect. A stricter one also binds "
+        "`evenOut`, and plans under `victimsPerWorkload: rolling-update`.",
     )
     victims_per_node: int = Field(
         default=1,

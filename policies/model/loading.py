@@ -84,6 +84,7 @@ _LATER_SETTINGS: Final = (
     ("plan", "violations"),
     ("plan", "wait_for_autoscaler"),
     ("plan", "wait_for_jobs"),
+    ("plan", "wait_for_slow_pods"),
     ("scope", "enrolment"),
     ("signals", "count_unmeasurable_nodes"),
     ("signals", "estimate_pressure"),

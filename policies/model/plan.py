@@ -61,7 +61,8 @@ class PlanEviction(Section):
         description="How many pods of one workload may be moving at once, including earlier evictions. With `any`, "
         "the only bounds are `limits`, `minReadyReplicas` and PodDisruptionBudgets. Above 1, a pending replica does "
         "not block its siblings. With `rolling-update`, plans for waiting pods follow a Deployment's `maxSurge` and "
-        "`maxUnavailable` and do not use up `eviction.limits`; other plans move one. "
+        "`maxUnavailable` and count only against those `eviction.limits` that are stricter than the default; "
+        "other plans move one. "
         "StatefulSet pods always move one at a time. Default 1.",
     )
     min_ready_replicas: Count = Field(
@@ -395,6 +396,10 @@ class Plan(Section):
         description="Plans do not move pods with a longer termination grace period, which would delay the whole plan. "
         "Default 1m, twice Kubernetes' default.",
     )
+    wait_for_slow_pods: Seconds = Field(
+        default=0.0,
+        description="Raises `maxGrace` to this in plans for waiting pods, but not in swaps or other plans. Default 0s.",
+    )
     wait_for_jobs: Seconds = Field(
         default=0.0,
         description="How long a plan may wait for a Job's pod to end and be replaced; for such pods it takes the place "
@@ -539,7 +544,7 @@ class Plan(Section):
             yield Remark(at=("maxDisruptions",), message=f"with 0, {gain}")
         elif self.price == 0:
             yield Remark(at=("price",), message="with 0, no pod is moved to make room for another")
-        if self.max_grace < USUAL_GRACE:
+        if max(self.max_grace, self.wait_for_slow_pods) < USUAL_GRACE:
             message = (
                 f"with {duration_text(self.max_grace)}, pods with the default grace period of "
                 f"{duration_text(USUAL_GRACE)} are not moved"

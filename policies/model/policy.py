@@ -12,7 +12,7 @@ from pydantic.alias_generators import to_camel
 from policies.model.buoyancy import Buoyancy
 from policies.model.document import path_text
 from policies.model.drains import Drains
-from policies.model.eviction import Eviction, Steering
+from policies.model.eviction import Eviction, Limit, Steering, tightened
 from policies.model.fields import Location, Remark, Section, duration_text, seconds
 from policies.model.objectives import Objectives
 from policies.model.plan import Plan
@@ -232,6 +232,10 @@ class Policy(Section):
             return "plan.eviction"  # or one plan would hold up its namespace's moves for load
         settings = self.rules.get(name)
         return f"rules.{name}" if settings and settings.has_own_limits else _PLANS_WITH_OWN_LIMITS.get(name)
+
+    def counts_against(self, name: str, limit: Limit) -> bool:
+        """Return whether the moves of the named rule or purpose use up this one of `eviction.limits`."""
+        return not self.own_limits_of(name) or (name not in _PLANS_WITH_OWN_LIMITS and bool(tightened([limit])))
 
     def conflicts(self) -> Iterator[Remark]:
         """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""

@@ -16,8 +16,8 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.jobs import job_obstacles, job_of, moves_as_job, moves_with_siblings, with_willing_jobs
 from policies.eviction.rails import history
 from policies.eviction.rails.limits import allowances, budgets_of, evictions_in_window, exempt_from_pdb
-from policies.eviction.rails.order import under_plan
-from policies.model.eviction import Limit
+from policies.eviction.rails.order import longest_grace, under_plan
+from policies.model.eviction import Eviction, Limit, tightened
 from policies.model.fields import duration_text
 from policies.model.plan import MOST_ENTRIES, PlanEviction
 from policies.model.policy import move_cost
@@ -29,7 +29,7 @@ from policies.values.plans import PlanEntry
 from policies.values.workload_kinds import traits_of
 
 _PLENTY: Final = 10**6  # disruptions that a PDB allows once it is lifted
-_Limited = TypeVar("_Limited", PlanEviction, RuleSettings)
+_Limited = TypeVar("_Limited", Eviction, PlanEviction, RuleSettings)
 
 
 class BarrierKind(StrEnum):
@@ -87,7 +87,10 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
     plan = context.policy.plan
     eviction = {name: value for bound, (name, value) in _OF_EVICTION.items() if bound in bounds}
     changes = {name: value for bound, (name, value) in _OF_PLAN.items() if bound in bounds}
-    changes["eviction"] = _without_limits(plan.eviction, bounds).model_copy(update=eviction)
+    own = plan.eviction
+    if own.follows_rolling_update and BarrierKind.TOGETHER in bounds:  # or these would be lifted with the pace
+        own = own.model_copy(update={"limits": (*own.limits, *tightened(context.policy.eviction.limits))})
+    changes["eviction"] = _without_limits(own, bounds).model_copy(update=eviction)
     section = plan.model_copy(update=changes)
     cluster = context.cluster
     if BarrierKind.PDB in bounds:
@@ -97,7 +100,8 @@ def lift(context: EvictionContext, bounds: Collection[BarrierKind]) -> EvictionC
         )
         cluster = replace(cluster, pdbs=tuple(known))
     rules = {name: _without_limits(rule, bounds) for name, rule in context.policy.rules.items()}
-    return replace(context, cluster=cluster, policy=context.policy.model_copy(update={"plan": section, "rules": rules}))
+    lifted = {"plan": section, "rules": rules, "eviction": _without_limits(context.policy.eviction, bounds)}
+    return replace(context, cluster=cluster, policy=context.policy.model_copy(update=lifted))
 
 
 def _without_limits(section: _Limited, bounds: Collection[BarrierKind]) -> _Limited:
@@ -165,8 +169,9 @@ class _BarrierFinder:
         ages = [now - victim.pod.ready_since for victim in self.victims if victim.pod.ready_since is not None]
         nodes = self.context.cluster.nodes
         ages += [ready_for(nodes[entry.target], now) for entry in self.entries if entry.disrupts and entry.target]
-        if bound is BarrierKind.GRACE and max(graces, default=0.0) > plan.max_grace:
-            yield _spans("plan.maxGrace", plan.max_grace, math.ceil(max(graces)))
+        setting, longest = longest_grace(self.context)
+        if bound is BarrierKind.GRACE and max(graces, default=0.0) > longest:
+            yield _spans(setting, longest, math.ceil(max(graces)))
         if bound is BarrierKind.AGE and min(ages, default=math.inf) < plan.eviction.min_pod_age:
             yield _spans("plan.eviction.minPodAge", plan.eviction.min_pod_age, max(0, math.floor(min(ages))))
 

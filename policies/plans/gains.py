@@ -208,7 +208,9 @@ def find_loss(plan: Plan, cluster: Cluster, counted: Mapping[WorkloadRef, Contro
         receiving |= ways.sources - _reached(plan, ways)
     fallen = awaited - kept
     spared = {place.node for place in fallen if counted[place.kind.controller].strayed}
-    if not spared and not strays:
+    placed = {entry.controller for entry in plan.entries if not entry.disrupts}
+    withdrawn = plan.trigger != RELIEF and (gone or any(place.kind.controller in placed for place in fallen))
+    if not (spared or strays or withdrawn):
         return PlanLoss(gone=gone, fallen=fallen, dropped=_dropped(plan, counted, ways, ways.reach(receiving)))
     if plan.trigger == RELIEF or plan.entries == plan.disruptions:
         # These moves are wanted for their own sake. Which of a swap's is, only its purpose knows.

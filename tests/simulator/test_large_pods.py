@@ -69,3 +69,15 @@ def test_a_pod_that_is_too_large_for_every_node_is_told_so():
     with RecommendedShop(nodes=2) as shop:
         assert not seats(shop, V2, 21, cpu="9")
         assert "larger than each of the 2 eligible nodes" in said(shop)
+
+
+def test_many_pods_that_wait_for_good_do_not_hide_one_that_fills_a_node():
+    with RecommendedShop(nodes=2) as shop:
+        shop.deploy("agent", "n1", "n2", uses=0.1, annotations=PINNED)
+        shop.deploy("small", "n1", "n2", uses=0.2, spec=SMALL)
+        shop.enforce(**V2)
+        shop.wait(30)
+        shop.deploy("batch", *[None] * 101, uses=0.1, requests=8)
+        shop.deploy("large", None, uses=0.2, requests=7.7)
+
+        assert shop.until(lambda: None not in shop.places("large"), 120)

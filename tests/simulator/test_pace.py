@@ -8,17 +8,19 @@ from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
 from sources.kube.custom_resources import decode_plan
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
+from tests.simulator.test_large_pods import said
 
 pytestmark = pytest.mark.slow
 
 
-def crowd(shop, *, strategy=None, **spec):
+def crowd(shop, *, strategy=None, limit=None, **spec):
     """Run four replicas on n1. Three must leave for the pod `large`, each to a node of its own."""
     shop.deploy("web", *["n1"] * 4, uses=0.2, spec=pod_spec(requests={"cpu": "1500m"}, **spec))
     shop.deploy("stays", "n2", "n3", "n4", uses=0.2, requests=6, annotations=PINNED)
     if strategy:
         shop.server.put(merged(shop.server.find("deployments", "web", "shop"), {"spec": {"strategy": strategy}}))
-    shop.enforce(preset="recommended-v2")
+    limits = {} if limit is None else {"limits": [{"scope": "cluster", "max": limit, "window": "10m"}]}
+    shop.enforce(preset="recommended-v2", eviction={"mode": "enforce"} | limits)
     shop.wait(30)
     shop.deploy("large", None, uses=0.2, requests=6)
 
@@ -83,13 +85,13 @@ def test_a_wave_is_undone_without_losing_an_old_pod():
         assert ({pod["metadata"]["name"] for pod in shop.pods("web")}, detached(shop)) == (before, 0)
 
 
-def test_a_budget_that_allows_one_disruption_lets_three_pods_surge_but_not_be_evicted():
+def test_a_budget_that_allows_one_disruption_lets_three_pods_surge_together_or_be_evicted_in_turn():
     for probe in (True, False):
         with RecommendedShop(nodes=4) as shop:
             shop.server.put(budget("web", namespace="shop", unavailable=1))
             crowd(shop, strategy=rolling(3, 3), probe=probe)
 
-            assert watch(shop, 100 if probe else 20) == (probe, 7 if probe else 4, 4), reasons(shop)
+            assert watch(shop, 100) == ((True, 7, 4) if probe else (True, 4, 3)), reasons(shop)
 
 
 @pytest.mark.parametrize(("other", "moved"), [({}, "quick"), (PINNED, "slow")])
@@ -133,3 +135,66 @@ def test_large_pods_in_a_row_do_not_wait_for_a_limit_or_a_cool_down():
             shop.deploy(name, None, uses=0.2, requests=7.5)
 
             assert shop.until(lambda: None not in shop.places(name), 150), name  # noqa: B023  # asked in this turn
+
+
+def edit(shop, app, **spec):
+    found = shop.server.find("deployments", app, "shop")
+    shop.server.put(
+        merged(found, {"metadata": {"generation": found["metadata"].get("generation", 1) + 1}, "spec": spec})
+    )
+
+
+@pytest.mark.parametrize("surge", [1, 3])
+def test_a_wave_is_undone_if_its_pod_is_scaled_away(surge):
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(surge))
+        assert shop.until(lambda: sum(map(is_ready, shop.pods("web"))) == 4 + surge, 60)
+
+        edit(shop, "large", replicas=0)
+        shop.wait(45)
+
+        assert (shop.evicted(), shop.places("web"), detached(shop)) == ([], {"n1": 4}, 0)
+        edit(shop, "large", replicas=1)
+        assert watch(shop, 200)[0], (reasons(shop), said(shop))
+
+
+@pytest.mark.parametrize("limit", [0, 2, 3])
+def test_a_tightened_limit_binds_a_plan_and_is_named(limit):
+    with RecommendedShop(nodes=4) as shop:
+        crowd(shop, strategy=rolling(3), limit=limit)
+
+        assert watch(shop, 100 if limit == 3 else 20)[0] == bool(shop.records()) == (limit == 3)
+        assert (f"but eviction.limits allow {limit} evictions in total" in said(shop)) == (limit < 3), said(shop)
+
+
+def fill(shop):
+    """A third pod of `large` fits only if a pod of `web` is evicted."""
+    shop.deploy("web", "n1", "n2", uses=0.2, spec=pod_spec(probe=False, requests={"cpu": "3"}))
+    shop.deploy("large", "n3", "n4", uses=0.2, spec=pod_spec(requests={"cpu": "6"}))
+    shop.enforce(preset="recommended-v2")
+    shop.wait(30)
+
+
+@pytest.mark.parametrize(("unavailable", "evicted"), [(1, []), (0, ["web"])])
+def test_room_is_made_only_for_a_rollout_that_is_stuck(unavailable, evicted):
+    with RecommendedShop(nodes=4) as shop:
+        fill(shop)
+
+        edit(shop, "large", strategy=rolling(1, unavailable), template={"metadata": {"labels": {"new": "yes"}}})
+        shop.wait(150)
+
+        assert [is_ready(pod) and "new" in pod["metadata"]["labels"] for pod in shop.pods("large")] == [True, True]
+        assert shop.evicted() == evicted
+
+
+@pytest.mark.parametrize(("replicas", "evicted"), [(2, []), (3, ["web"])])
+def test_the_room_of_a_pod_that_is_ending_is_counted_once(replicas, evicted):
+    with RecommendedShop(nodes=4) as shop:
+        fill(shop)
+
+        edit(shop, "large", replicas=1)
+        shop.wait(3)
+        edit(shop, "large", replicas=replicas)
+        shop.wait(90)
+
+        assert (None in shop.places("large"), shop.evicted()) == (False, evicted), reasons(shop)

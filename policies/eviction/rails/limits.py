@@ -3,10 +3,12 @@
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from typing import Final, NamedTuple, TypeAlias
 
 from policies.eviction.context import EvictionContext
-from policies.model.eviction import Limit
+from policies.eviction.pace import is_paced_plan
+from policies.model.eviction import Limit, tightened
 from policies.model.rules.windows import seconds_until_open
 from policies.values.cluster import Pdb, WorkloadRef
 from policies.values.evictions import Action, Candidate, EvictionRecord, Refusal, Scope, Urgency
@@ -92,18 +94,13 @@ def evictions_in_window(
     key = limit_key_of(candidate, limit, context)
     cleans = candidate.action is Action.CLEAN_UP
     counts = context.counts_as_clean_up if cleans else context.uses_limits
-    own_limits_of = context.policy.own_limits_of
-    shared = {None, own_limits_of(candidate.rule)}
-    counted = (one for one in records if counts(one) and own_limits_of(one.rule) in shared)
+    shares = partial(_shares_limit, candidate, limit, context)
+    counted = (one for one in records if counts(one) and shares(one.rule))
     counted = (record for record in counted if rule is None or record.is_for_rule(rule))
     if not context.urgency(candidate).can_wait:
         counted = (_as_against(candidate, record, limit, context) for record in counted)
     victims = (victim.candidate for victim in context.unrecorded_victims())
-    chosen = (
-        one
-        for one in victims
-        if rule in {None, one.rule, context.for_rule, *one.for_rules} and own_limits_of(one.rule) in shared
-    )
+    chosen = (one for one in victims if rule in {None, one.rule, context.for_rule, *one.for_rules} and shares(one.rule))
     begin = context.now - limit.window
     at = [record.at for record in counted if record.at > begin]
     at += [
@@ -112,6 +109,15 @@ def evictions_in_window(
         if (other.action is Action.CLEAN_UP) == cleans and limit_key_of(other, limit, context) == key
     ]
     return sorted(at)
+
+
+def _shares_limit(candidate: Candidate, limit: Limit, context: EvictionContext, rule: str) -> bool:
+    """Return whether the moves of a rule or purpose use up a limit on a candidate."""
+    policy = context.policy
+    if (own := policy.own_limits_of(rule)) is None or own == policy.own_limits_of(candidate.rule):
+        return True
+    general = policy.eviction.limits if context.section == "eviction" else context.single_limits
+    return any(policy.counts_against(rule, one) and sized_limit(one, candidate, context) == limit for one in general)
 
 
 def _as_against(urgent: Candidate, record: EvictionRecord, limit: Limit, context: EvictionContext) -> EvictionRecord:
@@ -236,7 +242,8 @@ def check_limits(candidate: Candidate, context: EvictionContext) -> Refusal | No
     count; observed ones count only while observing.
 
     A rule's own `limits` count only its evictions, swaps and relief plans. Clean-ups are counted apart, and
-    the moves of consolidation and `evenOut` count only against their own limits.
+    the moves of consolidation count only against their own limits. So do [paced moves](../design/moves.md#pace), except
+    that a limit which is stricter than the default of its scope binds and counts them too.
 
     Repairs and optional moves leave a fifth of each limit unused (at least 2 evictions, but at most half), so that an
     overloaded node can still be relieved. [Urgency](../design/moves.md#urgency) decides who gets the last ones.
@@ -263,7 +270,8 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
     """Yield each limit on a candidate. The rail and the solver's budgets both come from here."""
     policy, section = context.policy, context.policy.own_limits_of(candidate.rule) or context.section
     if (settings := policy.rules.get(candidate.rule)) is not None and settings.has_own_limits:
-        yield from (Allowance(one, context.section) for one in policy.eviction.limits if not one.max)
+        for limit in (sized_limit(one, candidate, context) for one in tightened(policy.eviction.limits)):
+            yield Allowance(limit, context.section, kept=urgent_part(limit.max))
         yield from (Allowance(sized_limit(one, candidate, context), section, candidate.rule) for one in settings.limits)
         return
     for limit in (sized_limit(one, candidate, context) for one in policy.eviction.limits):
@@ -271,6 +279,10 @@ def allowances(candidate: Candidate, context: EvictionContext) -> Iterator[Allow
         if limit.scope == "node" and candidate.node in context.heating and context.urgency(candidate).can_wait:
             kept = max(kept, min(1, limit.max))
         yield Allowance(limit, section, kept=kept)
+    if context.single_limits and is_paced_plan(context):
+        yield from (
+            Allowance(sized_limit(one, candidate, context), "eviction") for one in tightened(context.single_limits)
+        )
     # A plan's moves use up the limits of single moves too. It cannot be cut short, so it leaves just one place.
     for limit in (sized_limit(one, candidate, context) for one in context.single_limits):
         if kept_places(limit.max, candidate, context):

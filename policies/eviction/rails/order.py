@@ -37,6 +37,7 @@ from policies.scope import EXCLUDED
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Action, Candidate, ObstacleKind, Refusal
 from policies.values.formatting import format_duration
+from policies.values.plans import RULE
 from policies.values.pods import Pod
 from policies.values.status import State
 
@@ -437,7 +438,7 @@ def refusal_in_turn(
     obstacle = surge.find_obstacle(candidate, context) if candidate.surge else None
     if obstacle is not None and obstacle.kind is not ObstacleKind.BUSY:
         return Refusal(surge.NO_SURGE, obstacle.message)
-    passing = rails_with(Trait.BEHIND_A_SURGE) - {workload.READY_FLOOR}
+    passing = (rails_with(Trait.BEHIND_A_SURGE) | {limits.PDB}) - {workload.READY_FLOOR}
     refusals = (rail.check(candidate, context) for rail in PLAN_RAILS if rail.name not in passing)
     return next(filter(None, refusals), None) or check_failed_plan(candidate, context, resting)
 
@@ -449,13 +450,21 @@ def check_needs_surge(candidate: Candidate, context: EvictionContext) -> Refusal
     return Refusal(NEEDS_SURGE, "without the extender, a plan moves pods only by surges")
 
 
+def longest_grace(context: EvictionContext) -> tuple[str, float]:
+    """Return the setting that bounds the grace periods in a plan, and its seconds."""
+    plan = context.policy.plan
+    if context.purpose == RULE and plan.wait_for_slow_pods > plan.max_grace:
+        return "plan.waitForSlowPods", plan.wait_for_slow_pods
+    return "plan.maxGrace", plan.max_grace
+
+
 def check_max_grace(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """Refuse pods with a long grace period: the whole plan would wait for them while holding its reservations."""
-    grace, most = candidate.pod.grace_seconds, context.policy.plan.max_grace
+    grace, (setting, most) = candidate.pod.grace_seconds, longest_grace(context)
     if grace <= most or moves_as_job(candidate.pod, context):
         return None
     message = (
-        f"{candidate.pod} has a grace period of {format_duration(grace)}, but plan.maxGrace is {format_duration(most)}"
+        f"{candidate.pod} has a grace period of {format_duration(grace)}, but {setting} is {format_duration(most)}"
     )
     return Refusal(MAX_GRACE, message)
 

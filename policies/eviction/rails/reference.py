@@ -45,7 +45,7 @@ destinations, and only the node limit caps victims per node. These rails are add
 
 | name | meaning |
 |---|---|
-| `max-grace` | the pod's grace period exceeds `plan.maxGrace`, which would delay the whole plan |
+| `max-grace` | the pod's grace period exceeds `plan.maxGrace` and, if a pod waits, `plan.waitForSlowPods` |
 | `needs-surge` | `steering.by` is `webhook`, and the pod cannot surge, so a move to a wrong node could not be undone |
 | `failed-plan` | a plan that moved this workload off this node failed after validation, within \
 `plan.eviction.coolDown` |

@@ -127,5 +127,6 @@ class EvenOutRule(RuleSettings):
     type: Literal["evenOut"] = "evenOut"
     limits: tuple[Limit, ...] = Field(
         default=(Limit(scope="cluster", max=50, window=600.0),),
-        description="Limits on this rule's moves, in place of `eviction.limits`. Default: 50 in the cluster in 10m.",
+        description="Limits on this rule's moves, in place of those `eviction.limits` that are no stricter than "
+        "their default. Default: 50 in the cluster in 10m.",
     )

@@ -8,6 +8,7 @@ from policies.eviction.pace import most_at_once
 from policies.eviction.rails.failed_starts import find_rest
 from policies.eviction.rails.history import check_cool_down, check_in_flight
 from policies.eviction.rails.limits import check_limits
+from policies.eviction.rails.order import check_max_grace
 from policies.eviction.surge_steps import next_step
 from policies.eviction.verdict.copies import Copies, check_copies
 from policies.model.loading import load
@@ -27,12 +28,12 @@ OPEN = Surge(phase=SurgePhase.DETACHED, started_at=NOW - 10, deadline=NOW + 500)
 MARKS = {"detached": Detachment(template_hash="abc")}
 
 
-def situation(*records, pods=(), purpose=PENDING_PODS, **workload):
+def situation(*records, pods=(), purpose=PENDING_PODS, policy=V2, **workload):
     """`pods` has the changes to the first pods."""
     changed = [replace(pod, **changes) for pod, changes in zip(PODS, pods, strict=False)]
     given = {"wanted": 8, "strategy": Strategy(max_surge=3, max_unavailable=2)} | workload
     cluster = make_cluster([make_node("n1")], [*changed, *PODS[len(changed) :]], [make_workload(**given)])
-    context = make_situation(cluster, policy=V2, records=records)
+    context = make_situation(cluster, policy=policy, records=records)
     return purpose.with_limits(context) if purpose else context
 
 
@@ -131,3 +132,20 @@ def test_limits_below_the_price_are_warned_about(plan, warns):
     loaded = load(f"preset: recommended-v2\nplan: {plan}", file="p.yaml")
 
     assert ("less than plan.price" in str(loaded.warnings)) == warns
+
+
+@pytest.mark.parametrize(("rule", "purpose"), [("memory", None), ("evenOut", None), ("plan", PENDING_PODS)])
+def test_a_tightened_limit_counts_all_moves_together(rule, purpose):
+    policy = load(
+        "preset: recommended-v2\neviction: {limits: [{scope: cluster, max: 2, window: 10m}]}", file="p"
+    ).policy
+    context = situation(moved(0), moved(1, rule="evenOut"), purpose=purpose, policy=policy)
+
+    assert "in eviction.limits: 2 used" in check_limits(replace(EVICTED, rule=rule), context).message
+
+
+@pytest.mark.parametrize("purpose", [PENDING_PODS, RelieveNodes(), None])
+def test_only_a_waiting_pod_is_worth_a_long_grace_period(purpose):
+    slow = replace(EVICTED, pod=replace(EVICTED.pod, grace_seconds=300))
+
+    assert (check_max_grace(slow, situation(purpose=purpose)) is None) == (purpose is PENDING_PODS)

@@ -18,7 +18,7 @@ plan:  # room for pods that wait
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made
   alsoFor: [other-schedulers, daemon-sets, resizes, devices]  # whom else room is made for
-  maxGrace: 10m  # a pod that waits is better seated late than never
+  waitForSlowPods: 10m  # in place of maxGrace: a pod that waits is better seated late than never
   waitForAutoscaler: 10m  # move nothing for a pod while a node is being bought for it
   waitForJobs: 15m  # Jobs annotated bayplan.dev/checkpoints: "true" may move, and take this long to save and restart
   eviction:  # how fast room is made

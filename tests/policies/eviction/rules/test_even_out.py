@@ -214,7 +214,7 @@ def test_a_node_that_loses_its_pods_again_is_not_filled_for_hours(hours, moves):
 
 
 def test_an_evening_leaves_limits_cool_downs_and_nodes_to_others():
-    limits = [{"scope": scope, "max": 1, "window": "10m"} for scope in ("workload", "namespace", "node", "cluster")]
+    limits = [{"scope": "workload", "max": 1, "window": "10m"}, {"scope": "node", "max": 1, "window": "3m"}]
     site = Evening(eviction={"limits": limits})
 
     assert len(site.settle()) == 4
@@ -233,6 +233,12 @@ def test_piles_take_turns_and_keep_theirs_while_others_come():
 
     assert all(len(in_turn(piles) & in_turn(piles + 1)) >= 9 for piles in range(20, 24))
     assert len({ref for turn in range(12) for ref in in_turn(20, later=600 * turn)}) == 20
+
+
+def test_an_evening_keeps_to_a_tightened_limit_and_leaves_a_part_of_it():
+    site = Evening(eviction={"limits": [{"scope": "cluster", "max": 3, "window": "24h"}]})
+
+    assert len(site.settle()) == 2
 
 
 def test_heaps_follow_the_pods_and_leave_earlier_counts_alone():
