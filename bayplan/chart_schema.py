@@ -46,6 +46,7 @@ _BY_NAME: Final[Mapping[str, Schema]] = {
     "label matchers": _text(rf"({_MATCHER}(,|$))*\s*"),
     "threshold_or_off": _text(f"{_NUMBER}|off", "number", "boolean", maximum=1) | {"not": {"const": True}},
     "count_or_any": _text("any", "integer", minimum=0),
+    "_victims": _text("any|rolling-update", "integer", minimum=0),
     "size_or_off": _text(rf"{_AMOUNT}([KMGT]i|[kMGT])|off", "boolean") | {"not": {"const": True}},
     "url": _text(r"(https?://)?([^\s?#@:/\[]+|\[[0-9a-fA-F:.]+\])(:[1-9][0-9]{0,4})?(/[^\s?#@]*)?"),
     "_path_pattern": _text(r"(/(\*|[^/*\s]+))+"),

@@ -8,6 +8,7 @@ from descheduler.plans.context import PlanDependencies, ReadCluster
 from policies.plans.keepers import OF_DAEMON_SET, TOPOLOGY, Keeper, keepers_for
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan
+from policies.values.workload_kinds import JOB
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.keeping")
@@ -105,4 +106,4 @@ def _job(name: str, keeper: Keeper) -> dict[str, Any]:
     }
     limits = {"activeDeadlineSeconds": _LIVES_FOR, "backoffLimit": 0, "ttlSecondsAfterFinished": 0}
     spec = {**limits, "parallelism": 1, "template": {"metadata": {}, "spec": pod}}
-    return {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": name}, "spec": spec}
+    return {"apiVersion": JOB.api_version, "kind": JOB.name, "metadata": {"name": name}, "spec": spec}

@@ -10,10 +10,11 @@ from policies.values.index import ClusterIndex
 from policies.values.plans import Plan
 from policies.values.pods import Pod
 from policies.values.resources import PODS
+from policies.values.workload_kinds import HASH_LABELS
 
 TOPOLOGY: Final = "kubernetes.io/hostname"
 OF_DAEMON_SET: Final = "pod-template-generation"  # such pods have no other node, so they always pass
-_NARROWEST: Final = frozenset({"pod-template-hash", "controller-revision-hash", "batch.kubernetes.io/controller-uid"})
+_NARROWEST: Final = HASH_LABELS | {"controller-revision-hash", "batch.kubernetes.io/controller-uid"}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -169,7 +169,7 @@ def test_a_printed_scenario_runs_and_its_plan_places_the_large_pod():
 @pytest.mark.parametrize(
     ("line", "code", "message"),
     [
-        ("simulate hotnode", Exit.USAGE, "the shipped scenarios are fragmentation, hot-node"),
+        ("simulate hotnode", Exit.USAGE, "the shipped scenarios are fragmentation, full-node"),
         ("simulate new.yaml", Exit.BAD_POLICY, "kind: expected 'Scenario', got 'Policy' (a string)"),
         ("replay new.yaml --policy new.yaml", Exit.BAD_SNAPSHOT, "neither a recording (no header line)"),
         ("record r.jsonl --watch 25h", Exit.USAGE, "must not exceed 1d"),

@@ -258,7 +258,9 @@ def blind() -> Iterator[Callable[[Site], Process]]:
         begun.append((site, watch))
         watch.start(stop)
         # a kind counts as seen once it is listed: its watch, opened a moment later, must not escape the frost
-        eventually(lambda: watch.synced and site.server.freeze_watches() == len(settings.kinds))
+        eventually(
+            lambda: watch.synced and site.server.freeze_watches() == sum(not one.needs for one in settings.kinds)
+        )
         return site.process("a", clusters=WatchedClusters(watch))
 
     yield start
