@@ -24,7 +24,7 @@ from policies.values.indexer import changed_keys
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi
-from sources.kube.catching_up import catch_up
+from sources.kube.catching_up import LONG_LIST, catch_up
 from sources.kube.enrolment import PROBED_NAMESPACES, EnrolmentReader, admission_enrols, scheduler_is_live
 from sources.kube.informers import ClusterWatch
 from sources.kube.leases import heartbeat_prefix, read_controls, replicas_without_reservation
@@ -37,7 +37,6 @@ _LASTING: Final = 60.0  # seconds; longer than a restart of the extender or the 
 # Listing ten thousand pods takes seconds, so victims evicted in quick succession share one list.
 _FRESH_FOR: Final = 5.0
 _LONGEST_REUSE: Final = 15.0  # seconds; far less than a watch may lag
-_LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a second or two for a watch bookmark
 
 
 class StopTracker:
@@ -224,7 +223,7 @@ class ListedClusters:
         )
 
     def _is_large(self) -> bool:
-        return self._pods is not None and len(self._pods.values) >= _LONG_LIST
+        return self._pods is not None and len(self._pods.values) >= LONG_LIST
 
     def fresh(self, _victim: Victim) -> Cluster:
         """Read the cluster again before an eviction.
@@ -246,7 +245,7 @@ class ListedClusters:
                     read.stores, now=now, unreadable=last.unreadable, skipped=read.skipped, resolver=self._resolver
                 )
         with COLLECTOR.paused():
-            self._last = began, self._caught_up(_LONG_LIST) or self._list()
+            self._last = began, self._caught_up(LONG_LIST) or self._list()
         self._listed_at = self.clock.monotonic()
         return self._last[1]
 

@@ -20,6 +20,7 @@ from policies.values.resources import has_devices
 from policies.values.workload_kinds import WATCHED
 from sources.kube import api, listing
 from sources.kube.api import KubeApi
+from sources.kube.catching_up import LONG_LIST
 from sources.kube.decode_controllers import PodController
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import ClusterWatch, ObjectChange
@@ -195,11 +196,16 @@ class WatchingClusterReader(WatchedClusters):
             followed.heard(change)
 
     def consistent(self) -> Cluster:
-        """List the whole cluster.
+        """List the whole cluster. Of many pods, only the changes that the watch has not seen yet are read.
 
         Raises:
             ApiError: nothing at all can be read.
         """
+        if len(self.watch.values(cluster.PODS)) >= LONG_LIST:
+            kinds = (kind for kind in listing.DESCHEDULER_KINDS if kind is not listing.PODS)
+            others = listing.list_kinds(self.api, kinds, server_time=self.watch.server_time)
+            if (pods := self.watch.current_pods()) is not None:
+                return replace(others, listed={**others.listed, cluster.PODS: pods}, now=self.now()).cluster()
         return listing.list_cluster(self.api, server_time=self.watch.server_time)
 
     def now(self) -> float:

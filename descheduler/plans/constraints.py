@@ -111,14 +111,14 @@ def schedulable_nodes(layout: ProblemLayout) -> Callable[[Pod], Mask]:
     return of
 
 
-def fits_an_empty_node(pod: Pod, occupancy: Occupancy) -> bool:
-    """Return whether some node might take a pod if all others left it."""
+def nodes_that_fit_if_empty(pod: Pod, occupancy: Occupancy) -> Mask:
+    """Return the nodes that might take a pod if all others left them."""
     open_ = np.ones(len(occupancy.rows.nodes), np.bool_)
     for closure in (one for predicate in _NODE_PREDICATES for one in predicate.closures(pod, occupancy)):
         open_ &= ~closure.rows
-    needs = [(name, amount) for name, amount in pod.requests.amounts.items() if name not in occupancy.ignored]
-    nodes = compress(occupancy.rows.nodes, open_.tolist())
-    return any(all(node.allocatable.amounts.get(name, 0) >= amount for name, amount in needs) for node in nodes)
+    for name in pod.requests.amounts.keys() - occupancy.ignored:
+        open_ &= occupancy.allocatable(name) >= pod.requests[name]
+    return open_
 
 
 def _eligibility_key(pod: Pod) -> Hashable:

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Sequence
 from typing import Final
 
-from descheduler.plans.constraints import fits_an_empty_node
+from descheduler.plans.constraints import nodes_that_fit_if_empty
 from descheduler.solver.solution import Stop
 from policies.eviction.context import EvictionContext
 from policies.values.pods import Pod
@@ -16,7 +16,8 @@ def pods_to_judge(
 ) -> Iterator[Pod]:
     """Yield the bound pods until `stop` is set, or none if no move could help. Call `give_way` now and then."""
     occupancy = context.new_occupancy()
-    if not any(fits_an_empty_node(pod, occupancy) for pod in pending) and all(pod.deferred is None for pod in bound):
+    may_fit = any(nodes_that_fit_if_empty(pod, occupancy).any() for pod in pending)
+    if not may_fit and all(pod.deferred is None for pod in bound):
         return
     for start in range(0, len(bound), _AT_A_TIME):
         if start:

@@ -42,6 +42,7 @@ from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Victim
 from policies.values.index import ClusterIndex
+from policies.values.indexer import as_indexer, changed_keys
 from policies.values.plans import RELIEF, RULE
 from policies.values.pods import ExpectedPod, Phase, Pod
 from policies.values.resources import CPU, MEMORY, Resources, total
@@ -58,7 +59,7 @@ GANG: Final = "gang"
 
 _ALWAYS: Final = (CPU, MEMORY)
 
-_NOT_JUDGED: Final = Refusal("not-judged", "the search ended before it came to this pod")
+_NOT_JUDGED: Final = Refusal("not-judged", "its node is not among those that this search tried")
 
 PodsToJudge: TypeAlias = Callable[[Sequence[Pod], Sequence[Pod], EvictionContext], Iterable[Pod]]
 """Given the bound and the pending pods, returns those of the bound ones that are put before the rails."""
@@ -85,7 +86,8 @@ class PodPartition:
     fixed: Mapping[str, Refusal] = field(default_factory=dict)
     left_out: Mapping[str, Refusal] = field(default_factory=dict)
     surge_only: frozenset[str] = frozenset()
-    cut_short: bool = False  # whether some pods stand only because they were not judged; no plan comes of that
+    cut_short: bool = False  # whether no pod was judged, as no move could help
+    shortlist: frozenset[str] = frozenset()  # the nodes whose pods were judged, unless all were
     tied: Mapping[str, Pod] = field(default_factory=dict)
     resizing: frozenset[str] = frozenset()
 
@@ -113,8 +115,9 @@ def partition_pods(
     pending = [pod for pod in waiting if pod.uid not in left_out]
     judged, again = tee(bound if to_judge is None else to_judge(bound, pending, context))
     fixed, surge_only = _held(judged, context, resting or {}, rule=rule or (RELIEF if relief else RULE))
-    skipped = {pod.uid for pod in bound}.difference(pod.uid for pod in again)
-    fixed = _mistakable(bound, waiting, context.cluster) | fixed | dict.fromkeys(skipped, _NOT_JUDGED)
+    seen = [*again]
+    skipped = {pod.uid for pod in bound}.difference(pod.uid for pod in seen)
+    fixed = _mistakable(seen, waiting, context.cluster) | fixed | dict.fromkeys(skipped, _NOT_JUDGED)
     movable = [pod for pod in bound if pod.uid not in fixed]
     standing = [pod for pod in bound if pod.uid in fixed]
     standing += [replace(pod, node=pod.nominated_node) for pod in waiting if pod.nominated_node is not None]
@@ -125,7 +128,8 @@ def partition_pods(
         standing=(*standing, *expected_replacements(context)),
         fixed=fixed,
         left_out=left_out,
-        cut_short=bool(skipped),
+        cut_short=bool(skipped) and not seen,
+        shortlist=frozenset(pod.node or "" for pod in seen if skipped),
         surge_only=frozenset(surge_only - fixed.keys()),
     )
 
@@ -288,6 +292,10 @@ class ProblemLayout:
     def ground(self) -> Occupancy:
         """The nodes' occupancy without the pods that the plan may move."""
         standing = {pod.uid: pod for pod in self.partition.standing}
+        if self.partition.shortlist:  # few pods differ, so the snapshot's indexes are taken over
+            pods = as_indexer(self.cluster.pods)
+            changed = {uid: standing[uid] for uid in changed_keys(standing, pods)}
+            standing = pods.updated({**dict.fromkeys(sorted(pods.keys() - standing.keys())), **changed})
         left = attachments_unused_by(self.cluster, self.pods)
         return Occupancy(ClusterIndex(replace(self.cluster, pods=standing, volume_attachments=left), ()))
 

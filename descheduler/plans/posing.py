@@ -1,7 +1,8 @@
 """The input and result of a solve, and the problem that is posed for each purpose of a plan."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final, TypeAlias
 
 import numpy as np
@@ -11,6 +12,7 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
 from descheduler.plans.service_limits import limit_steps
+from descheduler.plans.shortlist import shortlisted_pods
 from descheduler.plans.violations import build_for_violations
 from descheduler.solver.solution import Proof, Solution
 from policies.eviction.context import EvictionContext
@@ -28,6 +30,7 @@ from policies.plans.room import moves_left, why_not_quiet
 from policies.values.cluster import newly_ready
 from policies.values.evictions import Refusal
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE, VIOLATIONS, Plan
+from policies.values.pods import Pod
 
 NOTHING_PENDING: Final = "nothing-pending"
 SAME_STATE: Final = "same-state"
@@ -146,6 +149,8 @@ def problem_to_solve(question: SolveInput) -> tuple[BuiltProblem, str] | Compute
     built = _PROBLEMS[question.purpose.name](question)
     if isinstance(built, ComputedPlan):
         return built
+    if built.shortlist:  # the next search has another, and a hash of all pods would take longer than the rest
+        return built, ""
     state = f"{question.purpose.name} {_state(built, question)}"
     load = question.summarize_load()
     if question.solved.due(state, load=load, cooler_for=question.context.policy.debounce):
@@ -160,10 +165,19 @@ def _placement_problem(question: SolveInput) -> Posed:
         measured=question.measured,
         relief=question.relief,
         resting=question.resting,
-        to_judge=question.to_judge,
+        to_judge=partial(_pods_to_judge, question),
     )
     settled = all(item.node is not None and not item.must_leave for item in built.problem.items)
     return ComputedPlan(built=built, why_none=NOTHING_PENDING) if settled else built
+
+
+def _pods_to_judge(
+    question: SolveInput, bound: Sequence[Pod], pending: Sequence[Pod], context: EvictionContext
+) -> Iterable[Pod]:
+    if question.purpose.name == RULE and context.policy.paces_plans and not question.relief:
+        keep = [step.source for step in question.start.disruptions] if question.start else []
+        bound = shortlisted_pods(bound, pending, context, resting=question.resting, keep=keep)
+    return bound if question.to_judge is None else question.to_judge(bound, pending, context)
 
 
 def _room_problem(question: SolveInput) -> Posed:

@@ -17,6 +17,7 @@ from descheduler.plans.constraints import (
     eligibility,
     host_port_constraints,
     most_disruptions,
+    nodes_that_fit_if_empty,
     spreads,
 )
 from descheduler.plans.layout import (
@@ -159,6 +160,7 @@ class BuiltProblem:
     contested: Mapping[str, Refusal] = field(default_factory=dict)  # by UID, the rival that keeps a pod off some nodes
     limits: ServiceLimits | None = None
     tied: Mapping[str, Pod] = field(default_factory=dict)  # as in `PodPartition`
+    shortlist: frozenset[str] = frozenset()  # likewise
     admission: Admission | None = None
     outright: OutrightBudgets = field(default_factory=OutrightBudgets)
 
@@ -241,6 +243,7 @@ def build(  # noqa: PLR0913  # all but one are optional keywords
         surge_only=partition.surge_only,
         misplaced=misplaced or {},
         tied=partition.tied,
+        shortlist=partition.shortlist,
         outright=outright,
         admission=Admission(layout=layout, measured=measured, columns=columns) if admits else None,
         limits=ServiceLimits.of(problem, layout, resource=CPU + _IN_USE, measured=known),
@@ -344,6 +347,8 @@ def _too_large(layout: ProblemLayout, amounts: Amounts, eligible: Eligibility) -
     for at, pod in enumerate(layout.pods):
         sites = eligible.sets[eligible.of[at]]
         if pod.node is None and not any(_fits(amounts.requests[at], amounts.allocatable[site]) for site in sites):
+            if layout.partition.shortlist and nodes_that_fit_if_empty(pod, layout.occupancy).any():
+                continue  # the pods that bar it may be on other nodes, and movable
             found[pod.uid] = _unadvertised(pod, sites, layout) or Refusal(TOO_LARGE, _how_large(pod, len(sites)))
     return found
 

@@ -50,6 +50,7 @@ REPAIR_SECONDS: Final = 0.25
 _MOST_CONTESTED: Final = 8  # solutions in a row whose room a rival would take; arbitrary
 _TIE_SECONDS: Final = 2.0  # arbitrary; a pod waits meanwhile
 _FIRST_SHARE: Final = 2 / 3  # of the time that is left, for a solve that may have to be repeated
+_UNPROVEN: Final = {Proof.IMPROVED_PROVEN: Proof.IMPROVED, Proof.NOTHING_BETTER: Proof.NOTHING_FOUND}
 
 _NAMED: Final = 3  # how many pods a message lists by name; the rest are counted
 
@@ -99,6 +100,7 @@ class PlanSolver:
             return self._solve_with_ties(one, replace(options, time_limit=limit), template, stop)
 
         built, solution, answer = solve_in_stages(built, solve)
+        solution = _unproven(solution) if built.shortlist else solution
         took = self.clock.monotonic() - began
         found = ComputedPlan(built=built, solution=solution, state=state, seconds=took, question=question)
         if isinstance(answer, Plan) and answer.entries:
@@ -178,6 +180,11 @@ class PlanSolver:
             narrow = narrowings.pop(0)
             built = without_stuck_parts(built, answer, stuck) or narrow(built, stuck)
             left = max(MIN_SOLVE_SECONDS, left - (self.clock.monotonic() - began))
+
+
+def _unproven(solution: Solution) -> Solution:
+    """Drop the proof and the bounds, which hold only for a shortlist of nodes."""
+    return replace(solution, proof=_UNPROVEN.get(solution.proof, solution.proof), bounds=(), disruptions_bound=None)
 
 
 def _assignment_of(plan: Plan, built: BuiltProblem) -> Assignment:
@@ -268,7 +275,7 @@ class PlannerState:
         self.deps.metrics.solves.labels(solution.solver, solution.proof).inc()
         self.deps.metrics.rejected.labels(solution.solver).inc(solution.counts.get("rejected", 0))
         self.deps.metrics.solve_seconds.observe(computed.seconds)
-        if not again:
+        if computed.state and not again:
             load = computed.question.summarize_load() if computed.plan is None and computed.question else None
             self.solved = self.solved.after(computed.state, proven=computed.proven, load=load)
 

@@ -62,7 +62,11 @@ def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingEx
         return None
     # Use a new time limit: on a large cluster the first solve leaves no time over.
     ends = solver.clock.monotonic() + question.context.policy.plan.time_limit
-    return _BarrierSearch(question, computed, solver, stop, ends=ends).verdict()
+    verdict = _BarrierSearch(question, computed, solver, stop, ends=ends).verdict()
+    if verdict is None and (built := computed.built) and built.shortlist and not stop.is_set():
+        tried = f"the pods of {len(built.shortlist)} of {len(built.nodes)} nodes"
+        return PendingExplanation(cause=f"no plan was found that moves only {tried}; the next search chooses anew")
+    return verdict
 
 
 @dataclass(slots=True)

@@ -32,6 +32,7 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
 from policies.values.formatting import format_quantity
 from policies.values.index import ClusterIndex
+from policies.values.indexer import as_indexer
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Constraints, Owner, Phase, Pod
 from policies.values.resources import NOTHING, Resources, total
@@ -93,11 +94,12 @@ def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDUL
     )
     ending = terminating_predecessors(plan, cluster.pods.values())
     out = {*plan_victim_uids(plan), *(pod.uid for pod in (*doubled, *ending))}
-    staying = {uid: pod for uid, pod in cluster.pods.items() if uid not in out}
+    changes: dict[str, Pod | None] = {}
     if (up_to := plan.preempts_up_to) is not None:
-        staying |= {uid: replace(pod, requests=NOTHING) for uid, pod in staying.items() if pod.priority <= up_to}
+        changes = {uid: replace(pod, requests=NOTHING) for uid, pod in cluster.pods.items() if pod.priority <= up_to}
+    changes.update(dict.fromkeys(sorted(out)))
+    pods = as_indexer(cluster.pods).updated({**changes, **{pod.uid: pod for pod in coming}})
     # Victims' volumes stay attached for a while, but unused volumes are detached in the end.
-    pods = staying | {pod.uid: pod for pod in coming}
     return EndState(cluster=replace(cluster, pods=pods, volume_attachments={}), coming=coming)
 
 

@@ -14,6 +14,7 @@ T = TypeVar("T")
 # The server sends a bookmark 2 s before a watch times out, so this is the shortest watch that gets one.
 _WATCH: Final = {"watch": "1", "allowWatchBookmarks": "true", "timeoutSeconds": "3"}
 _SILENT_FOR: Final = 4.0
+LONG_LIST: Final = 5_000  # below this, listing again is as fast as waiting a second or two for a watch bookmark
 
 
 def catch_up(api: KubeApi, kind: WatchedKind[T], known: DecodedList[T]) -> DecodedList[T] | None:

@@ -16,7 +16,7 @@ from typing import Any, Final, Generic, Protocol, TypeVar
 
 from policies.values import cluster
 from policies.values.cluster import Cluster, WorkloadRef
-from policies.values.indexer import Indexer
+from policies.values.indexer import Indexer, changed_keys
 from policies.values.pods import Pod
 from sources.kube.api import (
     ApiError,
@@ -30,8 +30,9 @@ from sources.kube.api import (
     Undecodable,
     status_error,
 )
+from sources.kube.catching_up import catch_up
 from sources.kube.decode_fields import MalformedObject, decode_checked, name_of
-from sources.kube.listing import DESCHEDULER_KINDS, WatchedKind, path_of, raw_pages
+from sources.kube.listing import DESCHEDULER_KINDS, DecodedList, WatchedKind, path_of, raw_pages
 from sources.kube.refreshing import RefreshTarget, is_same, refresh
 from sources.kube.workloads import WorkloadResolver, assemble_cluster, workload_of
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
@@ -117,6 +118,16 @@ class Reflector(Generic[T]):
             last, changes, self._changes = self._snapshot, self._changes, {}
             self._snapshot = Indexer(self._values) if last is None else last.updated(changes)
             return self._snapshot
+
+    def caught_up(self) -> DecodedList[T] | None:
+        """Return the objects as current as a new list, even if the watch has stalled, or None if that fails."""
+        version = self._version or ""  # read first: a change that is applied twice does no harm
+        known = self.snapshot()
+        read = catch_up(self._api, self.kind, DecodedList(values=known, resource_version=version, skipped=self.skipped))
+        if read is None:
+            return None
+        changed = {key: read.values[key] for key in changed_keys(read.values, known)}
+        return replace(read, values=known.updated({**dict.fromkeys(known.keys() - read.values.keys()), **changed}))
 
     def get(self, key: str) -> T | None:
         """Return one object."""
@@ -490,6 +501,10 @@ class ClusterWatch:
             skipped[name] = {**skipped.get(name, {}), **objects}
         now, unreadable = self.server_time.now(), self.troubles()
         return assemble_cluster(fresh.stores, now=now, unreadable=unreadable, skipped=skipped, resolver=self._resolver)
+
+    def current_pods(self) -> DecodedList[Any] | None:
+        """Return the pods as a list would, or None if they have to be listed."""
+        return self._reflectors[cluster.PODS].caught_up()
 
     def _stores(self) -> dict[str, Indexer[Any]]:
         return {one.kind.name: one.snapshot() for one in self._readable()}

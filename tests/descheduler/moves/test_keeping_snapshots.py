@@ -26,7 +26,7 @@ def large(monkeypatch) -> Site:
         site.clock.advance(10)
         return list_kinds(*arguments)
 
-    monkeypatch.setattr(rereading, "_LONG_LIST", 1)
+    monkeypatch.setattr(rereading, "LONG_LIST", 1)
     monkeypatch.setattr(rereading, "catch_up", lambda *_: None)
     monkeypatch.setattr(listing, "list_kinds", slowly)
     return site

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from descheduler.plans import cluster_view
 from descheduler.plans.cluster_view import VIEW_RESYNC_SECONDS, ListingClusterReader, WatchingClusterReader
 from policies.plans.progress import Progress, progress
 from policies.values import cluster
@@ -211,3 +212,20 @@ def test_who_lists_lists_less_often_where_a_list_takes_long() -> None:
 
         site.clock.advance(1.1)
         assert look() is not again
+
+
+def test_validation_reads_what_a_stalled_watch_missed_without_listing_many_pods(monkeypatch) -> None:
+    monkeypatch.setattr(cluster_view, "LONG_LIST", 1)
+    stalled = Scene()
+    stalled.end()
+    server = stalled.site.server
+    server.put(raw_node("new"))
+    server.request("DELETE", "/api/v1/namespaces/default/pods/pod4-0")
+    server.put(raw_pod("late", node="n1", workload="late"))
+
+    read = stalled.sight.consistent()
+
+    listed = ListingClusterReader(server, stalled.site.clock).consistent()
+    assert (read.pods, read.nodes, read.workload_of) == (listed.pods, listed.nodes, listed.workload_of)
+    assert "uid-late" in read.pods.keys() - stalled.watch.snapshot().pods.keys()
+    assert read.pods["uid-pod3-0"] is stalled.before.pods["uid-pod3-0"]

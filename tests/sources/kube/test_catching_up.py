@@ -74,7 +74,7 @@ def test_a_refused_request_needs_a_list(server):
 
 @pytest.mark.parametrize(("api", "relisted"), [(NonBlockingApi, False), (WithoutBookmarks, True)])
 def test_a_single_run_sees_the_same_with_a_watch_as_with_a_second_list(server, monkeypatch, api, relisted):
-    monkeypatch.setattr(rereading, "_LONG_LIST", 3)
+    monkeypatch.setattr(rereading, "LONG_LIST", 3)
     clusters = rereading.ListedClusters(api(server, "test"), server.clock)
     clusters.snapshot()
     change(server)
