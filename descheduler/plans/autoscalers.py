@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Final
 
 from policies.model.policy import Policy
-from policies.plans.autoscalers import check_autoscaler, find_waits, may_get_a_node
+from policies.plans.autoscalers import check_autoscaler, cluster_autoscaler_namespaces, find_waits, may_get_a_node
 from policies.values.cluster import Cluster
 from policies.values.evictions import Refusal
 from policies.values.plans import Plan
@@ -28,9 +28,11 @@ class AutoscalerWatch:
         self._reader, self._clock = ScaleUpReader(api, clock), clock
         self._seen, self._namespaces, self._due_at = ScaleUps(), set[str](), -math.inf
         self._last: tuple[Mapping[str, AutoscalerWait], Cluster] | None = None
+        self._status_in = set[str]()  # kept for `check`, which sees only a part of the cluster
 
     def waits(self, cluster: Cluster, policy: Policy) -> Mapping[str, AutoscalerWait]:
         """Return, by UID, why some waiting pods get no plan for now."""
+        self._status_in = cluster_autoscaler_namespaces(cluster)
         found = self._judge(cluster.pods.values(), cluster, policy)
         self._last = (found, _outline(cluster)) if found else None
         return found
@@ -57,7 +59,8 @@ class AutoscalerWatch:
             return {}
         began, namespaces = self._clock.monotonic(), {pod.namespace for pod in waiting}
         if began >= self._due_at or not namespaces <= self._namespaces:
-            self._seen, self._namespaces = self._reader.read(namespaces, now=cluster.now), namespaces
+            self._seen = self._reader.read(namespaces, now=cluster.now, status_in=self._status_in)
+            self._namespaces = namespaces
             self._due_at = began + max(_READ_EVERY, (self._clock.monotonic() - began) / _SHARE)
         return find_waits(waiting, self._seen, cluster, policy)
 

@@ -36,10 +36,10 @@ def may_get_a_node(pods: Iterable[Pod], policy: Policy) -> list[Pod]:
     ]
 
 
-def runs_cluster_autoscaler(cluster: Cluster) -> bool:
-    """Return whether a workload is named like Cluster Autoscaler. OpenShift's operator only starts one."""
-    names = (ref.name for ref, workload in cluster.workloads.items() if workload.wanted)
-    return any("cluster-autoscaler" in one and "operator" not in one for one in names)
+def cluster_autoscaler_namespaces(cluster: Cluster) -> set[str]:
+    """Return where a workload is named like Cluster Autoscaler. OpenShift's operator only starts one."""
+    running = (ref for ref, workload in cluster.workloads.items() if workload.wanted)
+    return {ref.namespace for ref in running if "cluster-autoscaler" in ref.name and "operator" not in ref.name}
 
 
 def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Policy) -> dict[str, AutoscalerWait]:
@@ -59,7 +59,8 @@ def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Po
         if pod.namespace in seen.unread:
             return AutoscalerWait.UNREAD
         for_devices = buyer is Buyer.CLUSTER_AUTOSCALER and bool(pod.devices or accelerators_in(pod.requests))
-        recent = now - (last.last_at if last else since) < _ANSWERS_WITHIN + _GPU_DELAY * for_devices
+        # Silence counts only up to the reading, which may be a minute old where lists are slow.
+        recent = seen.at - (last.last_at if last else since) < _ANSWERS_WITHIN + _GPU_DELAY * for_devices
         coming = present[buyer] or max(began, now - _OPENS_WITHIN) < newest_node
         if last and last.answer is ScaleUpAnswer.BUYING:
             return AutoscalerWait.BUYING if coming or recent or present[buyer] is None else None
@@ -70,7 +71,7 @@ def find_waits(pods: Iterable[Pod], seen: ScaleUps, cluster: Cluster, policy: Po
 
 
 def _visible_buyers(seen: ScaleUps, cluster: Cluster) -> Iterator[Buyer]:
-    if runs_cluster_autoscaler(cluster):
+    if cluster_autoscaler_namespaces(cluster):
         yield Buyer.CLUSTER_AUTOSCALER
     if any(NODE_POOL in node.labels for node in cluster.nodes.values()):
         yield Buyer.KARPENTER

@@ -35,9 +35,10 @@ class ScaleUps:
     """One reading. `buying` says of each autoscaler that was found whether a node is on its way, if that is known.
 
     `events` and `refused_at`, the time of kube-scheduler's first refusal, are by pod UID. `unread` has the namespaces
-    whose Events could not be listed.
+    whose Events could not be listed. `at` is the time of the reading.
     """
 
+    at: float = 0.0
     buying: Mapping[Buyer, bool | None] = field(default_factory=dict)
     events: Mapping[str, Sequence[ScaleUpEvent]] = field(default_factory=dict)
     refused_at: Mapping[str, float] = field(default_factory=dict)

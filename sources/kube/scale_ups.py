@@ -1,6 +1,7 @@
 """Read what Cluster Autoscaler and Karpenter say about waiting pods. This works for managed ones too."""
 
 import math
+import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from datetime import datetime
@@ -14,20 +15,23 @@ from sources.runtime import Clock
 
 _Raw = Mapping[str, Any]
 STATUS_NAME: Final = "cluster-autoscaler-status"
-STATUS_PATH: Final = f"/api/v1/namespaces/kube-system/configmaps/{STATUS_NAME}"
+_STATUS_IN: Final = f"/api/v1/namespaces/{{}}/configmaps/{STATUS_NAME}"
+STATUS_PATH: Final = _STATUS_IN.format("kube-system")
 STATUS_UPDATED: Final = "cluster-autoscaler.kubernetes.io/last-updated"
 _ABANDONED_AFTER: Final = 3600.0  # arbitrary; it is written every 10 s by default
 _KARPENTER: Final = "karpenter.sh"
+_STUCK_AFTER: Final = 900.0  # Karpenter then deletes a claim without a node, but keeps one whose node never initialises
 _ASK_RIGHTS_EVERY: Final = 60.0
 _MOST_LISTS: Final = 5  # for more namespaces, one list of all is cheaper
 _COMMON: Final = ("Scheduled", "Pulling", "Pulled", "Created", "Started", "Killing", "Unhealthy", "BackOff")
 _OF_PODS: Final = ",".join(("involvedObject.kind=Pod", *(f"reason!={one}" for one in _COMMON)))
 _REFUSED: Final = "FailedScheduling"
-# By reason and a part of the message. The source is no guide, as a provider may rename it.
+# By reason and a pattern in the message. The source is no guide, as a provider may rename it.
 _ANSWERS: Final = {
     "TriggeredScaleUp": ("", Buyer.CLUSTER_AUTOSCALER, ScaleUpAnswer.BUYING),
     "NotTriggerScaleUp": ("", Buyer.CLUSTER_AUTOSCALER, ScaleUpAnswer.DECLINED),
-    "Nominated": ("nodeclaim/", Buyer.KARPENTER, ScaleUpAnswer.BUYING),
+    # If ", node/NAME" follows, Karpenter buys nothing: it believes that the pod fits there.
+    "Nominated": ("nodeclaim/[^,]+$", Buyer.KARPENTER, ScaleUpAnswer.BUYING),
     "InsufficientCapacityError": ("", Buyer.KARPENTER, ScaleUpAnswer.FAILED),
     _REFUSED: ("Failed to schedule pod, ", Buyer.KARPENTER, ScaleUpAnswer.DECLINED),
 }
@@ -42,8 +46,11 @@ class ScaleUpReader:
         self._asked_at = -math.inf
         self._found: Collection[Buyer] = ()
 
-    def read(self, namespaces: Collection[str], *, now: float) -> ScaleUps:
-        """Return the autoscalers' state, and their Events about pods in these namespaces."""
+    def read(self, namespaces: Collection[str], *, now: float, status_in: Collection[str] = ()) -> ScaleUps:
+        """Return the autoscalers' state, and their Events about pods in these namespaces.
+
+        Cluster Autoscaler's status is sought in kube-system, then in the namespaces `status_in`.
+        """
         if self._clock.monotonic() - self._asked_at >= _ASK_RIGHTS_EVERY:
             self._rights, self._asked_at = {}, self._clock.monotonic()
         events, refused_at, unread = dict[str, list[ScaleUpEvent]](), dict[str, float](), set[str]()
@@ -58,8 +65,8 @@ class ScaleUpReader:
                         events.setdefault(uid, []).append(event)
                     elif raw["reason"] == _REFUSED:
                         refused_at[uid] = min(first_at, refused_at.get(uid, math.inf))
-        self._found = buying = dict(self._buying(now))
-        return ScaleUps(buying=buying, events=events, refused_at=refused_at, unread=frozenset(unread))
+        self._found = buying = dict(self._buying(now, status_in))
+        return ScaleUps(at=now, buying=buying, events=events, refused_at=refused_at, unread=frozenset(unread))
 
     def _events(self, namespace: str) -> list[_Raw] | None:
         path = f"/api/v1/namespaces/{namespace}/events" if namespace else "/api/v1/events"
@@ -69,10 +76,10 @@ class ScaleUpReader:
                 return [raw for raw in listed if raw.get("reason") in _ANSWERS]
         return None
 
-    def _buying(self, now: float) -> Iterator[tuple[Buyer, bool | None]]:
+    def _buying(self, now: float, status_in: Collection[str]) -> Iterator[tuple[Buyer, bool | None]]:
         readers: dict[Buyer, Callable[[], bool | None]] = {
-            Buyer.CLUSTER_AUTOSCALER: lambda: self._read_status(now),
-            Buyer.KARPENTER: self._read_claims,
+            Buyer.CLUSTER_AUTOSCALER: lambda: self._read_status(now, status_in),
+            Buyer.KARPENTER: lambda: self._read_claims(now),
         }
         for buyer, read in readers.items():
             try:
@@ -84,21 +91,24 @@ class ScaleUpReader:
                 if buyer in self._found:
                     yield buyer, None
 
-    def _read_status(self, now: float) -> bool | None:
+    def _read_status(self, now: float, namespaces: Collection[str]) -> bool | None:
         """Return whether Cluster Autoscaler awaits a node, or None if it is not found."""
-        if not self._may("get", "configmaps", namespace="kube-system", name=STATUS_NAME):
-            return None
-        raw = self._api.request("GET", STATUS_PATH).body
-        return "InProgress" in (raw.get("data") or {}).get("status", "") if is_live_status(raw, now) else None
+        for namespace in dict.fromkeys(("kube-system", *sorted(namespaces))):
+            if self._may("get", "configmaps", namespace=namespace, name=STATUS_NAME):
+                with suppress(NotFound):
+                    raw = self._api.request("GET", _STATUS_IN.format(namespace)).body
+                    if is_live_status(raw, now):
+                        return "InProgress" in (raw.get("data") or {}).get("status", "")
+        return None
 
-    def _read_claims(self) -> bool | None:
+    def _read_claims(self, now: float) -> bool | None:
         """Return whether Karpenter awaits a node, or None if it has no NodePool."""
         if not self._may("list", "nodepools", group=_KARPENTER):
             return None
         if not list_raw(self._api, f"/apis/{_KARPENTER}/v1/nodepools").items:
             return None
         claims = list_raw(self._api, f"/apis/{_KARPENTER}/v1/nodeclaims").items
-        return any(decode_checked(_is_starting, raw) for raw in claims)
+        return any(decode_checked(lambda claim: _is_starting(claim, now), raw) for raw in claims)
 
     def _may(self, verb: str, resource: str, **where: str) -> bool:
         """Ask first, so that an installation without these rights fills no audit log with denials."""
@@ -116,10 +126,11 @@ def is_live_status(raw: _Raw, now: float) -> bool:
         return True
 
 
-def _is_starting(claim: _Raw) -> bool:
+def _is_starting(claim: _Raw, now: float) -> bool:
     conditions = (claim.get("status") or {}).get("conditions") or ()
     started = any(one["type"] == "Initialized" and one["status"] == "True" for one in conditions)
-    return not started and not claim["metadata"].get("deletionTimestamp")
+    stuck = now - unix_seconds(claim["metadata"]["creationTimestamp"]) >= _STUCK_AFTER
+    return not (started or stuck or claim["metadata"].get("deletionTimestamp"))
 
 
 def _decode_event(raw: _Raw) -> tuple[str, float, ScaleUpEvent | None]:
@@ -128,4 +139,4 @@ def _decode_event(raw: _Raw) -> tuple[str, float, ScaleUpEvent | None]:
     last = (raw.get("series") or {}).get("lastObservedTime") or raw.get("lastTimestamp") or first
     sign, buyer, answer = _ANSWERS[raw["reason"]]
     event = ScaleUpEvent(buyer=buyer, answer=answer, first_at=unix_seconds(first), last_at=unix_seconds(last))
-    return raw["involvedObject"]["uid"], event.first_at, event if sign in (raw.get("message") or "") else None
+    return raw["involvedObject"]["uid"], event.first_at, event if re.search(sign, raw.get("message") or "") else None

@@ -11,7 +11,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import PDB, pdb_never_allows
 from policies.feasibility.node_filters import tolerated
-from policies.plans.autoscalers import runs_cluster_autoscaler
+from policies.plans.autoscalers import cluster_autoscaler_namespaces
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.last_pods import DEFAULT_THRESHOLD
 from policies.values.cluster import Node, Pdb, Taint
@@ -91,7 +91,7 @@ def daemon_share_limit(context: EvictionContext) -> float | None:
     """Return `plan.consolidation.maxDaemonShare`, or Cluster Autoscaler's default where that is seen to run."""
     if (most := context.policy.plan.consolidation.max_daemon_share) is not None:
         return most
-    return DEFAULT_THRESHOLD if runs_cluster_autoscaler(context.cluster) else None
+    return DEFAULT_THRESHOLD if cluster_autoscaler_namespaces(context.cluster) else None
 
 
 def why_daemons_fill(node: Node, context: EvictionContext, *, most: float | None) -> Stay | None:
