@@ -37,6 +37,7 @@ from policies.feasibility.replacement import Replacements
 from policies.plans.autoscalers import check_autoscaler
 from policies.plans.coming_room import left_to_coming_room
 from policies.plans.gains import GangNeed, gang_needs
+from policies.plans.ties import granted
 from policies.plans.unheld import left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
@@ -258,9 +259,10 @@ class ProblemLayout:
         pods, arriving = [], {}
         for pod in (*partition.movable, *partition.leaving, *partition.pending):
             coming = replacements.of(pod) if pod.uid in context.cluster.pods else pod  # else a placeholder
-            if coming is not pod and coming.requests != pod.requests:
+            held = granted(pod) if pod.node in partition.resizing else pod.requests
+            if coming.requests is not held and coming.requests != held:
                 arriving[pod.uid] = coming.requests
-                coming = replace(coming, requests=pod.requests)
+                coming = replace(coming, requests=held)
             pods.append(coming)
         return ProblemLayout(context=context, partition=partition, pods=tuple(pods), arriving=arriving)
 

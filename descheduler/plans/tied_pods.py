@@ -4,11 +4,11 @@ Each becomes a pending item that cannot preempt, so its neighbours are only ever
 the growth alone, and the pod itself stays where it is.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from descheduler.plans.layout import NOT_PLACED, PodPartition
+from descheduler.plans.layout import NOT_PLACED, PodPartition, grouped
 from descheduler.solver.problem import Problem
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
@@ -40,12 +40,12 @@ def with_tied_pods(
         return partition
     found = sorted((*growing, *daemons.values()), key=str)
     reasons = {pod.uid: why for pod in found if (why := _why_left_out(pod, context))}
+    yielding = dict(_giving_way([pod for pod in growing if pod.uid not in reasons], partition, context))
+    growing, reasons = [pod for pod in growing if pod.uid not in yielding], reasons | yielding
     later = dict(left_out_of_turn([pod for pod in growing if pod.uid not in reasons], context, resting))
     waiting = [pod for pod in found if pod.uid not in reasons and pod.uid not in later]
     staying = {*partition.fixed, *(pod.uid for pod in growing)}
-    hopeful = {
-        pod.uid for pod in waiting if _fits(pod, [x for x in _beside(pod, context) if x.uid in staying], context)
-    }
+    hopeful = {pod.uid for pod in waiting if _fits_beside(staying, pod, context)}
     if len(waiting) > _MOST_TIED:
         start = int(context.now // _TURN) * _MOST_TIED % len(waiting)
         waiting = sorted(waiting[start:] + waiting[:start], key=lambda pod: (pod.uid not in hopeful, pod.node is None))
@@ -68,6 +68,19 @@ def with_tied_pods(
         tied={item.uid: pod for item, pod in zip(items, waiting, strict=True)},
         resizing=resizing,
     )
+
+
+def _giving_way(growing: Sequence[Pod], partition: PodPartition, context: EvictionContext) -> Iterator[tuple[str, str]]:
+    """Yield by UID why some growing pods count as neighbours: while all stay, none on their node can grow."""
+    staying = {*partition.fixed, *(pod.uid for pod in growing)}
+    for numbers in grouped((pod.node, at) for at, pod in enumerate(growing)).values():
+        pods = [growing[at] for at in numbers]
+        if any(_fits_beside(staying, pod, context) for pod in pods):
+            continue
+        if able := [pod for pod in pods if _fits_beside(partition.fixed, pod, context)]:
+            first = max(able, key=lambda pod: (pod.uid in partition.fixed, pod.priority))
+            others = (pod.uid for pod in pods if pod is not first and pod.uid not in partition.fixed)
+            yield from ((uid, f"it cannot grow beside {first}, whose resize comes first") for uid in others)
 
 
 def reserve_tied_sites(problem: Problem, partition: PodPartition) -> Problem:
@@ -137,6 +150,10 @@ def _is_leaving(pod: Pod, now: float) -> bool:
 
 def _beside(pod: Pod, context: EvictionContext) -> Sequence[Pod]:
     return context.view.pods_on.get(tied_node(pod), ())
+
+
+def _fits_beside(staying: Container[str], pod: Pod, context: EvictionContext) -> bool:
+    return _fits(pod, [one for one in _beside(pod, context) if one.uid in staying or one.uid == pod.uid], context)
 
 
 def _fits(pod: Pod, there: Sequence[Pod], context: EvictionContext) -> bool:

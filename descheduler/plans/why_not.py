@@ -13,6 +13,8 @@ from descheduler.plans.posing import ComputedPlan, SolveInput
 from descheduler.plans.solving import MIN_SOLVE_SECONDS, PendingExplanation, PlanSolver
 from descheduler.solver.solution import Proof, Stop
 from policies.eviction.known_load import KnownLoad
+from policies.eviction.rails.history import COOL_DOWN, JUST_MOVED, REFUSED_LATELY
+from policies.eviction.rails.order import FAILED_PLAN
 from policies.eviction.verdict.intents import NO_HEADROOM
 from policies.plans.barriers import Barrier, BarrierKind, barriers, lift
 from policies.plans.lifecycle import SolvedStates
@@ -25,6 +27,8 @@ _NO_SURGES: Final = (
     "there is too little room, or it is occupied by pods that cannot surge to a node with room, "
     "which is the only way where no extender holds it"
 )
+_NOT_YET: Final = "there is too little room, or it is occupied by pods that cannot move now"
+_FOR_NOW: Final = frozenset({FAILED_PLAN, COOL_DOWN, JUST_MOVED, REFUSED_LATELY})
 _BY_LOAD: Final = "there is room by requests, but measured load forbids the plan"
 
 
@@ -162,14 +166,17 @@ class _BarrierSearch:
 
 
 def _no_room(found: ComputedPlan) -> PendingExplanation:
-    """Return the verdict if no setting is in the way. Name a pod that an unheld plan, unlike others, cannot move."""
-    if (built := found.built) is None or not built.context.unheld:
+    """Return the verdict if no setting is in the way. Name a pod that stays only for now, or only in an unheld plan."""
+    if (built := found.built) is None:
         return PendingExplanation()
     problem, pods = built.problem, built.context.cluster.pods
     wanted = {built.nodes[at] for one in problem.items if one.node is None for at in problem.eligibility[one.eligible]}
-    plain = (uid for uid, why in built.fixed.items() if why.no_surge and pods[uid].node in wanted)
-    named = next((f"; {pods[uid]} stays: {built.fixed[uid].message}" for uid in plain), "")
-    return PendingExplanation(cause=_NO_SURGES + named)
+    unheld = built.context.unheld
+    notable = (uid for uid, why in built.fixed.items() if why.rail in _FOR_NOW or (unheld and why.no_surge))
+    named = next(
+        (f"; {pods[uid]} stays: {built.fixed[uid].message}" for uid in notable if pods[uid].node in wanted), ""
+    )
+    return PendingExplanation(cause=_NO_SURGES + named if unheld else named and _NOT_YET + named)
 
 
 def _entries(computed: ComputedPlan) -> tuple[PlanEntry, ...]:

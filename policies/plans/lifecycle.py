@@ -70,13 +70,14 @@ def failed_plan_cool_downs(plans: Iterable[Plan], policy: Policy, *, now: float)
     ends: dict[WorkloadOnNode, float] = {}
     for plan in _oldest_first(plans):
         pending = _unheld_pods(plan)
+        tied = {entry.target for entry in plan.entries if entry.tie}  # no other node will do, and VPA waits 5 minutes
         for pair in disruption_pairs(plan):
             if plan.phase is PlanPhase.COMPLETED:
                 streaks.pop(pair, None)
                 ends.pop(pair, None)
             elif plan.phase in _FAILED and passed_validation(plan):
                 streaks[pair] = streaks.get(pair, 0) + 1
-                times = streaks[pair] - (pair in pending)
+                times = streaks[pair] - (pair in pending or pair[1] in tied)
                 rest = cool_down_seconds(cool_down, times=times) if times else cool_down.initial * _AFTER_BAD_LUCK
                 ends[pair] = _end(plan) + rest
     return {pair: end for pair, end in ends.items() if end > now}

@@ -12,6 +12,7 @@ from simulator.scenarios.gaps import GapMeter
 from sources.kube.custom_resources import decode_plan
 from sources.kube.decode_pods import decode_pod
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
+from tests.simulator.test_checkpoints import told
 
 pytestmark = pytest.mark.slow
 LAYOUTS = pytest.mark.parametrize(
@@ -168,3 +169,37 @@ def test_nothing_moves_for_a_daemon_sets_pod_that_preempts():
 
         assert shop.until(lambda: all(pod.ready for pod in shop.daemons()), 60)
         assert (shop.plans(), shop.records()) == ([], [])
+
+
+@LAYOUTS
+def test_one_of_two_pods_that_both_grow_moves(layout):
+    with FullShop(**layout) as shop:
+        shop.resize("db1", cpu="6")
+        shop.resize("web1", cpu="4")
+
+        assert shop.outcomes() == [("Completed", "surge", "resize")]
+        assert (shop.evicted(), shop.is_deferred("db1"), shop.gaps.take()) == (["web1"], False, 0)
+
+
+@pytest.mark.parametrize("upset", [FullShop.restart, lambda shop: shop.resize("db1", cpu="6")], ids=["restart", "less"])
+def test_a_resize_gets_a_second_plan_in_time(upset):
+    with FullShop() as shop:
+        shop.resize("db1", cpu="7")
+        shop.wait(12)
+
+        upset(shop)
+
+        assert shop.until(lambda: not shop.is_deferred("db1"), VPA_EVICTS_AFTER - 12)
+        assert (shop.evicted(), shop.gaps.take()) == (["web1"], 0)
+        assert "stays: " in told(shop)
+
+
+def test_a_daemon_set_that_changes_during_its_plan_soon_gets_another():
+    with FullShop() as shop:
+        shop.roll_out({"cpu": "1"})
+        shop.wait(15)
+
+        shop.roll_out({"cpu": "2"})
+
+        assert shop.until(lambda: any(pod.node == "n1" for pod in shop.daemons()), 240)
+        assert shop.evicted() == ["web1"]
