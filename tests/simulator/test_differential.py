@@ -140,6 +140,12 @@ def test_bayplan_is_no_worse_and_saves_gaps():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("seed", range(1, 7))
+def test_v2_is_no_worse(seed):
+    assert judge_seed(seed, "recommended-v2").findings == ()
+
+
+@pytest.mark.slow
 def test_a_seed_repeats_itself():
     assert judge_seed(5) == judge_seed(5)
 

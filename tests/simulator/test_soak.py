@@ -1,4 +1,4 @@
-"""Two short runs of `make test-soak`, and what its comparison of two policies notices."""
+"""Short runs of `make test-soak`, and what its comparison of two policies notices."""
 
 from collections import Counter
 
@@ -24,6 +24,15 @@ def test_all_features_together_keep_their_promises(seed, holds):
     assert any(relief.regular and name in pair.together.reliefs for name, relief in pair.alone.reliefs.items())
     assert any(line.endswith("is closed") for line in pair.together.story)
     assert (pair.counts["holds"] > 0) == holds
+
+
+@pytest.mark.slow
+@pytest.mark.timeout(300)
+def test_all_features_keep_their_promises_under_v2():
+    found = run(1, minutes=8, preset="recommended-v2")
+
+    assert not found.findings, "\n".join((*found.story, *found.findings))
+    assert found.counts["moves by plan"] > 0
 
 
 def test_soak_has_every_rule():
