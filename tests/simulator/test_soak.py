@@ -33,6 +33,7 @@ def test_all_features_keep_their_promises_under_v2():
 
     assert not found.findings, "\n".join((*found.story, *found.findings))
     assert found.counts["moves by plan"] > 0
+    assert found.counts["moves by evenOut"] > 0
 
 
 def test_soak_has_every_rule():

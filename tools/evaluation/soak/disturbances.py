@@ -120,7 +120,7 @@ class Disturbances:
     def _some_node(self, dice: random.Random) -> str:
         """Return a node that is not fixed: the same under every policy, as long as that one exists."""
         ranks = {f"node-{number}": dice.random() for number in range(1000)}
-        return min((name for name in self._stage.nodes() if name not in FIXED_NODES), key=ranks.__getitem__, default="")
+        return min((ranks.keys() & self._stage.nodes()) - {*FIXED_NODES}, key=ranks.__getitem__, default="")
 
     # ------------------------------------------------------------------ workloads
 

@@ -6,7 +6,7 @@ from functools import partial
 from typing import Final
 
 from evaluation.soak.setting import FIXED_NODES, NAMESPACES
-from evaluation.stage import Stage
+from evaluation.stage import Stage, make_node
 from simulator.cluster import daemon_set
 from simulator.controllers.daemons import ScheduledDaemonSets
 from simulator.controllers.resizes import DeferredResizes, resize_pod
@@ -14,12 +14,15 @@ from simulator.kube.store import key_of
 from simulator.kube.writes import is_ready
 
 _FIXED: Final = {"nodeSelector": {"pool": "fixed"}}  # which is neither consolidated nor scaled
+# A pool of its own, since other workloads leave no node empty enough to be evened out.
+_FRONT_NODES: Final = ("front-1", "front-2", "front-3")
+_FRONT: Final = {"nodeSelector": {"pool": "front"}, "tolerations": [{"key": "front", "operator": "Exists"}]}
 _LASTS: Final = 420.0  # seconds
 _AWAY: Final = 90.0
 
 
 class WaitingPods:
-    """Adds two workloads, and offers further `kinds` of disturbance. These end by `later`, and are told to `tell`."""
+    """Adds workloads, and offers further `kinds` of disturbance. These end by `later`, and are told to `tell`."""
 
     def __init__(
         self, stage: Stage, *, later: Callable[[float, Callable[[], None]], None], tell: Callable[[str], None]
@@ -33,7 +36,11 @@ class WaitingPods:
         )
         stage.server.join(ScheduledDaemonSets())
         stage.server.join(DeferredResizes())
-        stage.deploy("wide", FIXED_NODES[1:] * 11, cores=0.05, spec=_FIXED)  # as if the first had just returned
+        for name in _FRONT_NODES:
+            stage.server.put(make_node(name, {"pool": "front"}))
+            stage.taint(name, "front")
+        stage.deploy("proxy", _FRONT_NODES, cores=0.1, pinned=True, spec=_FRONT)  # so that no node is removed
+        stage.deploy("wide", _FRONT_NODES[1:] * 6, spec=_FRONT)  # as if the first node had just returned
         stage.deploy("checkout", [None] * 3)
         stage.set_load("checkout", 0.25, latency=0.05)  # it misses on a node that is two thirds busy
         objective = {"metadata": {"annotations": {"bayplan.dev/latency": "p99 <= 250ms"}}}
@@ -64,7 +71,7 @@ class WaitingPods:
                 resize_pod(key_of(pod), {"cpu": str(cores)}, writer)
 
     def _take_node_away(self, dice: random.Random) -> None:
-        stage, node = self._stage, dice.choice(FIXED_NODES)
+        stage, node = self._stage, dice.choice(_FRONT_NODES)
         self._tell(f"wide rolls out while {node} is cordoned for {_AWAY:.0f} s")
         stage.patch("nodes", node, {"spec": {"unschedulable": True}})
         stage.roll_out("wide")
