@@ -74,7 +74,7 @@ _SOLVERS: Final = {
     "Algorithm 8 as released": _algorithm_8("released"),
     "Algorithm 8 repaired": _algorithm_8("repaired"),
 }
-VARIANTS: Final = _PAPER_MODES | _OWN_MODES | _SOLVERS | {PRESET: PlacementVariant(preset=PRESET)}
+VARIANTS: Final = _PAPER_MODES | _OWN_MODES | _SOLVERS | {PRESET: PlacementVariant(preset=PRESET, cost=3.0)}
 
 
 def policy_of(trigger: str, variant: PlacementVariant) -> str:
@@ -135,21 +135,13 @@ def _other_paper_modes() -> Iterable[tuple[str, str]]:
             yield trigger, name
 
 
-def _preset_sample() -> Experiment:
-    """Return one trace of each seed, in cells that have every size, number of priorities and gap between them."""
-    cells = (16, 1, 16), (32, 4, 16), (16, 4, 8), (32, 1, 8), (16, 1, 4)
-    modes = [("scheduling-failure", PRESET)]
-    parts = [_experiment("preset", modes, cells=[cell], seeds=[seed]) for cell, seed in zip(cells, SEEDS, strict=True)]
-    return replace(parts[0], runs=[run for part in parts for run in part.runs])
-
-
 CHECK: Final = _experiment(
     "check", product((DEFAULT, "periodic"), [BASE]), cells=[(16, 4, 8)], seeds=SEEDS[:1], seconds=60
 )
 EXPERIMENTS: Final = (
     CHECK,
     *(_experiment(trigger, [(trigger, BASE)]) for trigger in (DEFAULT, *TRIGGERS)),
-    _preset_sample(),
+    _experiment("preset", [("scheduling-failure", PRESET)], cells=_SAMPLE, seeds=SEEDS[:1]),
     _experiment("price", [("scheduling-failure", "price 1")], seeds=SEEDS[:1]),
     _experiment(
         "variants",
