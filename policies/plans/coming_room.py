@@ -10,6 +10,7 @@ from policies.eviction.pace import is_paced_plan
 from policies.feasibility.pod_filters import run_predicates
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Refusal
+from policies.values.plans import RULE
 from policies.values.pods import Pod
 
 _RAIL: Final = "room-coming"
@@ -24,15 +25,25 @@ def left_to_coming_room(pending: Sequence[Pod], bound: Iterable[Pod], context: E
     """Return why no pod should move for some of these pending pods yet, by UID."""
     if not pending or not is_paced_plan(context):
         return {}
-    # The room may always go to others, so only a new pod waits for it.
-    new = [pod for pod in pending if context.now - pod.created_at < _SOON][:_MOST_PODS]
-    found = dict(_after_ending_pods(new, [pod for pod in bound if _ends_soon(pod, context.now)], context))
+    ending = [pod for pod in bound if pod.terminating]
+    victims = {pod.uid: pod for pod in ending if _leaves_for_a_plan(pod, context)}
+    found = dict(_after_ending_pods(pending[:_MOST_PODS], [*victims.values()], context))
+    # Other room may always go to others, so only a new pod waits for it.
+    new = [pod for pod in pending if context.now - pod.created_at < _SOON and pod.uid not in found][:_MOST_PODS]
+    others = [pod for pod in ending if _ends_soon(pod, context.now) and pod.uid not in victims]
+    found.update(_after_ending_pods(new, others, context))
     refs = context.cluster.workload_of
     rolling = {ref for ref in {refs.get(pod.uid) for pod in pending} if ref and _rollout_advances(ref, context)}
     for pod in pending:
         if refs.get(pod.uid) in rolling:
             found[pod.uid] = Refusal(_RAIL, f"{pod}: its rollout is advancing, and frees the room of older pods")
     return found
+
+
+def _leaves_for_a_plan(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a plan evicted a pod that is not stuck. Its room comes even if a restart has ended the plan."""
+    evicted = any(one.rule == RULE and one.counts for one in context.view.pod_records(pod.uid))
+    return evicted and context.now <= (pod.grace_ends_at or 0.0) + _SOON
 
 
 def _ends_soon(pod: Pod, now: float) -> bool:

@@ -143,3 +143,23 @@ def test_of_two_like_pods_the_lower_priority_moves_for_load(priorities, moved):
 
         assert shop.until(shop.records, 600)
         assert shop.records()[0].workload.name == moved
+
+
+def test_no_second_job_moves_after_a_restart_while_the_first_still_saves():
+    with RecommendedShop(nodes=4) as shop:
+        shop.deploy("fixed", "n3", "n4", uses=0.1, requests=3, annotations=PINNED)
+        spec = {"terminationGracePeriodSeconds": 150, "schedulerName": "bayplan-scheduler"}
+        for app, name in (("left", "n1"), ("right", "n2")):
+            shop.use[app] = shop.use["fixed"]
+            pods = deployment(app, namespace="shop", replicas=1, cores=4, annotations={CHECKPOINTS: "true"}, spec=spec)
+            shop.server.put(as_job(pods, completions=1))
+            shop.server.bind(shop.pods(app)[0]["metadata"]["name"], name, "shop")
+        shop.deploy("other", "n1", "n2", uses=0.1, requests=1, annotations=PINNED)
+        arrive(shop)
+        assert shop.until(shop.evicted, 60)
+        shop.wait(21)
+
+        shop.restart()
+
+        assert shop.until(lambda: None not in shop.places("new"), 300)
+        assert len(shop.evicted()) == 1
