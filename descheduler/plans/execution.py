@@ -91,6 +91,8 @@ class PlanExecutor:
                 self._end = self._stages()
             finally:
                 self._keepers.end()
+            if self._keepers.why_missing and self._end.phase is not PlanPhase.COMPLETED:
+                self._end = replace(self._end, reason=f"{self._end.reason}; {self._keepers.why_missing}")
             if self.carried.for_nothing:  # marked as not validated, so that no cool-down follows
                 self._status.unmet(VALIDATED, StopReason(word=self._end.word, reason=self._end.reason))
             if self._end.phase is not PlanPhase.COMPLETED:

@@ -8,12 +8,12 @@ from descheduler.plans.context import PlanDependencies, ReadCluster
 from policies.plans.keepers import OF_DAEMON_SET, TOPOLOGY, Keeper, keepers_for
 from policies.values.cluster import Cluster
 from policies.values.plans import Plan
+from policies.values.pods import KEEPER_PREFIX
 from policies.values.workload_kinds import JOB
 from sources.kube import api
 
 _LOG: Final = logging.getLogger("descheduler.planning.keeping")
-# The fence in deploy/components/plan-keeper names these three too.
-_PREFIX: Final = "bayplan-keeper-"
+# The fence in deploy/components/plan-keeper names these two too.
 _IMAGE: Final = "registry.k8s.io/pause:3.10"  # a pod that cannot pull it repels all the same
 _LIVES_FOR: Final = 900
 _BOUND_WITHIN: Final = 5.0
@@ -28,22 +28,28 @@ class PlanKeepers:
     def __init__(self, deps: PlanDependencies, plan: Plan) -> None:
         self._deps, self._plan = deps, plan
         self._names: list[str] = []
+        self.why_missing = ""
 
     def start(self, read: ReadCluster) -> None:
         """Create the Jobs, and wait briefly for their pods."""
         deps, plan = self._deps, self._plan
         for at, keeper in enumerate(keepers_for(plan, read())):
-            self._names.append(name := f"{_PREFIX}{plan.name}-{plan.revision}-{at}")  # a failed call may yet arrive
+            name = f"{KEEPER_PREFIX}{plan.name}-{plan.revision}-{at}"
+            self._names.append(name)  # a failed call may yet arrive
             try:
                 deps.api.request("POST", _jobs_path(deps), body=_job(name, keeper), timeout=_CALL_SECONDS)
             except api.ApiError as error:
-                _LOG.warning("failed to create a keeper on %s, so nothing holds its room: %s", keeper.node, error)
+                self._note_missing(f"the keeper on {keeper.node} could not be created: {error}")
                 return
         ends = deps.clock.monotonic() + _BOUND_WITHIN
         while late := {*self._names} - _running(plan, read(), deps.namespace):
             if deps.clock.monotonic() >= ends or deps.pause(_POLL):
-                _LOG.warning("the Job %s has no pod yet, so nothing holds its room", min(late))
+                self._note_missing(f"the Job {min(late)} had no pod after {_BOUND_WITHIN:.0f} s")
                 return
+
+    def _note_missing(self, why: str) -> None:
+        self.why_missing = why
+        _LOG.warning("nothing holds the room of the plan %s: %s", self._plan.name, why)
 
     def end(self) -> None:
         """Open the nodes."""
@@ -60,7 +66,7 @@ def end_abandoned_keepers(deps: PlanDependencies, plan: Plan, cluster: Cluster) 
 
 def _running(plan: Plan, cluster: Cluster, namespace: str) -> set[str]:
     owners = (pod.owner.name for pod in cluster.pods.values() if pod.namespace == namespace and pod.owner)
-    return {name for name in owners if name.startswith(f"{_PREFIX}{plan.name}-")}
+    return {name for name in owners if name.startswith(f"{KEEPER_PREFIX}{plan.name}-")}
 
 
 def _delete(deps: PlanDependencies, names: Iterable[str]) -> list[str]:

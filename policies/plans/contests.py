@@ -14,7 +14,7 @@ from policies.values.evictions import Refusal, Scope
 from policies.values.indexer import select
 from policies.values.plans import Plan
 from policies.values.pods import Pod
-from policies.values.resources import Resources, total
+from policies.values.resources import Resources, has_devices, total
 
 RIVAL: Final = "plan-rival"
 
@@ -61,11 +61,12 @@ def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool 
         if not (placed and victims):
             continue
         last = placed[-1]
+        preempts = last.preempts and not has_devices(last.requests)
         rivals = [
             pod
             for pod in waiting
             if pod.priority > last.priority or is_unheld(pod, policy, scope)
-            if pod.priority >= last.priority or not last.preempts or last.devices  # or it would be preempted
+            if pod.priority >= last.priority or not preempts
             if not any(are_alike(pod, one) for one in placed)
             if not any(keeper.node == node and keeper.repels(pod) for keeper in keepers)
         ]

@@ -22,6 +22,7 @@ from policies.values.workload_kinds import traits_of
 
 OTHER_TURN: Final = "other-turn"
 _HAS_ROOM: Final = "has-room"
+_STUCK_AFTER: Final = 60.0  # seconds after the grace period; arbitrary
 
 
 def is_unheld(pod: Pod, policy: Policy, scope: PodScope) -> bool:
@@ -69,8 +70,12 @@ def left_out_of_turn(
 
 
 def _without_terminating(context: EvictionContext) -> Occupancy:
+    """Leave out the pods that end no later than the victims of another plan might, unless they are stuck."""
+    now, plan = context.now, context.policy.plan
+    latest = now + max(plan.max_grace, plan.wait_for_slow_pods)
     ending = (pod for pod in context.cluster.pods.values() if pod.terminating and not pod.ended)
-    return context.new_occupancy().vacated_by(ending)
+    due = (pod for pod in ending if now - _STUCK_AFTER <= (pod.grace_ends_at or now) <= latest)
+    return context.new_occupancy().vacated_by(due)
 
 
 def _has_room(pod: Pod, occupancy: Occupancy) -> Refusal | None:
@@ -79,7 +84,10 @@ def _has_room(pod: Pod, occupancy: Occupancy) -> Refusal | None:
         return None  # a tied pod is judged by its own node alone
     nodes = occupancy.rows.nodes
     fits = run_predicates(pod, occupancy, among=np.ones(len(nodes), np.bool_)).open
-    return Refusal(_HAS_ROOM, f"{pod}: needs no move to fit on {nodes[fits.argmax()].name}") if fits.any() else None
+    if not fits.any():
+        return None
+    node = nodes[fits.argmax()].name
+    return Refusal(_HAS_ROOM, f"{pod}: needs no move to fit on {node}, not counting pods that are ending")
 
 
 def _rests(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, float]) -> Refusal | None:

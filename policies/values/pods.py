@@ -17,6 +17,7 @@ NO_EVICT: Final = "bayplan.dev/no-evict"
 MOVE_FOR_LOAD: Final = "bayplan.dev/move-for-load"
 CHECKPOINTS: Final = "bayplan.dev/checkpoints"
 INDEX_FAILURES: Final = "batch.kubernetes.io/job-index-failure-count"
+KEEPER_PREFIX: Final = "bayplan-keeper-"  # of the Jobs that hold a plan's room; their fence names it too
 LATENCY: Final = "bayplan.dev/latency"
 DO_NOT_DISRUPT: Final = "karpenter.sh/do-not-disrupt"
 EVICT: Final = "descheduler.alpha.kubernetes.io/evict"

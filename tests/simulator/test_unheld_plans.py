@@ -227,6 +227,26 @@ def test_a_keeper_holds_the_room_against_waiting_and_new_rivals():
         assert shop.until(lambda: not shop.server.all("pods", "bayplan-system"), 9)
 
 
+def test_the_neighbours_of_a_keeper_are_not_misplaced():
+    with _Crowded("webhook", starts_in=90) as shop:
+        shop.add("small", "n1", "n2", cpu=0.1)
+        shop.start(plan={"keeper": True}, eviction={"mode": "enforce", "misplacedFor": "10s"})
+        shop.until_surging()
+
+        shop.wait(60)
+
+        assert ({record.rule for record in shop.records()}, shop.refusals) == ({"plan"}, {})
+
+
+def test_a_plan_that_fails_without_its_keeper_says_so():
+    with _Crowded("webhook") as shop:
+        shop.cluster.throttle(900, path="*/bayplan-system/jobs")
+        shop.server.put(deployment("waiting", namespace="other", replicas=1, cores=5))
+        shop.start(scope=SHIPPED["scope"] | {"namespaces": {"include": ["shop"]}}, plan={"keeper": True})
+
+        assert "n1 first; the keeper on n1 could not be created" in shop.until_ended().reason
+
+
 def test_a_new_leader_ends_the_keepers_of_its_predecessor():
     with _Crowded("webhook") as shop:
         shop.start(plan={"keeper": True})

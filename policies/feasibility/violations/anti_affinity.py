@@ -14,7 +14,7 @@ from policies.feasibility.violations.base import (
     is_movable,
     remains,
 )
-from policies.values.pods import Pod, PodTerm
+from policies.values.pods import KEEPER_PREFIX, Pod, PodTerm
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,9 +65,9 @@ class AntiAffinityCheck(EnforcedByScheduler):
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod is in conflict with a pod that remains."""
-        own = ((term, occupancy.crowd.matching(term)) for term in pod.constraints.anti_affinity)
+        own = ((term, occupancy.crowd.matching(term)) for term in _terms_of(pod))
         theirs = (
-            (group.term, group.pods)
+            (group.term, filter(_terms_of, group.pods))
             for group in occupancy.crowd.opposing(pod)
             if term_matches_pod(group.term, pod, occupancy.cluster, unknown=False)
         )
@@ -92,7 +92,8 @@ def _terms(occupancy: Occupancy) -> Mapping[PodTerm, Sequence[Pod]]:
 
 
 def _terms_of(pod: Pod) -> Sequence[PodTerm]:
-    return pod.constraints.anti_affinity
+    """A keeper's term is meant for new pods only. Every pod that was on its node before would break it."""
+    return () if pod.owner and pod.owner.name.startswith(KEEPER_PREFIX) else pod.constraints.anti_affinity
 
 
 def _has_conflict(pods: Sequence[Pod], occupancy: Occupancy) -> bool:

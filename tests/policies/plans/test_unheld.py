@@ -15,6 +15,7 @@ from policies.plans.lifecycle import failed_plan_cool_downs
 from policies.plans.unheld import back_off_key, left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.plans import UNHELD, Plan
+from policies.values.resources import COUNTED, Resources
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.policies.plans.test_lifecycle import POLICY, ended
 
@@ -61,7 +62,7 @@ def test_only_pods_of_a_known_scheduler_are_served_and_only_by_the_setting(chang
 @pytest.mark.parametrize(
     ("changes", "nodes", "ending", "why"),
     [
-        ({}, 1, True, "needs no move to fit on n1"),
+        ({}, 1, True, "needs no move to fit on n1, not counting pods that are ending"),
         ({"eviction": {"surge": {"enabled": False}}}, 1, False, "eviction.surge.enabled is false"),
         (WEBHOOK, 200, False, "set steering.gates"),
     ],
@@ -72,6 +73,25 @@ def test_a_pod_is_left_out_if_moves_are_needless_or_cannot_work(changes, nodes, 
     context = replace(preview_context(cluster, policy_with(**changes), observing=False), unheld=True)
 
     assert why in dict(left_out_of_turn([LARGE], context, {}))[LARGE.uid].message
+
+
+@pytest.mark.parametrize(("ends_in", "waits"), [(-3600, False), (-5, True), (300, True), (3600, False)])
+def test_a_pod_does_not_wait_for_pods_that_are_stuck_or_take_long_to_end(ends_in, waits):
+    ending = (replace(pod, terminating=True, grace_ends_at=NOW + ends_in) for pod in VICTIMS)
+    context = preview_context(make_cluster([make_node()], [LARGE, *ending]), V2, observing=False)
+
+    assert any(left_out_of_turn([LARGE], replace(context, unheld=True), {})) == waits
+
+
+def test_a_less_important_pod_takes_devices_that_are_asked_for_as_an_extended_resource():
+    device = Resources({f"{COUNTED}gpu": 1})
+    node, pods = make_node(), (VICTIMS[0], LARGE, waiting("rival", 100, priority=-1))
+    pods = [replace(pod, requests=pod.requests + device) for pod in (*pods, VICTIMS[1])]
+    pods[1] = replace(LARGE, requests=device + device)
+    cluster = make_cluster([replace(node, allocatable=node.allocatable + device + device)], pods)
+    plan = plan_of(cluster, left="n2", right="n3", large="n1")
+
+    assert any(find_contests(plan, preview_context(cluster, V2, observing=False)))
 
 
 @pytest.mark.parametrize(
