@@ -26,6 +26,7 @@ from policies.plans.reservations import (
     remaining_counts,
     terminating_predecessors,
     unbound_pins,
+    with_current_devices,
 )
 from policies.plans.ties import why_resizes_fail
 from policies.values.cluster import Cluster, WorkloadRef
@@ -84,7 +85,7 @@ class _PlanPods:
 def end_state(plan: Plan, cluster: Cluster, *, scheduler: Scheduler = NO_SCHEDULER_RULES) -> EndState:
     """Return the cluster as it will be once the rest of the plan has been carried out."""
     known = _PlanPods.of(plan, cluster, scheduler)
-    coming = tuple(_coming(plan, known))
+    coming = tuple(_coming(with_current_devices(plan, cluster.pods.values()), known))
     targets = {(entry.controller, entry.target) for entry in plan.entries}
     # A pod nominated to its planned node already has a stand-in there; one nominated elsewhere takes capacity.
     doubled = (

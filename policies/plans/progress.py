@@ -20,6 +20,7 @@ from policies.plans.reservations import (
     scale_requests,
     terminating_predecessors,
     wanted_counts,
+    with_current_devices,
 )
 from policies.plans.tallies import ControllerTally, detect_rollout, tallies
 from policies.plans.ties import needs_room, why_lost, why_resizes_fail
@@ -43,6 +44,7 @@ def broken_reservation(plan: Plan, before: Cluster, now: Cluster) -> str | None:
     A pod can take reserved capacity by bypassing the extender or by having a higher priority. If too little is left,
     the cause is found by comparing `now` with `before`, the state that the plan was validated on.
     """
+    plan = with_current_devices(plan, now.pods.values())
     left = remaining_counts(plan, now.pods.values())
     # A planned pod that was bound and is now terminating takes no room from its expected successor.
     ending = {pod.uid for pod in terminating_predecessors(plan, now.pods.values(), left=left)}

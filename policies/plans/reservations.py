@@ -107,6 +107,25 @@ class PlanKinds:
         return next((one for one in covering if not own.requests.lacking(one.requests)), own)
 
 
+def with_current_devices(plan: Plan, pods: Iterable[Pod]) -> Plan:
+    """Return a plan whose DRA devices have the names that its pods have now. Other pods' claims change those."""
+    if not any(has_devices(entry.requests) for entry in plan.entries):
+        return plan
+    kinds = PlanKinds.of_plan(plan)
+    counted = [pod for pod in pods if has_devices(pod.requests)]
+    samples: dict[PodKind | str, Pod] = {key: pod for pod in counted for key in (pod.uid, kinds.of(pod)) if key}
+
+    def renamed(one: PlanEntry | Quota, uid: str = "") -> Resources:
+        pod = samples.get(uid if one.controller is None else kind(one.controller, one.requests))
+        return one.requests if pod is None else as_declared(one.requests) + devices_in(pod.requests)
+
+    return replace(
+        plan,
+        entries=tuple(replace(one, requests=renamed(one, one.uid)) for one in plan.entries),
+        quotas=tuple(replace(one, requests=renamed(one)) for one in plan.quotas),
+    )
+
+
 def place_of(quota: Quota) -> KindOnNode:
     """Return the `PodKind` and node that a quota applies to."""
     return KindOnNode(kind(quota.controller, quota.requests), quota.node)

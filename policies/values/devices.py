@@ -67,6 +67,7 @@ class ResourceClaim:
     spec: ClaimSpec
     devices: tuple[DeviceId, ...]
     owner: str
+    deleted_at: float | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

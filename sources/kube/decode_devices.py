@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from policies.values.devices import ClaimSpec, Device, DeviceClass, DeviceId, ResourceClaim, ResourceSlice, Selection
 from sources.kube.decode import decode_device_class
-from sources.kube.decode_fields import DecodeCache, intern_text
+from sources.kube.decode_fields import DecodeCache, intern_text, unix_seconds_or_none
 
 _Raw = Mapping[str, Any]
 # Any other field is refused, including those of later versions. Tolerations only widen the choice of devices.
@@ -78,6 +78,7 @@ def decode_resource_claim(raw: _Raw) -> ResourceClaim:
         spec=_SPECS.of(raw["spec"].get("devices") or {}),
         devices=tuple(DeviceId(*map(intern_text, parts)) for parts in taken),
         owner=owner if all(one.get("uid") == owner for one in status.get("reservedFor") or ()) else "",
+        deleted_at=unix_seconds_or_none(raw["metadata"].get("deletionTimestamp")),
     )
 
 

@@ -176,7 +176,7 @@ def check_device_claims(candidate: Candidate, _context: EvictionContext) -> Refu
         return Refusal(DEVICE_CLAIMS, uses)
     if why := why_devices_uncounted(pod, policy):
         return Refusal(DEVICE_CLAIMS, why)
-    return None if candidate.rule == RULE else Refusal(DEVICE_CLAIMS, f"{uses}; it moves only for a waiting pod")
+    return None if _context.purpose == RULE else Refusal(DEVICE_CLAIMS, f"{uses}; it moves only for a waiting pod")
 
 
 def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
@@ -187,5 +187,8 @@ def why_devices_uncounted(pod: Pod, policy: Policy) -> str | None:
     if "devices" not in policy.plan.also_for:
         names = ", ".join(pod.devices) or "extended resources"
         return f"has device claims, and device availability is not tracked: {names} (plan.alsoFor lacks `devices`)"
+    untried = pod.node is None and pod.unschedulable_since is None  # kube-scheduler waits for the claims
+    if counted and untried and not all(one.claim for one in pod.device_claims):
+        return "its ResourceClaim has not been created; a ResourceQuota may be used up"
     why = pod.device_problem or "no ResourceSlices and ResourceClaims were read"
     return None if counted else f"its DRA devices cannot be counted: {why}"

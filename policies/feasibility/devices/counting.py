@@ -8,18 +8,19 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from operator import is_
-from typing import Generic, TypeAlias, TypeVar
+from typing import Final, Generic, TypeAlias, TypeVar
 
 from policies.feasibility.devices.demand import DeviceDemand, read_demand
 from policies.feasibility.devices.selectors import UncountableError
 from policies.feasibility.devices.supply import DeviceOffer, DeviceSupply
 from policies.feasibility.node_filters import matches_node_affinity
 from policies.values.cluster import Cluster, Node
-from policies.values.devices import DeviceObjects, Selection
+from policies.values.devices import DeviceObjects, ResourceClaim, Selection
 from policies.values.indexer import Indexer, changed_keys, derive, select
 from policies.values.pods import Constraints, Pod
 from policies.values.resources import Resources
 
+_RELEASED_WITHIN: Final = 60.0  # seconds after a claim's deletion; arbitrary
 _Value = TypeVar("_Value")
 _Count: TypeAlias = Resources | str  # devices, or why they cannot be counted
 
@@ -59,7 +60,7 @@ class DeviceCounter:
             return cluster
         templates = [cluster.templates.get(pod.owner.uid) if pod.owner else None for pod in pods]
         inputs = (cluster.nodes, objects.classes, objects.slices, objects.taints, objects.claims, objects.templates)
-        state, known = (*inputs, *pods, *templates), self._counts
+        state, known = (*inputs, *pods, *templates, *_stuck_claims(objects, cluster.now)), self._counts
         if known is None or len(known[0]) != len(state) or not all(map(is_, known[0], state)):
             demands = {
                 pod.uid: read_demand(pod, objects, template=template, extended=extended)
@@ -82,6 +83,14 @@ class DeviceCounter:
 
 def _may_ask(pod: Pod) -> bool:
     return not pod.ended and (bool(pod.devices) or (not pod.node and "/" in "".join(pod.requests.amounts)))
+
+
+def _is_deleted(claim: ResourceClaim) -> bool:
+    return claim.deleted_at is not None
+
+
+def _stuck_claims(objects: DeviceObjects, now: float) -> list[ResourceClaim]:
+    return [one for one in select(objects.claims, _is_deleted) if now - (one.deleted_at or now) > _RELEASED_WITHIN]
 
 
 def _served_by_dra_alone(cluster: Cluster, objects: DeviceObjects) -> dict[str, Selection]:
@@ -177,7 +186,8 @@ class _Tally:
         supply, pods = self._supply, self._cluster.pods
         uncounted = {uid for uid, count in counts.items() if isinstance(count, str)}
         # Any other claim is in its pod's requests, or is about to follow a pod that has ended.
-        staying = (one for one in objects.claims.values() if not one.owner or one.owner in uncounted)
+        staying = [one for one in objects.claims.values() if not one.owner or one.owner in uncounted]
+        staying += (one for one in _stuck_claims(objects, self._cluster.now) if one.owner not in counts)
         taken = Counter(map(supply.places.get, {device for one in staying for device in one.devices}))
         unknown = {pods[uid].node for uid in uncounted if demands[uid].held is None and not pods[uid].terminating}
         amounts: dict[str, dict[str, int]] = defaultdict(dict)

@@ -14,6 +14,7 @@ from policies.values.resources import parse_quantity
 
 _RELEASE: Final = re.compile(r"(\d+)\.(\d+)\.(\d+)(\+.*)?")
 _DOMAIN: Final = re.compile(r"""\[\s*['"]([^'"]+)['"]\s*\]""")
+_SOUGHT: Final = re.compile(r"""['"]([^'"]+)['"]\s*in\b""")  # an unknown domain must not be found by `in`
 _MOST_REMEMBERED: Final = 256  # selections of one slice
 _LONGEST_QUOTE: Final = 120
 
@@ -53,7 +54,7 @@ def _matches(selector: str, device: Device) -> bool:
 
 @lru_cache(maxsize=1024)
 def _compile(selector: str) -> tuple[Any, list[str]]:
-    return _environment().compile(selector), _DOMAIN.findall(selector)
+    return _environment().compile(selector), sorted({*_DOMAIN.findall(selector)} - {*_SOUGHT.findall(selector)})
 
 
 def _as_variable(device: Device, domains: list[str]) -> dict[str, object]:
@@ -105,10 +106,13 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
     except ImportError as error:
         raise UncountableError("selectors need the package cel-expr-python; install bayplan[optimiser]") from error
     kinds = cel.Type
-    pair = [kinds.BYTES, kinds.BYTES]
+    text, one, pair = [kinds.STRING], [kinds.BYTES], [kinds.BYTES, kinds.BYTES]
     functions: dict[str, tuple[Any, list[Any], Callable[..., object]]] = {
-        "quantity": (kinds.BYTES, [kinds.STRING], _quantity),
-        "semver": (kinds.BYTES, [kinds.STRING], _version),
+        "quantity": (kinds.BYTES, text, _quantity),
+        "semver": (kinds.BYTES, text, _version),
+        "major": (kinds.INT, one, lambda version: int(version.split()[-3])),
+        "minor": (kinds.INT, one, lambda version: int(version.split()[-2])),
+        "patch": (kinds.INT, one, lambda version: int(version.split()[-1])),
         "compareTo": (kinds.INT, pair, _compare),
         "isGreaterThan": (kinds.BOOL, pair, lambda first, second: _compare(first, second) > 0),
         "isLessThan": (kinds.BOOL, pair, lambda first, second: _compare(first, second) < 0),
@@ -117,7 +121,7 @@ def _environment() -> Any:  # noqa: ANN401  # the library is not typed
         variables={"device": kinds.Map(kinds.STRING, kinds.DYN)},
         extensions=[ext_bindings.ExtBindings(), ext_optional.ExtOptional(), ext_strings.ExtStrings()],
         functions=[
-            cel.FunctionDecl(name, [cel.Overload(name, result, parameters, is_member=parameters is pair, impl=run)])
+            cel.FunctionDecl(name, [cel.Overload(name, result, parameters, is_member=parameters is not text, impl=run)])
             for name, (result, parameters, run) in functions.items()
         ],
     )

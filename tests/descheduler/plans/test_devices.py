@@ -109,6 +109,19 @@ def test_the_extender_holds_the_devices_against_rivals_but_not_the_node(scattere
     assert (phases(cluster), nodes_of(cluster, "large")) == (["Completed"], [freed])
 
 
+@pytest.mark.parametrize("layout", ["", WEBHOOK], ids=["held", "by the webhook"])
+def test_a_plan_outlasts_a_pod_that_asks_for_the_same_devices_by_another_class(scattered, layout):
+    cluster = scattered(V2 + layout)
+    cluster.run(25)
+    assert phases(cluster) == ["Evicting"]
+
+    cluster.server.put(raw_class() | {"metadata": {"name": "any"}})
+    add(cluster, "other", asking(1, driver="any"), nodeSelector={"pool": "none"})
+    cluster.run(90)
+
+    assert phases(cluster) == ["Completed"]
+
+
 def test_no_pod_is_evicted_for_devices_that_have_failed_meanwhile(scattered):
     cluster = scattered()
     cluster.run(25)

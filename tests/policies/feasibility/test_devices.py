@@ -1,9 +1,14 @@
 """Where a pod with DRA devices fits, from the objects of a dump."""
 
 from collections import defaultdict
+from dataclasses import replace
 
 import pytest
 
+from descheduler.plans.layout import partition_pods
+from policies.eviction.context import preview_context
+from policies.plans.consolidation.immovable import ImmovablePods
+from sources.kube.decode_fields import rfc3339
 from sources.snapshots.from_objects import snapshot_from_objects
 from tests.builders import NOW
 from tests.devices import (
@@ -18,6 +23,7 @@ from tests.devices import (
     raw_taint_rule,
 )
 from tests.policies.feasibility.places import closed, occupied
+from tests.policies.plans.test_unheld import V2
 from tests.raw import raw_node, raw_pod
 
 OWN, MEMORY = f"device.attributes['{DRIVER}']", f"device.capacity['{DRIVER}'].memory"
@@ -28,12 +34,16 @@ ALIKE = {"constraints": [{"matchAttribute": f"{DRIVER}/model"}]}
 GPU = "example.com/gpu"
 
 
-def answer(*objects, about="new-0"):
-    """Return the other nodes on which a pod fits, or why its devices are not counted."""
+def cluster_of(*objects):
     by_kind = defaultdict(list)
     for raw in (raw_node("n1"), raw_node("n2"), raw_class(extendedResourceName=GPU), *objects):
         by_kind[f"{raw['kind']}.{raw['apiVersion'].rpartition('/')[0]}".rstrip(".")].append(raw)
-    cluster = snapshot_from_objects(dict(by_kind), saved_at=NOW).cluster
+    return snapshot_from_objects(dict(by_kind), saved_at=NOW).cluster
+
+
+def answer(*objects, about="new-0"):
+    """Return the other nodes on which a pod fits, or why its devices are not counted."""
+    cluster = cluster_of(*objects)
     (pod,) = (one for one in cluster.pods.values() if one.name == about)
     full = closed(pod, occupied(cluster.nodes.values(), cluster.pods.values()))
     return pod.device_problem or sorted(cluster.nodes.keys() - full.keys() - {pod.node})
@@ -41,6 +51,12 @@ def answer(*objects, about="new-0"):
 
 def old(devices, *held):
     return raw_claimant("old", devices, "n1", held)
+
+
+def left_behind(seconds):
+    """Return the claim of a pod that went so long ago."""
+    raw = raw_resource_claim("left", asking(), "n1", [0], owner="gone")
+    return raw | {"metadata": raw["metadata"] | {"deletionTimestamp": rfc3339(NOW - seconds)}}
 
 
 ROOM = {
@@ -51,6 +67,8 @@ ROOM = {
     "a pod's claim is unknown": (0, [raw_slice("n1"), *old(asking(1), 0)[:-2]]),
     "a named claim holds one": (3, [raw_slice("n1"), raw_resource_claim("named", asking(), "n1", [0])]),
     "a claim follows its pod": (4, [raw_slice("n1"), raw_resource_claim("left", asking(), "n1", [0], owner="gone")]),
+    "a claim is being deleted": (4, [raw_slice("n1"), left_behind(2)]),
+    "a claim is stuck": (3, [raw_slice("n1"), left_behind(10**6)]),
     "a monitor sees one": (4, [raw_slice("n1"), raw_resource_claim("all", asking(), "n1", [0], adminAccess=True)]),
     "a newer generation": (2, [raw_slice("n1"), raw_slice("n1", 2, generation=2)]),
     "a slice is missing": (0, [raw_slice("n1", parts=2)]),
@@ -84,6 +102,8 @@ def test_a_node_takes_as_many_as_are_free(free, objects):
         f"cel.bind(own, {OWN}, own.model.endsWith('80') && own.index >= 0)",
         f"{OWN}.firmware.isGreaterThan(semver('1.9.0')) && {LARGE}",
         f"has(device.attributes['other.example.com'].model) || {LARGE}",
+        f"'other.example.com' in device.attributes ? device.attributes['other.example.com'].large : {LARGE}",
+        f"[{OWN}.firmware.major(), {OWN}.firmware.minor(), {OWN}.firmware.patch()] == [1, 10, 0] && {LARGE}",
         f"{OWN}.?missing.orValue(false) || {LARGE}",
     ],
 )
@@ -165,3 +185,19 @@ def test_a_running_pod_is_counted_only_if_its_replacement_is_like_it(words):
     SPOILED[words](*objects[-4:])
 
     assert words in answer(*objects, about="old-0")
+
+
+def test_no_room_is_made_for_a_pod_whose_claim_cannot_be_created():
+    *objects, pod, template, _ = raw_claimant("new", asking(4))
+    pod["status"] = {"phase": "Pending"}
+    cluster = cluster_of(raw_slice("n1"), *old(asking(1), 0), *objects, pod, template)
+
+    (why,) = partition_pods(preview_context(replace(cluster, now=NOW + 60), V2, observing=False)).left_out.values()
+
+    assert "its ResourceClaim has not been created" in why.message
+
+
+def test_consolidation_knows_that_it_cannot_move_a_pod_with_counted_devices():
+    (pod,) = cluster_of(raw_slice("n1"), *old(asking(1), 0)).pods.values()
+
+    assert ImmovablePods(V2, own_namespace="own").rail_of(pod) == "device-claims"
