@@ -204,12 +204,12 @@ def end_events(plan: Plan, namespace: str, evicted: Iterable[PlanEntry] = ()) ->
             yield _about_pod(entry, plan, "Evicted", _describe_entry(entry, plan))
 
 
-def no_plan_events(pods: Iterable[Pod], why: str) -> Iterator[Notice]:
-    """Yield a NoPlan event for each pod that no plan could place."""
+def no_plan_events(pods: Iterable[Pod], why: str, *, key: str = "") -> Iterator[Notice]:
+    """Yield a NoPlan event for each pod that no plan could place. One with another `key` does not hold it back."""
     for pod in pods:
         what = "places it" if pod.node is None else "finds another node for it"
         what = what if pod.deferred is None else "makes room for its resize"
-        yield about_pod(pod, reason="NoPlan", message=f"no plan {what}: {why}")
+        yield about_pod(pod, reason="NoPlan", message=f"no plan {what}: {why}", key=key)
 
 
 def _describe_entry(entry: PlanEntry, plan: Plan) -> str:

@@ -46,7 +46,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.observed import without_observed_plans
 from policies.plans.purposes.registry import UNHELD_PODS
-from policies.values.evictions import SETTLES_AFTER
+from policies.values.evictions import SETTLES_AFTER, Refusal
 from policies.values.formatting import format_duration
 from policies.values.plans import RULE, Plan, PlanPhase
 from policies.values.pods import Pod
@@ -499,11 +499,13 @@ class Planner:
             deps.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
             deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
 
-    def _report_left_out(self, pods: Sequence[tuple[Pod, str]], request: PlanRequest, *, alone: bool) -> None:
+    def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
         """Say why these pods are not planned at all. The report says so too if no other pod waits."""
-        deps, why = self.deps, pods[0][1]
+        deps, why = self.deps, pods[0][1].message
         if deps.leads():
-            deps.events.tell(event for pod, text in pods for event in outcome.no_plan_events([pod], text))
+            deps.events.tell(
+                event for pod, one in pods for event in outcome.no_plan_events([pod], one.message, key=one.rail)
+            )
             if alone and why != self.memory.why_none:
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
         if alone:

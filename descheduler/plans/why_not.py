@@ -20,6 +20,7 @@ from policies.plans.barriers import Barrier, BarrierKind, barriers, lift
 from policies.plans.lifecycle import SolvedStates
 from policies.plans.targets import PlanTargets
 from policies.plans.unheld import OTHER_TURN
+from policies.values.evictions import Refusal
 from policies.values.plans import Plan, PlanEntry
 from policies.values.pods import Pod
 
@@ -41,12 +42,12 @@ def waiting(computed: ComputedPlan) -> Iterator[Pod]:
                 yield built.tied.get(pod.uid, pod)
 
 
-def left_out_among(pods: Iterable[Pod], computed: ComputedPlan | None) -> Iterator[tuple[Pod, str]]:
+def left_out_among(pods: Iterable[Pod], computed: ComputedPlan | None) -> Iterator[tuple[Pod, Refusal]]:
     """Yield those of these pods that were no part of the problem, each with the reason."""
     reasons = computed.built.left_out if computed and computed.built else {}
     for pod in pods:
         if (why := reasons.get(pod.uid)) is not None and why.rail != OTHER_TURN:
-            yield pod, why.message
+            yield pod, why
 
 
 def explain(computed: ComputedPlan, solver: PlanSolver, stop: Stop) -> PendingExplanation | None:
