@@ -72,6 +72,8 @@ class _Shortlist:
         self._chance = np.random.default_rng(abs(int(context.now)) // _TURN)
         self._released: dict[str, bool] = {}
         self._names, row = [*occupancy.rows.row], occupancy.rows.row
+        scores = (one.scores.values() if (one := context.standings.get(name)) else () for name in row)
+        self._load = np.array([max(each, default=1.0) for each in scores])  # a busy node may need more moves
         self._resources = sorted({CPU}.union(*(pod.requests.amounts for pod in waiting)) - occupancy.ignored)
         self._free = np.array([occupancy.free(name) for name in self._resources])
         self._replicas = pods = [pod for pod in bound if pod.owner is not None and pod.node in row]
@@ -117,7 +119,9 @@ class _Shortlist:
         fitting = np.where(needs > 0, self._free // needs.clip(1), len(self._waiting)).min(axis=0).clip(0)
         count = np.where(barred, 1, np.minimum(fitting + 1, len(self._waiting)))
         lacking = np.where(needs > 0, needs * count - self._free, 0).clip(0)
-        ranked = np.lexsort(((lacking / needs.clip(1)).max(axis=0), self._fewest_moves(pod, lacking), barred))
+        ranked = np.lexsort(
+            ((lacking / needs.clip(1)).max(axis=0), self._load, self._fewest_moves(pod, lacking), barred)
+        )
         for row in _in_turn((ranked[np.isin(ranked, rows)].tolist(), self._chance.permutation(rows).tolist())):
             if len(self._released) >= _MOST_ASKED or self._can_free(row, lacking[:, row]):
                 yield self._names[row]

@@ -115,6 +115,9 @@ class _BarrierSearch:
         )
         placed = (entry for entry in found.plan.entries if entry.source is None and not entry.tie)
         why = targets.first_refusal(targets.due) or targets.check_open(placed) or targets.check_placements()
+        tried = self.first.built.shortlist if self.first.built else frozenset()
+        if why is None and tried and any(step.source not in tried for step in found.plan.disruptions):
+            return None  # the first search may only have missed these nodes
         how = why.message if why else "a node would be too busy for a moved pod or for a service with an objective"
         return replace(self._to_verdict(found.plan.entries, {}), cause=f"{_BY_LOAD}: {how}")
 

@@ -17,6 +17,7 @@ from policies.values.resources import LabelSelector, Operator, Requirement, Reso
 from sources.runtime import SystemClock
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
+from tests.descheduler.plans.problems.loaded import standing
 
 pytestmark = pytest.mark.slow
 
@@ -63,8 +64,9 @@ def seat(cluster):
     return placement.target
 
 
-def chosen(cluster, **options):
+def chosen(cluster, standings=None, **options):
     context = preview_context(cluster, POLICY, observing=False, own_namespace="b")
+    context = replace(context, standings=standings or {})
     bound, pending = ([pod for pod in cluster.pods.values() if bool(pod.node) is runs] for runs in (True, False))
     return {pod.node for pod in shortlisted_pods(bound, pending, context, resting={}, **options)}
 
@@ -106,6 +108,11 @@ def test_a_retry_has_other_nodes_and_a_repair_keeps_its_own():
     cluster = fleet(big())
     assert chosen(replace(cluster, now=NOW + 60)) - chosen(cluster)
     assert chosen(cluster, keep=["n77"]) - chosen(cluster) == {"n77"}
+
+
+def test_the_coolest_of_equal_nodes_is_chosen():
+    cluster = fleet(big())
+    assert "n77" in chosen(cluster, {name: standing(name, 0.1 if name == "n77" else 0.7) for name in cluster.nodes})
 
 
 def test_many_waiting_pods_get_a_bounded_list():
