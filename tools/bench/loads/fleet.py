@@ -188,7 +188,8 @@ class FleetHandler(KubeHandler):
             self.answer({"metadata": {"resourceVersion": "0"}, "items": items})
             return
         elif name not in kept:
-            self.answer({"kind": "Status", "reason": "NotFound", "code": 404}, status=HTTPStatus.NOT_FOUND)
+            missing = {"kind": "Status", "reason": "NotFound", "code": 404, "message": f'"{name}" not found'}
+            self.answer(missing, status=HTTPStatus.NOT_FOUND)
             return
         if self.command != "GET":
             kept[name] |= body | {"metadata": kept[name]["metadata"] | {"resourceVersion": str(next(self._versions))}}
