@@ -253,7 +253,8 @@ def _budgets(metrics: Metrics, context: EvictionContext) -> None:
     """
     metrics.budget_used.clear()
     metrics.budget_max.clear()
-    made = [*filter(context.uses_limits, context.records)]
+    since = context.now - max((limit.window for limit in context.policy.eviction.limits), default=0.0)
+    made = [one for one in context.records if one.at > since and context.uses_limits(one)]
     for limit in context.policy.eviction.limits:
         counted = (one for one in made if context.policy.counts_against(one.rule, limit))
         usage = limit_usage(limit, counted, now=context.now)
