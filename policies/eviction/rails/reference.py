@@ -46,7 +46,7 @@ destinations, and only the node limit caps victims per node. These rails are add
 | name | meaning |
 |---|---|
 | `max-grace` | the pod's grace period exceeds `plan.maxGrace` and, if a pod waits, `plan.waitForSlowPods` |
-| `needs-surge` | `steering.by` is `webhook`, and the pod cannot surge, so a move to a wrong node could not be undone |
+| `needs-surge` | no extender holds the room, and the pod cannot surge, so a move in vain could not be undone |
 | `failed-plan` | a plan that moved this workload off this node failed after validation, within \
 `plan.eviction.coolDown` |
 | `other-size` | the replacement could take the place of a pending sibling of another size |
@@ -59,7 +59,8 @@ Plans skip these pending pods; `bayplan plan solve` lists them:
 
 | name | meaning |
 |---|---|
-| `not-placed` | out-of-scope, system-critical, DaemonSet, gated, negative-priority, nominated or terminating pods; \
+| `not-placed` | out-of-scope, system-critical, gated, negative-priority, nominated or terminating pods; \
+a DaemonSet's, unless `plan.alsoFor` has `daemon-sets`; \
 pods with uncounted DRA devices; pods with volumes while attach limits are unreadable |
 | `too-large` | no eligible node would fit the pod, even if empty |
 | `shared-volume` | another pending pod uses the same single-node volume |
