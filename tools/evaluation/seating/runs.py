@@ -64,12 +64,12 @@ def measure(run: ExperimentRun, tell: Callable[[str], None] = lambda _: None) ->
         figures = play(case, layout=layout, churns=cluster == "churning", seed=run.seed, tell=tell)
     finally:
         logging.disable(logging.NOTSET)
-    return figures | {"fewest": fewest_moves(case), "fewest_surges": fewest_moves(case, only_surges=True)}
+    return figures | {"fewest": fewest_moves(case)}
 
 
 def _experiment(name: str, layout: str, *clusters: str, seeds: int) -> Experiment:
     runs = [
-        ExperimentRun(settings={"cluster": cluster, "layout": layout}, seed=seed, cost=3.0)
+        ExperimentRun(settings={"cluster": cluster, "layout": layout}, seed=seed, cost=2.0)
         for seed, cluster in product(range(1, seeds + 1), clusters)
     ]
     return Experiment(name=f"seating-{name}", runs=runs, measure=measure)
@@ -86,15 +86,11 @@ def _seated(runs: ResultSet) -> ResultSet:
     return ResultSet([one for one in runs if one.figures["seconds"] is not None])
 
 
-def _share(runs: ResultSet) -> str:
-    return f"{len(_seated(runs))} of {len(runs)}"
-
-
 def _row(runs: ResultSet) -> list[str]:
     seated, seconds = _seated(runs), runs.values("seconds")
     moves = sum(seated.values("moves"))
     return [
-        _share(runs),
+        f"{len(seated)} of {len(runs)}",
         f"{median(seconds):.0f}, {max(seconds):.0f}" if seconds else "n/a",
         f"{moves:.0f} / {sum(seated.values('fewest')):.0f}",
         f"{sum(runs.values('moves')) - moves:.0f}",
@@ -120,7 +116,7 @@ def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
         for layout, name in product(LAYOUTS, CLUSTERS)
         if (own := runs.where(layout=layout, cluster=name))
     )
-    return {"seating": pages.table(head, rows)} | {one.name: _share(results[one.name]) for one in EXPERIMENTS}
+    return {"seating": pages.table(head, rows)}
 
 
 STUDY: Final = pages.Study(experiments=EXPERIMENTS, blocks=_blocks)

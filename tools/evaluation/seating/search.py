@@ -59,14 +59,14 @@ class Case:
         return [self.node.less(app.size for app in self.on(node)) for node in range(self.count)]
 
 
-def fewest_moves(case: Case, *, only_surges: bool = False) -> int | None:
+def fewest_moves(case: Case) -> int | None:
     """Return how many pods must go from one node straight to free room on others, or None if no such moves do.
 
     A move is safe if its pod has no veto, and can surge or has a sibling.
     """
 
     def is_safe(app: App) -> bool:
-        return not app.vetoed and (app.surges or (len(app.nodes) > 1 and not only_surges))
+        return not app.vetoed and (app.surges or len(app.nodes) > 1)
 
     free = case.free()
     movable = [sorted((app.size for app in case.on(at) if is_safe(app)), reverse=True) for at in range(case.count)]
