@@ -3,6 +3,7 @@
 import json
 import time
 
+from controlplane.programs.prometheus import PrometheusProcess
 from tests.e2e.components import component
 from tests.e2e.tied import recommended_v2
 from tests.nodes.sites import wait, watched
@@ -10,18 +11,23 @@ from tests.nodes.sites import wait, watched
 
 def test_a_neighbour_moves_and_the_pod_grows_in_place(start_cluster, record_property):
     cluster = start_cluster(2, scheduler=None)
-    with watched(cluster, record_property) as site, component(cluster.plane, "surge"):
+    with (
+        watched(cluster, record_property) as site,
+        component(cluster.plane, "surge"),
+        # The plan goes by requests: real rates need minutes to fill the preset's windows, and show the machine's load.
+        PrometheusProcess(cluster.plane.run, [], name="empty-prometheus") as empty,
+    ):
         site.deploy("database", ["node-1"], cpu="400m")
         site.deploy("web", ["node-1"], cpu="400m")
         site.wait_ready()
         (growing,), (neighbour,) = site.names("database", "node-1"), site.names("web", "node-1")
-        policy = recommended_v2(site.plans)
+        policy = recommended_v2(site.plans) | {"signals": {"prometheus": {"url": empty.url}}}
         site.start_extender(policy)
 
         def container():
             return site.scene.pods("database")[0]["status"]["containerStatuses"][0]
 
-        with site.descheduler(policy) as descheduler:
+        with site.services.descheduler(policy, interval="3s", kubeconfig=site.plans.rights()) as descheduler:
             patch = json.dumps({"spec": {"containers": [{"name": "main", "resources": {"requests": {"cpu": "800m"}}}]}})
             cluster.plane.kubectl(
                 "-n", site.scene.namespace, "patch", "pod", growing, "--subresource=resize", "-p", patch
@@ -30,7 +36,8 @@ def test_a_neighbour_moves_and_the_pod_grows_in_place(start_cluster, record_prop
             wait(
                 lambda: container()["resources"]["requests"]["cpu"] == "800m",
                 "the resize",
-                seen=descheduler.program.tail,
+                timeout=90,
+                seen=lambda: (site.plans.told(), site.scene.events("NoPlan"), container(), descheduler.program.tail()),
             )
             record_property("seconds_until_resized", round(time.monotonic() - asked))
             plan = site.plans.wait_end()
