@@ -77,6 +77,7 @@ class PlanRequestQueue:
     _repeated: bool = field(default=False, init=False)
     _interruptible: bool = field(default=False, init=False)
     _standings: tuple[Mapping[str, NodeStanding], float] = field(default=({}, -math.inf), init=False)
+    resize_at: float = field(default=-math.inf, init=False)  # when one was last deferred (monotonic seconds)
 
     @property
     def busy(self) -> bool:
@@ -295,6 +296,7 @@ class Triggers:
             return
         if pod.deferred is not None:
             self.pace.forget()  # another resize of a pod that was searched for is a new question
+            self.queue.resize_at = self.clock.monotonic()
         self.queue.cancel_background()
         self._failed.set()
         self.nudged.set()

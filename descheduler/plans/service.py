@@ -47,6 +47,8 @@ from sources.runtime import Clock
 _WAIT: Final = 1.0
 _LOOK_EVERY: Final = 2.0  # a new leader closes open plans even if no plan is requested
 _MAX_BACKOFF: Final = 300.0  # arbitrary; a persistently failing plan costs one solve every five minutes
+_VPA_WAITS: Final = 300.0  # for a deferred resize, before it evicts the pod
+_BACKOFF_FOR_RESIZE: Final = 30.0  # arbitrary; the longest meanwhile, which leaves time for a surge
 _SOLVER_IDLE: Final = 120.0  # until a solver that was started on demand gives its memory back
 _FAILED: Final = frozenset({str(PlanPhase.ABORTED), str(PlanPhase.TIMED_OUT)})
 _NOT_MADE: Final = frozenset({STANDBY, RESTING, BUSY, UNREADABLE, PAUSED, POLICY_REJECTED, State.STOPPED})
@@ -69,6 +71,7 @@ class PlanLoop:
     _rests_until: float = float("-inf")
     _overtaken_state: str = ""
     _failed_rank: int = field(default=0, init=False)
+    _rests_since: float = field(default=0.0, init=False)
     pods: Callable[[], Mapping[str, Pod]] | None = None
     awaits_cycle: Callable[[], bool] = lambda: False  # whether the nodes are about to be measured for the first time
     pace: Callable[[], SearchPace] = SearchPace
@@ -90,7 +93,10 @@ class PlanLoop:
 
     def step(self, stop: threading.Event, *, timeout: float) -> PlanningResult | None:
         """Wait for a request and serve it; None if there was none or the loop is backing off."""
-        rest = self._rests_until - self.clock.monotonic()
+        now = self.clock.monotonic()
+        rest = self._rests_until - now
+        if now - self.queue.resize_at < _VPA_WAITS:
+            rest = min(rest, self._rests_since + _BACKOFF_FOR_RESIZE - now)
         # A plan for pending pods that keeps failing must not hold up a swap or relief.
         urgent = rest > _WAIT and any(one.purpose.rank < self._failed_rank for one in self.queue.in_order())
         if rest > 0 and not urgent:
@@ -137,6 +143,7 @@ class PlanLoop:
         first eviction. Such a plan cost nothing, and a busy cluster would otherwise never get a plan. If it held pods
         back, however, the delay is a full `plan.interval`.
         """
+        self._rests_since = self.clock.monotonic()
         if result.outcome in _NOT_MADE:
             self._rests_until = self.clock.monotonic() + _WAIT
             return

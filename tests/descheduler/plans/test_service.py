@@ -3,23 +3,25 @@
 import threading
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import count, pairwise
 from threading import Event, Thread
 from typing import Any
 
 import pytest
 
-from descheduler.plans.requests import PlanRequest
+from descheduler.plans.requests import PlanRequest, Triggers
 from descheduler.process.service import DeschedulerConfig, Process
 from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans import lifecycle
+from policies.values.cluster import PODS
 from policies.values.plans import PlanPhase
 from simulator.clock import SteppingEvent
 from simulator.kube.faults import Before, Fail, LostAnswer
 from simulator.kube.objects import Failure
+from sources.kube.informers import ObjectChange
 from sources.signals.reader import Inventory
 from tests.descheduler.plans.site import OWN, Site, paper, plan_policy
 from tests.descheduler.plans.under_way import abort, attempts, in_phase, started
@@ -348,6 +350,28 @@ def test_relief_does_not_wait_for_the_back_off_of_a_plan_for_pending_pods():
 
     assert doing.step(stop, timeout=0) is not None
     assert (doing.step(stop, timeout=0), [one.trigger for one in process.queue.in_order()]) == (None, ["periodic"])
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("also_for", "age", "hurries"), [(["resizes"], 0, True), (["resizes"], 300, False), ([], 0, False)]
+)
+def test_the_back_off_is_short_while_vpa_waits_for_a_resize(also_for, age, hurries):
+    site = paper(policy=plan_policy(interval="5m", alsoFor=also_for))
+    process = started(site)
+    site.extenders["one"].deaf = True
+    doing, stop = attempts(site, process), SteppingEvent(site.clock)
+    triggers = Triggers(queue=process.queue, policy=lambda: site.loaded, pods=dict, clock=site.clock)
+    pod = next(one for one in process.planner.deps.reader.snapshot().pods.values() if one.node)
+    triggers.heard(ObjectChange(kind=PODS, before=pod, after=replace(pod, deferred=pod.requests)))
+    process.queue.resize_at -= age
+    process.queue.ask(PlanRequest(trigger="scheduling-failure"))
+    assert doing.step(stop, timeout=0).outcome == "Aborted"
+    assert doing.step(stop, timeout=0) is None
+
+    site.wait(31)
+
+    assert (doing.step(stop, timeout=0) is not None) == hurries
 
 
 def pauses(site: Site, *, times: int) -> list[float]:
