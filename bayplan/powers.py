@@ -22,23 +22,25 @@ _ANY_POD: Final = "every pod in scope, whatever its scheduler"
 class Right:
     """A permission to change pods or nodes: in words, and as RBAC names it.
 
-    It is the descheduler's, or with `for_gates` the steering webhook's.
+    It is the descheduler's, or with `for_gates` the steering webhook's. `own_namespace` confines it to Bayplan's.
     """
 
     words: str
     verb: str
     resource: str
     for_gates: bool = False
+    own_namespace: bool = False
 
     @property
     def namespaced(self) -> bool:
-        """Whether it can be granted in single namespaces."""
-        return self.resource != "nodes" and not self.for_gates
+        """Whether it can be granted in single namespaces of the scope."""
+        return self.resource != "nodes" and not (self.for_gates or self.own_namespace)
 
     def as_json(self, namespaces: Sequence[str]) -> dict[str, Any]:
         """Return the permission in some namespaces, or cluster-wide if there are none."""
         where = [*namespaces] if self.namespaced else []
         purpose = {"forGates": True} if self.for_gates else {}
+        purpose |= {"ownNamespace": True} if self.own_namespace else {}
         return {"right": self.words, "verb": self.verb, "resource": self.resource, "namespaces": where, **purpose}
 
 
@@ -47,8 +49,9 @@ _DETACH: Final = Right("patch pods", "patch", "pods")
 _UNSTRAND: Final = Right("delete pods", "delete", "pods")
 _NOMINATE: Final = Right("patch pods/status", "patch", "pods/status")
 _CLOSE: Final = Right("patch nodes", "patch", "nodes")
+_KEEP: Final = Right("create keeper Jobs", "create", "jobs.batch", own_namespace=True)
 _FOR_GATES: Final = (replace(_DETACH, for_gates=True), replace(_NOMINATE, for_gates=True))
-RIGHTS: Final = (_EVICT, _DETACH, _UNSTRAND, _NOMINATE, _CLOSE, *_FOR_GATES)
+RIGHTS: Final = (_EVICT, _DETACH, _UNSTRAND, _NOMINATE, _CLOSE, _KEEP, *_FOR_GATES)
 
 
 def powers_of(policy: Policy) -> dict[str, Any]:
@@ -146,6 +149,7 @@ def _needed(policy: Policy) -> list[Right]:
         _UNSTRAND: policy.enrols,
         _NOMINATE: policy.plan.nominate,
         _CLOSE: policy.consolidates,
+        _KEEP: policy.plan.keeper,
         **dict.fromkeys(_FOR_GATES, policy.steering.gates),
     }
     return [right for right, needed in needs.items() if needed]
@@ -187,6 +191,7 @@ def _describe_rights(rights: Iterable[Mapping[str, Any]]) -> str:
     by_place: dict[str, list[str]] = {}
     for one in rights:
         place = f"in {', '.join(one['namespaces'])}" if one["namespaces"] else "cluster-wide"
+        place = "in Bayplan's namespace" if one.get("ownNamespace") else place
         place += " for gates" * one.get("forGates", False)
         by_place.setdefault(place, []).append(one["right"])
     return (

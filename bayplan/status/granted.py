@@ -30,7 +30,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
             needed = NeededRight(right.verb, right.resource, namespace)
             return any(is_allowed(installation, account, needed) for account in accounts)
 
-        if allowed(""):
+        if allowed(installation.namespace if right.own_namespace else ""):
             return right.as_json(())
         places = [*filter(allowed, policy.scope.namespaces.include)] if right.namespaced else []
         return right.as_json(places) if places else None

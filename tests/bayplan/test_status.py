@@ -229,6 +229,21 @@ def test_what_may_act_is_shown_with_the_real_rights_and_enrolment(api):
     assert status("-ojson")["mayAct"]["rightsGranted"] is None
 
 
+@pytest.mark.parametrize(("where", "line"), [("bayplan-system", "rights granted"), ("shop", "rights lacking")])
+def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
+    text = "preset: recommended-v2\nsignals: {source: kubelet}\nplan: {keeper: true}\n"
+    text += "scope: {namespaces: {include: [shop]}}"
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["group"], asked["namespace"]) == ("batch", where)}}
+
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
+
+    (found,) = (one for one in status().splitlines() if "create keeper Jobs in Bayplan's namespace" in one)
+    assert found.startswith(line)
+
+
 def test_a_pause_shows_before_the_next_cycle_reports_it(api):
     api.server.put(encode_pause(Pause(by="oncall", reason="etcd upgrade"), OWN))
 

@@ -33,6 +33,7 @@ VALUES = {name: {"preset": name} for name in preset_names()} | {
     "alone with recommended": {"layout": "descheduler", "preset": "recommended"},
     "own scheduler": {"layout": "service", "preset": "recommended", "extender": {"clusterIP": "10.96.0.99"}},
     "webhook": {"layout": "webhook"},
+    "keeper": {"layout": "webhook", "preset": "recommended-v2", "policy": SHOP | {"plan": {"keeper": True}}},
     "gates": {"layout": "webhook", "steering": {"gates": True}, "policy": SHOP | {"plan": CONSOLIDATION}},
     "every rule": {"preset": "recommended", "policy": {"rules": EVERY_RULE, "slos": [SLO]}},
     "plans": {"preset": "recommended", "consolidation": {"enabled": True}, "policy": SHOP | {"plan": PLANS}},
@@ -71,7 +72,7 @@ def granted(objects):
             if any(one["name"] == account for one in binding.get("subjects", ())):
                 namespace, role = binding["metadata"].get("namespace"), binding["roleRef"]
                 for rule in roles[role["kind"], namespace, role["name"]]["rules"]:
-                    if right.verb in rule["verbs"] and right.resource in rule["resources"]:
+                    if right.verb in rule["verbs"] and right.resource.partition(".")[0] in rule["resources"]:
                         places[right].append(namespace)
     return [right.as_json([*filter(None, where)]) for right, where in places.items() if where]
 
