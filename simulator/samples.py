@@ -89,7 +89,7 @@ class ScrapeTargets:
         self.places = {pod.name: pod.node for pod in self.pods}
         self._node_of = np.array([rows[pod.node] for pod in self.pods], np.intp)
         workloads: dict[str, int] = {}
-        keys = (f"{pod.name.partition('/')[0]}/{pod.app}" for pod in self.pods)
+        keys = (f"{pod.name.partition('/')[0]}/{pod.app or 'unlabelled'}" for pod in self.pods)
         self._workload_of = np.array([workloads.setdefault(key, len(workloads)) for key in keys], np.intp)
         self._workloads, self._replicas = [*workloads], np.bincount(self._workload_of)
         self.neighbours: list[list[tuple[str, str]]] = [[] for _ in nodes]  # each node's (pod, app) pairs

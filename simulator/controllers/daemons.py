@@ -39,7 +39,13 @@ class DaemonSets:
 
 
 class ScheduledDaemonSets(DaemonSets):
-    """Leaves the binding to kube-scheduler, so a pod may wait, and rolls out changed containers node by node."""
+    """Leaves the binding to kube-scheduler, so a pod may wait, and rolls out changed containers node by node.
+
+    With `named_by_node`, a pod has the same name in each of the runs that are compared.
+    """
+
+    def __init__(self, *, named_by_node: bool = False) -> None:
+        self._named_by_node = named_by_node
 
     def react(self, change: StoreChange, writer: Writer) -> None:
         """Also delete the outdated pods that are not Ready or, if all are Ready, one of them."""
@@ -54,7 +60,8 @@ class ScheduledDaemonSets(DaemonSets):
     def _pod(self, daemon_set: Raw, node: str) -> Raw:
         terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]
         spec = {"nodeName": None, "affinity": {"nodeAffinity": {_REQUIRED: {"nodeSelectorTerms": terms}}}}
-        pod: Raw = merged(daemon_pod(daemon_set, node), {"spec": spec})
+        named = {"name": f"{daemon_set['metadata']['name']}-{node}"} if self._named_by_node else {}
+        pod: Raw = merged(daemon_pod(daemon_set, node), {"metadata": named, "spec": spec})
         return pod
 
 

@@ -124,7 +124,7 @@ class ScenarioTrial:
         driver = DeviceDriver(scenario.nodes.devices)
         self.cluster.server.replace_controllers(*controllers, driver, self.cluster.kube_scheduler)
         if any(event.daemon_set for event in scenario.events):
-            self.cluster.server.join(ScheduledDaemonSets())
+            self.cluster.server.join(ScheduledDaemonSets(named_by_node=True))
         if any(event.resize for event in scenario.events):
             self.measures["deferredResizePodSeconds"] = 0.0
         populate(self.cluster.server, scenario, policy)

@@ -157,6 +157,7 @@ def test_recommended_v2_makes_room_on_full_nodes_without_a_gap():
 
     assert {one.rule for one in outcome.evictions} == {"plan"}
     assert 0 < outcome.measures["deferredResizePodSeconds"] <= 90
+    assert trial.cluster.server.find("pods", "logs-node-2", "kube-system")  # runs are compared by pod name
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0
     assert all(pod["spec"].get("nodeName") for pod in trial.cluster.server.peek("pods"))
 
