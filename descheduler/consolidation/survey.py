@@ -7,8 +7,8 @@ from typing import Final
 import numpy as np
 
 from descheduler.consolidation.load import PeakLoad
-from descheduler.plans.layout import PodPartition, check_shared_volumes, expected_replacements
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.partition import PodPartition, check_shared_volumes, expected_replacements
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy

@@ -7,8 +7,8 @@ from typing import Final, TypeAlias
 
 import numpy as np
 
-from descheduler.plans.layout import PodsToJudge
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
+from descheduler.plans.partition import PodsToJudge
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.plans.room import build_for_room
 from descheduler.plans.service_limits import limit_steps

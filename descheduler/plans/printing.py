@@ -11,7 +11,7 @@ from rich.table import Column, Table
 from rich.text import Text
 
 from descheduler.plans.dry_run import PricePoint, RoomDryRun, price_point
-from descheduler.plans.layout import NOT_PLACED
+from descheduler.plans.partition import NOT_PLACED
 from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.solving import PendingExplanation

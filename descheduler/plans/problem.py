@@ -21,19 +21,16 @@ from descheduler.plans.constraints import (
     spreads,
 )
 from descheduler.plans.layout import (
-    NOT_PLACED,
     Amounts,
-    PodPartition,
-    PodsToJudge,
     ProblemLayout,
     ResourceDemand,
     gangs,
     incomplete_gangs,
-    partition_pods,
     replacement_amounts,
 )
 from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.outright import OutrightBudgets
+from descheduler.plans.partition import NOT_PLACED, PodPartition, PodsToJudge, partition_pods
 from descheduler.plans.service_limits import ServiceLimits
 from descheduler.plans.tied_pods import reserve_tied_sites, with_tied_pods
 from descheduler.solver.problem import Item, Problem, Site

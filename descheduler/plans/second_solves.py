@@ -5,22 +5,22 @@ from dataclasses import replace
 from typing import Final, TypeAlias
 
 from descheduler.plans.admission import closed_to_moves
+from descheduler.plans.lower_priority import Solved
 from descheduler.plans.problem import BuiltProblem
 from descheduler.solver.problem import Budget
-from descheduler.solver.solution import Proof, Solution
+from descheduler.solver.solution import Proof
 from policies.eviction.pace import is_paced_plan
 from policies.model.plan import USUAL_GRACE
 from policies.values.evictions import Refusal
 from policies.values.plans import Plan
 
-_Solved: TypeAlias = tuple[BuiltProblem, Solution, Plan | Refusal]
-_Solve: TypeAlias = Callable[[BuiltProblem], _Solved]
+_Solve: TypeAlias = Callable[[BuiltProblem], Solved]
 
 _MOST_SOLVES: Final = 3
 _SLOW: Final = 2 * USUAL_GRACE
 
 
-def solve_in_stages(built: BuiltProblem, solve: _Solve) -> _Solved:
+def solve_in_stages(built: BuiltProblem, solve: _Solve) -> Solved:
     """Prefer a plan that keeps every node's headroom and waits for no slow pod, unless another places more."""
     first = _admitting(built, solve)
     plan = first[2]
@@ -34,7 +34,7 @@ def solve_in_stages(built: BuiltProblem, solve: _Solve) -> _Solved:
     return quick if _placed(quick) >= _placed(first) else first
 
 
-def _admitting(built: BuiltProblem, solve: _Solve) -> _Solved:
+def _admitting(built: BuiltProblem, solve: _Solve) -> Solved:
     first, admission = solve(built), built.admission
     if admission is None or not (admitted := admission.kept_out(built.problem, first[1].assignment)):
         return first
@@ -50,11 +50,11 @@ def _admitting(built: BuiltProblem, solve: _Solve) -> _Solved:
     return first
 
 
-def _has_entries(solved: _Solved) -> bool:
+def _has_entries(solved: Solved) -> bool:
     return isinstance(solved[2], Plan) and bool(solved[2].entries)
 
 
-def _placed(solved: _Solved) -> list[int]:
+def _placed(solved: Solved) -> list[int]:
     """Count the pods that have a node, by tier."""
     built, solution, answer = solved
     counts = [0] * built.problem.tiers

@@ -8,7 +8,8 @@ from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from descheduler.plans.layout import NOT_PLACED, PodPartition, grouped
+from descheduler.plans.layout import grouped
+from descheduler.plans.partition import NOT_PLACED, PodPartition
 from descheduler.solver.problem import Problem
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode

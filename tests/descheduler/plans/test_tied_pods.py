@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from descheduler.plans.dry_run import DryRunner
-from descheduler.plans.layout import PodPartition
+from descheduler.plans.partition import PodPartition
 from descheduler.plans.tied_pods import with_tied_pods
 from descheduler.solver.opening import open_solver
 from policies.plans.progress import progress

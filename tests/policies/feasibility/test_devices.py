@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from descheduler.plans.layout import partition_pods
+from descheduler.plans.partition import partition_pods
 from policies.eviction.context import preview_context
 from policies.plans.consolidation.immovable import ImmovablePods
 from sources.kube.decode_fields import rfc3339

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.layout import partition_pods
+from descheduler.plans.partition import partition_pods
 from descheduler.plans.problem import BuiltProblem, build
 from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.plan import check
