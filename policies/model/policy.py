@@ -270,8 +270,9 @@ class Policy(Section):
     def _plans_that_hold_room(self) -> Iterator[Remark]:
         message = "these plans need the extender to hold room for them, but steering.by is webhook"
         for key in self._plans_asked_for():
-            if key not in {"consolidation", "trigger"}:
-                yield Remark(at=("plan", key), message=message, about=(("steering", "by"), ("plan", key)))
+            if key != "consolidation" and not (key == "trigger" and self.plan.also_for):
+                hint = "; add other-schedulers to plan.alsoFor" if key == "trigger" else ""
+                yield Remark(at=("plan", key), message=message + hint, about=(("steering", "by"), ("plan", key)))
 
     def _plans_asked_for(self) -> list[str]:
         plan = self.plan
@@ -310,9 +311,6 @@ class Policy(Section):
             yield from self._placeholders()
         if self.plan.active and not self.steers_by_webhook and not self.expects_rivals:
             yield from self._plans_undone()
-        if self.steers_by_webhook and self.plan.trigger != "off" and not self.plan.also_for:
-            message = "has no effect with steering.by: webhook, unless plan.alsoFor has other-schedulers"
-            yield Remark(at=("plan", "trigger"), message=message)
         if self.plan.consolidation.enabled:
             yield from self._nothing_emptied()
         if self.plan.consolidation.pack and (why := self._why_nothing_is_packed()):

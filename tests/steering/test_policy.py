@@ -16,6 +16,7 @@ from tests.steering.site import policy_text
     [
         ({"steering": {"by": "extender", "gates": True}}, "only the webhook sets gates"),
         ({"steering": {"reserveDestination": False}}, "needs steering.reserveDestination: true"),
+        ({"plan": {"trigger": "scheduling-failure"}}, "need the extender to hold room"),
         ({"plan": {"relief": True}}, "need the extender to hold room"),
         ({"plan": {"violations": True}}, "need the extender to hold room"),
         ({"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}}, "need the extender to hold room"),
@@ -24,12 +25,6 @@ from tests.steering.site import policy_text
 def test_setting_that_cannot_work_is_an_error(changes, message):
     with pytest.raises(PolicyErrors, match=message):
         load(policy_text(**changes), file="policy.yaml")
-
-
-def test_trigger_that_serves_no_pod_gets_a_warning():
-    (warning,) = load(policy_text(plan={"trigger": "periodic"}), file="policy.yaml").warnings
-
-    assert "unless plan.alsoFor has other-schedulers" in warning.message
 
 
 def test_scheduler_names_of_the_preset_get_a_warning():

@@ -38,7 +38,11 @@
     {{- if not .policy.steering.reserveDestination -}}
       {{- fail "policy.steering.reserveDestination: expected true with layout=webhook, got false. Use --set policy.steering.reserveDestination=true" -}}
     {{- end -}}
-    {{- range $key, $value := pick (.policy.plan | default dict) "keepRoom" "relief" "violations" -}}
+    {{- $plan := .policy.plan | default dict -}}
+    {{- if and $plan.trigger (ne (toString $plan.trigger) "off") (not $plan.alsoFor) -}}
+      {{- fail "policy.plan.trigger needs the extender, and layout=webhook has none: add other-schedulers to policy.plan.alsoFor, or use layout=base" -}}
+    {{- end -}}
+    {{- range $key, $value := pick $plan "keepRoom" "relief" "violations" -}}
       {{- if and $value (ne (toString $value) "off") -}}
         {{- fail (printf "policy.plan.%s needs the extender, and layout=webhook has none: turn it off in the policy, or use layout=base" $key) -}}
       {{- end -}}
