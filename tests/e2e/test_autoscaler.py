@@ -182,6 +182,7 @@ def test_a_pod_that_only_the_extender_refuses_buys_no_node(scene, cloud):
     cloud.wait_size(2)
 
 
+@pytest.mark.usefixtures("services")
 def test_its_answers_are_read_with_the_shipped_rights(cloud, scene):
     cloud.group.add(1)
     scene.pod("first", PodShape(cpu="3"))

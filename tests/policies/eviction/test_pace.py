@@ -20,7 +20,8 @@ from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.eviction.test_surge_steps import BEGAN, record, state
 from tests.policies.situations import make_candidate, make_record, make_situation
 
-V2 = load("preset: recommended-v2", file="p.yaml").policy
+# These pods have no template that could show a probe.
+V2 = load("{preset: recommended-v2, eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy
 PODS = [make_pod(f"web-{at}") for at in range(8)]
 EVICTED = replace(make_candidate(PODS[-1]), rule="plan")
 SURGED = replace(EVICTED, surge=True)
