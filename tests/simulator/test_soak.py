@@ -29,7 +29,7 @@ def test_all_features_together_keep_their_promises(seed, holds):
 @pytest.mark.slow
 @pytest.mark.timeout(300)
 def test_all_features_keep_their_promises_under_v2():
-    found = run(1, minutes=8, preset="recommended-v2")
+    found = run(1, minutes=12, preset="recommended-v2")  # long enough for a plan that no crash ends
 
     assert not found.findings, "\n".join((*found.story, *found.findings))
     assert found.counts["moves by plan"] > 0
