@@ -11,6 +11,7 @@ from typing import Final
 
 import numpy as np
 
+from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.model.rules.violations import NodeConditionsRule
 from policies.model.scope import Scope
@@ -45,6 +46,9 @@ class PodScope:
 
     `own_namespace` is the namespace that Bayplan runs in. If `cluster` is given, a running pod is matched by the
     scheduler that enrolment would assign to its replacement. With `by_label`, its namespace must then have opted in.
+
+    `listing` is the policy, if it has the list `enforce`, which takes the label's place. Pods outside that list are out
+    of scope, unless they are judged `as_if_listed`, as an observer does.
     """
 
     scope: Scope
@@ -52,20 +56,29 @@ class PodScope:
     own_namespace: str
     cluster: Cluster | None = field(default=None, repr=False, compare=False)
     by_label: bool = False
+    listing: Policy | None = field(default=None, repr=False)
+    as_if_listed: bool = False
 
     @staticmethod
     def of(scope: Scope, own_namespace: str, cluster: Cluster | None = None) -> "PodScope":
-        """Compile the scope's selector."""
+        """Compile the scope's selector. The result knows nothing of `enforce`."""
         return PodScope(
             scope=scope, selector=scope.pod_selector.compiled(), own_namespace=own_namespace, cluster=cluster
         )
 
     @staticmethod
-    def under(policy: Policy, own_namespace: str, cluster: Cluster) -> "PodScope":
+    def under(
+        policy: Policy, own_namespace: str, cluster: Cluster | None = None, *, observing: bool = False
+    ) -> "PodScope":
         """Return the scope of a policy's moves, whichever way it steers them."""
-        selector, by_label = policy.scope.pod_selector.compiled(), policy.steers_by_webhook
         return PodScope(
-            scope=policy.scope, selector=selector, own_namespace=own_namespace, cluster=cluster, by_label=by_label
+            scope=policy.scope,
+            selector=policy.scope.pod_selector.compiled(),
+            own_namespace=own_namespace,
+            cluster=cluster,
+            by_label=policy.steers_by_webhook,
+            listing=None if policy.enforce is None else policy,
+            as_if_listed=observing,
         )
 
     def exemption(self, pod: Pod, *, any_scheduler: bool = False) -> str | None:
@@ -79,10 +92,21 @@ class PodScope:
         return why if why or any_scheduler else self._unlabelled(pod)
 
     def _unlabelled(self, pod: Pod) -> str | None:
-        why = why_not_opted_in(pod, self.cluster) if self.by_label and self.cluster is not None else None
+        if not self.by_label or self.cluster is None:
+            return None
+        why = self._why_not_opted_in(pod, self.cluster)
         return why and f"out of scope: {why}"
 
+    def _why_not_opted_in(self, pod: Pod, cluster: Cluster) -> str | None:
+        return why_not_opted_in(pod, cluster) if self.listing is None or opts_out(pod, cluster) else None
+
+    def _unlisted(self, pod: Pod) -> bool:
+        return self.listing is not None and not self.as_if_listed and not self.listing.lists(pod.namespace)
+
     def _scheduler(self, pod: Pod) -> str:
+        policy = self.listing if self.as_if_listed else None
+        if policy and self.cluster is not None and policy.enrols and policy.only_observes(pod.namespace):
+            return scheduler_by_enrolment(pod, self.cluster, assumed=True) or pod.scheduler_name
         return pod.scheduler_name if self.cluster is None else next_scheduler(pod, self.cluster)
 
     def always_exempt(self, pod: Pod) -> str | None:
@@ -102,6 +126,8 @@ class PodScope:
             return why
         if not self.scope.namespaces.cover(pod.namespace):
             return f"{why} (scope.namespaces)"
+        if self._unlisted(pod):
+            return why
         if not any_scheduler and self._scheduler(pod) not in self.scope.scheduler_names:
             names = ", ".join(self.scope.scheduler_names)
             return f"{why} (scope.schedulerNames has {names}{self._why_not_enrolled(pod)})"
@@ -115,7 +141,7 @@ class PodScope:
             return "; Jobs are not enrolled, so set schedulerName in the template"
         if pod.namespace in cluster.enrolled and not opts_out(pod, cluster):
             return ""
-        return f"; {why_not_opted_in(pod, cluster) or f'enrolment is not in force in {pod.namespace}'}"
+        return f"; {self._why_not_opted_in(pod, cluster) or f'enrolment is not in force in {pod.namespace}'}"
 
     def only_scheduler_differs(self, pod: Pod) -> bool:
         """Return whether nothing but its scheduler name, or the label that the webhook needs, keeps a pod out."""
@@ -126,6 +152,8 @@ class PodScope:
         namespaces = self.scope.namespaces
         if pod.namespace in namespaces.exclude or (namespaces.include and pod.namespace not in namespaces.include):
             return f"out of scope: namespace {pod.namespace}"
+        if self._unlisted(pod):
+            return f"out of scope: {pod.namespace} is not in enforce"
         if scheduler not in self.scope.scheduler_names:
             return f"out of scope: scheduler {scheduler}"
         if not self.selector.matches(pod.labels):
@@ -229,14 +257,17 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
         why = "steering.by is webhook in the policy"
     elif not policy.scope.enrolment:
         why = "scope.enrolment is not set in the policy"
+    elif policy.enforce == ():
+        why = policy.why_observing()
     elif SECOND_SCHEDULER not in policy.scope.scheduler_names:
         why = f"scope.schedulerNames lacks {SECOND_SCHEDULER}"
     else:
         why = gone
+    named = policy.enforce if policy.enforce and EVERYWHERE not in policy.enforce else ()
     return Enrolment(
         enabled=not why,
         stopped=current.stopped,
-        include=policy.scope.namespaces.include,
+        include=named or policy.scope.namespaces.include,
         exclude=excluded_namespaces(policy, own_namespace),
         message=why,
     )
@@ -245,6 +276,13 @@ def wanted_enrolment(current: Enrolment, policy: Policy | None, *, own_namespace
 def labelled_namespaces(cluster: Cluster) -> list[str]:
     """Return the sorted names of the namespaces that are labelled for enrolment."""
     return sorted(name for name, labels in cluster.namespace_labels.items() if labels.get(ENROLL) == "true")
+
+
+def opted_in_namespaces(cluster: Cluster, policy: Policy) -> list[str]:
+    """Return the sorted names of the existing namespaces that are in `enforce` or, without that list, labelled."""
+    if policy.enforce is None:
+        return labelled_namespaces(cluster)
+    return sorted(filter(policy.lists, cluster.namespace_labels))
 
 
 def uses_enrolment(cluster: Cluster, policy: Policy) -> bool:
@@ -261,14 +299,15 @@ def is_unbound(pod: Pod) -> bool:
     return pod.node is None
 
 
-def with_enrolment(cluster: Cluster, enrolment: Enrolment | None) -> Cluster:
+def with_enrolment(cluster: Cluster, enrolment: Enrolment | None, policy: Policy | None = None) -> Cluster:
     """Return the cluster with its enrolled namespaces filled in.
 
-    No namespace counts as enrolled unless the admission policy is known to work.
+    No namespace counts as enrolled unless the admission policy is known to work. Without `policy`, the label decides.
     """
     enrolled: frozenset[str] = frozenset()
     if enrolment is not None and enrolment.admits and enrolment.working:
-        enrolled = frozenset(filter(enrolment.covers, labelled_namespaces(cluster)))
+        names = labelled_namespaces(cluster) if policy is None else opted_in_namespaces(cluster, policy)
+        enrolled = frozenset(filter(enrolment.covers, names))
     return cluster if enrolled == cluster.enrolled else replace(cluster, enrolled=enrolled)
 
 
@@ -283,20 +322,23 @@ def opts_out(pod: Pod, cluster: Cluster) -> bool:
     return "false" in (pod.labels.get(ENROLL), template and template.labels.get(ENROLL))
 
 
-def why_not_opted_in(pod: Pod, cluster: Cluster) -> str | None:
-    """Return why the labels keep admission away from a pod's replacement, or None."""
+def why_not_opted_in(pod: Pod, cluster: Cluster, policy: Policy | None = None) -> str | None:
+    """Return why the labels, or the policy's list, keep admission away from a pod's replacement, or None."""
     if opts_out(pod, cluster):
         return f"its workload opts out with the label {ENROLL}=false"
+    if policy is not None and policy.enforce is not None:
+        return None if policy.lists(pod.namespace) else policy.why_observing(pod.namespace)
     labelled = cluster.namespace_labels.get(pod.namespace, {}).get(ENROLL) == "true"
     return None if labelled else f"{pod.namespace} lacks the label {ENROLL}=true"
 
 
-def scheduler_by_enrolment(pod: Pod, cluster: Cluster) -> str | None:
+def scheduler_by_enrolment(pod: Pod, cluster: Cluster, *, assumed: bool = False) -> str | None:
     """Return the scheduler that a bound pod's replacement will get, or None if enrolment does not affect it.
 
-    After enrolment has ended, the replacement of an enrolled pod gets the default scheduler.
+    After enrolment has ended, the replacement of an enrolled pod gets the default scheduler. With `assumed`, its
+    namespace is taken to be enrolled.
     """
-    enrols = pod.namespace in cluster.enrolled
+    enrols = assumed or pod.namespace in cluster.enrolled
     if pod.node is None or not (was_enrolled(pod) or (enrols and pod.scheduler_name == DEFAULT_SCHEDULER)):
         return None
     if pod.owner is None or pod.owner.kind not in ENROLLED_KINDS:

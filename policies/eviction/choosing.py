@@ -17,7 +17,6 @@ from policies.eviction.verdict.intents import (
     gain_of,
 )
 from policies.eviction.verdict.judging import judge
-from policies.scope import PodScope
 from policies.values.evictions import (
     ONLY_IF,
     Candidate,
@@ -100,7 +99,7 @@ def _with_other_schedulers(outcome: Outcome, forecast: ClusterForecast, stops: _
     """If a proposal has no victim, retry the candidates that are out of scope only because of their scheduler."""
     if outcome.victim is not None or forecast.context.policy.serves_every_scheduler(outcome.proposal.rule):
         return outcome
-    scope = PodScope.under(forecast.context.policy, forecast.context.own_namespace, forecast.context.cluster)
+    scope = forecast.context.scope
     mark = ONLY_IF + ("the steering webhook" if scope.by_label else " or ".join(scope.scope.scheduler_names))
     others = {
         each.pod.uid: replace(each, reason=f"{mark}: {each.reason}", hypothetical=True)

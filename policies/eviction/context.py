@@ -13,7 +13,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
-from policies.scope import left_out_nodes, next_scheduler, why_not_opted_in
+from policies.scope import PodScope, left_out_nodes, next_scheduler, why_not_opted_in
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
@@ -130,6 +130,11 @@ class EvictionContext:
         """The current time in Unix seconds by the API server's clock, which records use too."""
         return self.cluster.now
 
+    @property
+    def scope(self) -> PodScope:
+        """The pods that may move. While observing, every namespace is taken to be in `enforce`."""
+        return PodScope.under(self.policy, self.own_namespace, self.cluster, observing=self.observing)
+
     def plus(self, victim: Victim) -> "EvictionContext":
         """Return the context with one more victim."""
         return replace(self, victims=(*self.victims, victim))
@@ -160,7 +165,7 @@ class EvictionContext:
 
     def is_steered(self, pod: Pod) -> bool:
         """Return whether a live extender or webhook would steer the pod's replacement."""
-        if self.policy.steers_by_webhook and why_not_opted_in(pod, self.cluster):
+        if self.policy.steers_by_webhook and why_not_opted_in(pod, self.cluster, self.policy):
             return False
         scheduler = next_scheduler(pod, self.cluster)
         return scheduler in self.policy.scope.scheduler_names and scheduler in (self.controls.schedulers or ())

@@ -2,7 +2,7 @@
 
 from pydantic import Field
 
-from policies.model.fields import Flag, Seconds, Section
+from policies.model.fields import Flag, NamespaceOrAll, Seconds, Section
 from policies.model.scope import Selector
 
 
@@ -14,6 +14,12 @@ class Drains(Section):
         description="Whether a drain's evictions wait for their replacements; while `eviction.mode` is `observe`, "
         "they are only recorded. It does not depend on `eviction.surge.enabled`. Default: false, since it needs the "
         "component `drains`.",
+    )
+    enforce: tuple[NamespaceOrAll, ...] | None = Field(
+        default=None,
+        description="The namespaces in which drains are held besides those in `enforce`, which must be set. `*` is "
+        "every namespace in scope that is not protected. A protected or excluded one that is named, such as "
+        "`kube-system`, is served for drains alone. Default: none.",
     )
     namespace_selector: Selector = Field(
         default_factory=Selector,

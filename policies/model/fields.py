@@ -246,6 +246,10 @@ Matchers = Annotated[str, AfterValidator(matchers), WithJsonSchema({"type": "str
 FilePath = Annotated[str, AfterValidator(Matching(r"/.+", "file", "an absolute path, such as /etc/bayplan/token"))]
 Name = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "name", _DNS_WORDS, longest=63))]
 Namespace = Annotated[str, AfterValidator(Matching(_DNS_LABEL, "namespace", _DNS_WORDS, longest=63))]
+EVERYWHERE: Final = "*"
+NamespaceOrAll = Annotated[
+    str, AfterValidator(Matching(rf"\*|{_DNS_LABEL}", "namespace", f'"*", or {_DNS_WORDS}', longest=63))
+]
 _SUBDOMAIN: Final = rf"{_DNS_LABEL}(\.{_DNS_LABEL})*"
 SchedulerName = Annotated[  # GKE's has a prefix
     str, AfterValidator(Matching(rf"({_SUBDOMAIN}/)?{_SUBDOMAIN}", "scheduler name", _DNS_WORDS, longest=253))

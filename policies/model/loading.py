@@ -22,7 +22,7 @@ from pydantic import ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from policies.model import lists
+from policies.model import enforcing, lists
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -243,7 +243,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     merged = MergedPolicy(text, file=file, keys_at=_keys_at, default_list=_default_list)
     document = merged.document
     _restore_types(merged)
-    policy = validate_document(document, Policy)
+    policy = enforcing.with_modes(validate_document(document, Policy), held_back=_told_to_observe(document))
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
@@ -251,6 +251,12 @@ def load(text: str, *, file: str) -> LoadedPolicy:
         broken=_placed(policy.broken(), document),
         preset=merged.preset,
     )
+
+
+def _told_to_observe(document: YamlDocument) -> list[str]:
+    """Return the sections in which the user wrote `mode: observe`. A preset's settings have no lines."""
+    places = ((name, "mode") for name in enforcing.SECTIONS_WITH_MODE)
+    return [at[0] for at in places if at in document.lines and value_at(document.data, at) == "observe"]
 
 
 def _mistaken_units(policy: Policy, document: YamlDocument) -> Iterable[Remark]:

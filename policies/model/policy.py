@@ -9,11 +9,12 @@ from typing import Any, Final, Literal
 from pydantic import Field
 from pydantic.alias_generators import to_camel
 
+from policies.model import enforcing
 from policies.model.buoyancy import Buoyancy
 from policies.model.document import path_text
 from policies.model.drains import Drains
 from policies.model.eviction import Eviction, Limit, Steering, tightened
-from policies.model.fields import Location, Remark, Section, duration_text, seconds
+from policies.model.fields import EVERYWHERE, Location, NamespaceOrAll, Remark, Section, duration_text, seconds
 from policies.model.objectives import Objectives
 from policies.model.plan import Plan
 from policies.model.queries import PLACEHOLDERS, expand, find_syntax_error, fixed_ranges, longest_range, placeholders_in
@@ -58,6 +59,13 @@ class Policy(Section):
         description="The version of this format.", examples=["bayplan.dev/v1alpha1"]
     )
     kind: Literal["Policy"] = Field(description="The kind of document.", examples=["Policy"])
+    enforce: tuple[NamespaceOrAll, ...] | None = Field(
+        default=None,
+        description="The namespaces in which Bayplan places and moves pods; all others in scope are observed. `[]` is "
+        'nowhere, and `["*"]` every namespace in scope that is not protected. It needs no label and no mode, but an '
+        "`observe` that you write in `eviction.mode` or `plan.mode` still wins. Default: not set, so that those modes "
+        "and the label `bayplan.dev/enroll` decide.",
+    )
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
     scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
     signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")
@@ -80,6 +88,44 @@ class Policy(Section):
     plan: Plan = Field(default_factory=Plan, description="Plans that move several pods together.")
     drains: Drains = Field(default_factory=Drains, description="Starts replacements first for everybody's evictions.")
 
+    def lists(self, namespace: str) -> bool:
+        """Return whether `enforce` takes in a namespace, whatever the modes say. False without that list."""
+        return self._is_among(namespace, self.enforce or ())
+
+    def acts_in(self, namespace: str) -> bool:
+        """Return whether pods of a namespace are really moved. Without `enforce`, a move may also need the label."""
+        names = (EVERYWHERE,) if self.enforce is None else self.enforce
+        return self.eviction.mode == "enforce" and self._is_among(namespace, names)
+
+    def only_observes(self, namespace: str) -> bool:
+        """Return whether the mode or the list `enforce` makes a move in a namespace an observed one."""
+        return self.eviction.mode == "observe" or (self.enforce is not None and not self.lists(namespace))
+
+    def why_observing(self, namespace: str | None = None) -> str:
+        """Name the setting by which a namespace is only observed, or by which all are."""
+        if namespace is not None and self.enforce is not None and not self.lists(namespace):
+            return f"{namespace} is not in enforce"
+        return "enforce is empty" if self.enforce == () else "eviction.mode is observe"
+
+    def holds_drains_in(self, namespace: str) -> bool:
+        """Return whether drains are really held in a namespace, provided that `drains.namespaceSelector` matches."""
+        names = self.drains.enforce or ()
+        listed = namespace in names or self._is_among(namespace, names) or self.acts_in(namespace)
+        return self.drains.enabled and self.eviction.mode == "enforce" and listed
+
+    def _is_among(self, namespace: str, names: tuple[str, ...]) -> bool:
+        return (namespace in names or EVERYWHERE in names) and enforcing.barring_setting(self, namespace) is None
+
+    @property
+    def moves_pods(self) -> bool:
+        """Whether Bayplan makes moves of its own anywhere. If not, it may still hold drains."""
+        return self.eviction.mode == "enforce" and self.enforce != ()
+
+    @property
+    def observes_others(self) -> bool:
+        """Whether pods are moved in the namespaces that `enforce` names, while others are observed."""
+        return self.moves_pods and self.enforce is not None and EVERYWHERE not in self.enforce
+
     @property
     def history_span(self) -> float:
         """Return how many seconds of history the range query must cover (buoyancy design, section 4a).
@@ -100,7 +146,7 @@ class Policy(Section):
     @property
     def carries_out_plans(self) -> bool:
         """Whether plans are executed, which needs `enforce` in both `eviction.mode` and `plan.mode`."""
-        return self.eviction.mode == self.plan.mode == "enforce"
+        return self.moves_pods and self.plan.mode == "enforce"
 
     @property
     def paces_plans(self) -> bool:
@@ -125,7 +171,7 @@ class Policy(Section):
     @property
     def consolidates(self) -> bool:
         """Whether nodes are emptied, which needs `enforce` in both `eviction.mode` and `plan.consolidation.mode`."""
-        return self.eviction.mode == self.plan.consolidation.mode == "enforce"
+        return self.moves_pods and self.plan.consolidation.mode == "enforce"
 
     @property
     def samples_nodes(self) -> bool:
@@ -240,6 +286,7 @@ class Policy(Section):
     def conflicts(self) -> Iterator[Remark]:
         """Reject ambiguous names, SLOs that cannot be measured, and ranges too long for Prometheus."""
         yield from name_conflicts(self.rules)
+        yield from enforcing.conflicts(self)
         yield from self._packed_and_evened_out()
         if self.steers_by_webhook:
             yield from self._plans_that_hold_room()
@@ -300,6 +347,7 @@ class Policy(Section):
 
     def warnings(self) -> Iterator[Remark]:
         """Warn about settings whose effect is cancelled or amplified by another section."""
+        yield from enforcing.warnings(self)
         yield from self._hard_limits()
         yield from self._no_history()
         yield from self._without_effect()
@@ -325,8 +373,8 @@ class Policy(Section):
 
     def _nothing_emptied(self) -> Iterator[Remark]:
         at = ("plan", "consolidation", "mode")
-        if self.plan.consolidation.mode == "enforce" and self.eviction.mode == "observe":
-            yield Remark(at=at, message="no node is emptied while eviction.mode is observe")
+        if self.plan.consolidation.mode == "enforce" and not self.moves_pods:
+            yield Remark(at=at, message=f"no node is emptied while {self.why_observing()}")
         for name, selector in self.evening_out.items():
             if not selector.compiled().requirements:
                 yield Remark(at=at, message=f"no node is emptied: rules.{name} evens out all nodes")

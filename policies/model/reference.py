@@ -116,7 +116,7 @@ exceptions under "Upgrading": they are corrections, such as reading `safe-to-evi
 """
 # What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
 COMMON_FIELDS: Final = (
-    "eviction.mode",
+    "enforce",
     "scope.namespaces.include",
     "scope.namespaces.exclude",
     "scope.schedulerNames",
@@ -133,8 +133,8 @@ COMMON_FIELDS: Final = (
     "eviction.surge.withoutProbe",
     "eviction.discardEmptyDirs.matching",
     "drains.enabled",
+    "drains.enforce",
     "plan.trigger",
-    "plan.mode",
     "plan.consolidation.mode",
 )
 _ANY_RULE: Final = {"$ref": "#/$defs/RuleSettings"}
@@ -219,7 +219,9 @@ def _common_fields(parts: list[_Part]) -> Iterator[str]:
         section, _, key = path.rpartition(".")
         meaning = sections[section].fields[key]["description"].partition(". ")[0]
         anchor = section.replace(".", "").lower() or "the-document"
-        yield f"| [`{path}`](#{anchor}) | {meaning}. | {_brief(reduce(getitem, path.split('.'), recommended))} |"
+        *sections, key = path.split(".")
+        value = reduce(getitem, sections, recommended).get(key)
+        yield f"| [`{path}`](#{anchor}) | {meaning}. | {'not set' if value is None else _brief(value)} |"
 
 
 def _brief(value: object) -> str:

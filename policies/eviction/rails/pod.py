@@ -7,7 +7,7 @@ from typing import Final
 from policies.eviction.context import EvictionContext
 from policies.eviction.jobs import keeps_checkpoints, moves_as_job, why_job_stays
 from policies.eviction.rule_scope import CompiledRuleScope
-from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, PodScope, opts_out
+from policies.scope import SYSTEM_CRITICAL, SYSTEM_PRIORITY, opts_out
 from policies.values import pods
 from policies.values.drains import OWN_DURATION
 from policies.values.evictions import Action, Candidate, Refusal, Scope
@@ -94,7 +94,7 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
     settings = context.policy.rules.get(candidate.rule)
     if settings and (field := CompiledRuleScope.of(settings.scope, context.view).excluded_by(candidate.pod)):
         return Refusal(SCOPE, f"{candidate.pod}: out of scope (rules.{candidate.rule}.scope.{field})")
-    scope = PodScope.under(context.policy, context.own_namespace, context.cluster)
+    scope = context.scope
     as_if_enrolled = context.observing and context.hypothetical and not opts_out(candidate.pod, context.cluster)
     if as_if_enrolled and scope.only_scheduler_differs(candidate.pod):
         return None
