@@ -273,6 +273,12 @@ screenshots: $(INSTALLED) chromium demo ## regenerate the pictures in docs/; ONL
 
 ##@ Releasing
 
+.PHONY: site
+site: $(UV) ## build the manual's site into build/site; a broken link or an unlisted page fails
+	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(PYTHON)
+	rm -rf build/site
+	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
+
 .PHONY: images
 images: ## build both images into build/images, without a container engine or registry (needs root)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="buildah:buildah mmdebstrap:mmdebstrap"
