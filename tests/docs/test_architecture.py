@@ -1,6 +1,7 @@
 """docs/architecture.md names files and folders that exist."""
 
 import re
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -36,3 +37,13 @@ def test_directions_of_imports_are_those_that_are_checked() -> None:
 
     assert len(told) == 4
     assert [chain.split(" → ") for chain in told] == [re.findall(r'"([^"]+)"', layers) for layers in checked]
+
+
+def test_every_dependency_has_its_purpose():
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    groups = [project["dependencies"], *project["optional-dependencies"].values()]
+    table = PAGE.partition("## Dependencies\n")[2].partition("\n## ")[0]
+
+    names = [re.match(r"[\w-]+", requirement)[0] for group in groups for requirement in group]
+
+    assert [name for name in names if f"`{name}`" not in table] == []
