@@ -46,3 +46,12 @@ def test_chart_compares_the_settings_that_the_model_compares():
         for high, low in pairs.items():
             with pytest.raises(ValidationError, match=f"{high}\n  expected at least {low}"):
                 sections[name].model_validate(required.get(name, {}) | {high: 0.1, low: 0.2})
+
+
+def test_every_overlay_and_the_changelog_name_this_version():
+    version = documents(CHART / "Chart.yaml")[0]["version"]
+    overlays = [documents(file)[0] for file in DEPLOY.rglob("kustomization.yaml")]
+    images = [image for overlay in overlays for image in overlay.get("images", ())]
+
+    assert {image["newTag"] for image in images if image["name"].startswith("bayplan-")} == {version}
+    assert (DEPLOY.parent / "CHANGELOG.md").read_text().split("\n## ")[1].split()[0] == version
