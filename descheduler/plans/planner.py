@@ -177,7 +177,7 @@ class PlanRun:
             hold=section.hold if purpose.may_hold else "reservations",
             blocking=section.blocking and purpose.may_hold,
             block_for=section.block_for,
-            observing=not purpose.is_enforced(self.loaded.policy),
+            observing=not self.request.is_enforced(self.loaded.policy),
             writer=deps.slot.holder,
             policy_hash=self.loaded.hash,
             started_at=at,
@@ -365,7 +365,7 @@ class Planner:
 
     def _attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         purpose = request.purpose
-        observing = not purpose.is_enforced(loaded.policy)
+        observing = not request.is_enforced(loaded.policy)
         # In enforce mode only the leader's cycles measure, so only the leader makes plans, even observed ones.
         if loaded.policy.eviction.mode == "enforce" and not self.ready():
             return PlanningResult(outcome=STANDBY)
@@ -397,7 +397,7 @@ class Planner:
 
     def _serve(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         purpose, ledger = request.purpose, self._ledger()
-        observing = not purpose.is_enforced(loaded.policy)
+        observing = not request.is_enforced(loaded.policy)
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
         if purpose.name == RULE and loaded.policy.paces_plans:

@@ -42,6 +42,7 @@ class PlanRequest:
     (monotonic seconds). A request whose purpose `expires` brings its own values for both. Others get the latest values
     when they are dequeued, since they may wait a long time. `purpose` defaults to that of the trigger. Under a
     policy that paces plans, `waiting` has the pods, and `repeated` says that the last search was for them too.
+    An `observed` request asks what would happen if `enforce` listed every namespace, and yields to all others.
     """
 
     trigger: str
@@ -52,11 +53,16 @@ class PlanRequest:
     purpose: PlanPurpose = PENDING_PODS
     waiting: tuple[Pod, ...] = ()
     repeated: bool = False
+    observed: bool = False
 
     def __post_init__(self) -> None:
         """Look up the trigger's purpose unless one was given."""
         if self.purpose is PENDING_PODS:
             object.__setattr__(self, "purpose", purpose_of(self.trigger))
+
+    def is_enforced(self, policy: Policy) -> bool:
+        """Return whether its plan is carried out, rather than only shown."""
+        return not self.observed and self.purpose.is_enforced(policy)
 
     def serving(self, purpose: PlanPurpose) -> "PlanRequest":
         """Return the request as it is solved in one of its turns."""
@@ -65,7 +71,10 @@ class PlanRequest:
 
 @dataclass(slots=True)
 class PlanRequestQueue:
-    """The thread-safe queue that feeds the planning thread; it keeps one waiting request per trigger."""
+    """The thread-safe queue that feeds the planning thread; it keeps one waiting request per trigger.
+
+    Observed requests wait apart, and never make it `busy`.
+    """
 
     _lock: threading.Lock = field(default_factory=threading.Lock)
     _waiting: dict[str, PlanRequest] = field(default_factory=dict)
@@ -74,6 +83,8 @@ class PlanRequestQueue:
     _computing: str = ""
     _measured: tuple[LoadMeasurements, float] = (NOTHING_MEASURED, -math.inf)
     _busy: bool = False
+    _observed: dict[str, PlanRequest] = field(default_factory=dict, init=False)
+    _observing: bool = field(default=False, init=False)
     _repeated: bool = field(default=False, init=False)
     _interruptible: bool = field(default=False, init=False)
     _standings: tuple[Mapping[str, NodeStanding], float] = field(default=({}, -math.inf), init=False)
@@ -82,7 +93,7 @@ class PlanRequestQueue:
     @property
     def busy(self) -> bool:
         """Whether a request is queued or an attempt is running."""
-        return self._busy or bool(self._waiting)
+        return (self._busy and not self._observing) or bool(self._waiting)
 
     @property
     def defers_pods(self) -> bool:
@@ -124,13 +135,23 @@ class PlanRequestQueue:
     def ask(self, request: PlanRequest) -> None:
         """Queue a request, replacing any earlier request with the same trigger."""
         with self._lock:
+            self._requested.set()
+            if request.observed:
+                self._observed[request.trigger] = request
+                return
             self._waiting[request.trigger] = request
             if request.purpose.expires:
                 self._standings = request.measured.standings, request.at
                 if self._repeated and self._computing:  # a hot node must not wait for a search that failed before
                     self.cancel()
-            self._requested.set()
+            if self._observing:
+                self.cancel()
             self.cancel_background()
+
+    def drop_observed(self) -> None:
+        """Forget the observed requests, which a real plan has outdated."""
+        with self._lock:
+            self._observed.clear()
 
     def peek(self, trigger: str) -> PlanRequest | None:
         """Return the waiting request of a trigger, and leave it in the queue."""
@@ -138,16 +159,16 @@ class PlanRequestQueue:
 
     def take(self, timeout: float, *, stop: threading.Event) -> PlanRequest | None:
         """Return the next request, waiting up to `timeout`. The queue is then busy until `done` is called."""
-        if not self._waiting and not stop.is_set():
+        if not (self._waiting or self._observed) and not stop.is_set():
             self._requested.wait(timeout)
         with self._lock:
             self._requested.clear()
-            if not self._waiting or stop.is_set():
+            if not (requests := self._waiting or self._observed) or stop.is_set():
                 return None
             self._cancelled.clear()
             self._busy = True
-            request = self._waiting.pop(self.in_order()[0].trigger)
-            self._repeated = request.repeated
+            request = requests.pop(min(requests.values(), key=lambda one: one.purpose.rank).trigger)
+            self._repeated, self._observing = request.repeated, request.observed
             return self.with_measurements(request)
 
     def admit_pods(self) -> None:
@@ -165,7 +186,7 @@ class PlanRequestQueue:
 
     def done(self) -> None:
         """Mark the current attempt as finished."""
-        self._busy = self._interruptible = False
+        self._busy = self._interruptible = self._observing = False
         self._computing = ""
 
     def solving(self, trigger: str) -> None:

@@ -113,8 +113,13 @@ class PlanLoop:
             result = self._attempt(request)
         finally:
             self.queue.done()
-            if request.trigger == FAILURE and (result is None or result.outcome in _FAILED | _NOT_MADE):
+            failed = result is None or result.outcome in _FAILED | _NOT_MADE
+            if request.trigger == FAILURE and failed and not request.observed:
                 self.queue.ask(request)  # the pods are still pending, and no new event may come
+        if request.observed:
+            return result
+        if result.plan is not None and not result.plan.observing:
+            self.queue.drop_observed()
         if not request.purpose.background:  # the planner spaces those out; their failure must delay no other plan
             self._rest(result)
             self._failed_rank = request.purpose.rank if result.outcome in _FAILED else self._failed_rank
