@@ -219,8 +219,8 @@ def _common_fields(parts: list[_Part]) -> Iterator[str]:
         section, _, key = path.rpartition(".")
         meaning = sections[section].fields[key]["description"].partition(". ")[0]
         anchor = section.replace(".", "").lower() or "the-document"
-        *sections, key = path.split(".")
-        value = reduce(getitem, sections, recommended).get(key)
+        *above, key = path.split(".")
+        value = reduce(getitem, above, recommended).get(key)
         yield f"| [`{path}`](#{anchor}) | {meaning}. | {'not set' if value is None else _brief(value)} |"
 
 
