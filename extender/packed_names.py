@@ -3,6 +3,9 @@
 Creating, hashing and freeing 5,000 strings would take most of a call's time, with a CPU cache miss for each string.
 Instead, the names stay in one block of bytes, and NumPy matches their 64-bit hashes against the hashes of the known
 nodes.
+
+Two names with the same hash would share a rating. Replies still name every node: kube-scheduler breaks ties randomly
+only among those that are scored, and a refused node's reason belongs in the pod's event.
 """
 
 import random

@@ -1,6 +1,10 @@
 """A replica's plan state: the plan in force, its reservations and claims, and the pods it keeps waiting.
 
 Watch events, answered requests and a timer update it by the rules in `policies.plans`. Times are monotonic seconds.
+
+The old revision stays in force until the watches of both slot and plan show the new one, so that no pod slips through.
+A plan is dropped by UID, since later revisions come from the same silent leader. A blocking run is timed from the
+attempt to acknowledge it, because others may read a Lease whose write seemed to fail.
 """
 
 import math

@@ -1,6 +1,10 @@
 """Reads what must be current before an eviction, and builds the context in which it is checked again.
 
 That is the cluster, from a watch or from lists, and the controls: state outside the policy that can halt evictions.
+
+Filtered lists stand in for `get`, because they need no further rights. Siblings are found by the controller's selector:
+their shared labels would miss a pending one, since binding adds zone labels. Under an attach limit all
+VolumeAttachments are listed, as they cannot be selected by node. Records are listed, since a watch would add a second.
 """
 
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,7 @@
 """Decides how to undo a surge so that the ReplicaSet deletes the replacement and no other pod.
 
 A pod that is given back is one too many, and its ReplicaSet chooses which to delete. That choice is predicted here, by
-the order of `ActivePodsWithRanks` in kube-controller-manager. docs/design/moves.md lists the cases.
+the order of `ActivePodsWithRanks` in kube-controller-manager. docs/design/moves.md gives an outline.
 """
 
 import math

@@ -1,6 +1,8 @@
 """Builds and runs kubernetes-sigs/descheduler, the peer that benchmarks compare Bayplan's descheduler with.
 
 The release comes through the Go module proxy, is checked against its pinned hash, and is built with its own go.sum.
+
+A single run must not have `--dry-run`, with which it begins before its copy of the cluster is filled.
 """
 
 import fcntl

@@ -2,6 +2,8 @@
 
 A pod's *known* use is the least that it had in the samples before a move began and in the first one with the
 replacement. So load that came too late to be measured, or that has ended or left since, is never held against a move.
+
+CPU pressure and surges for drains are not judged. A repair may fill a node, and nothing checks that no other was left.
 """
 
 from bisect import bisect_right

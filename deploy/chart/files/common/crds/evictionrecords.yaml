@@ -17,7 +17,7 @@ spec:
   - name: v1alpha1
     served: true
     storage: true
-    # No status subresource: one create must make the record count (docs/decisions/0002).
+    # No status subresource: it would drop `status` on create, and one create must make the record count.
     additionalPrinterColumns:
     - {name: Namespace, type: string, jsonPath: .spec.pod.namespace, description: The pod's namespace}
     - {name: Pod, type: string, jsonPath: .spec.pod.name, description: The pod's name}
