@@ -26,6 +26,11 @@ properties:
   kubelets: {enum: ["", verified, unverified]}
   preset: {type: string}
   policyText: {type: string}
+  enforce: &namespaces  # --set makes a string of a single name, and a number of a name in digits
+    type: [array, object, string, integer, "null"]
+    items: &name {type: [string, integer]}
+    additionalProperties: false
+    properties: {add: {type: array, items: *name}, replace: {type: array, items: *name}}
   scheduler:
     type: object
     additionalProperties: false
@@ -53,11 +58,11 @@ properties:
         priorityClassName: {type: string}
   descheduler:
     type: object
-    if: {properties: {kind: {const: CronJob}}}
+    if: {properties: {kind: {enum: ["", CronJob]}}}
     then: {required: [schedule]}
     additionalProperties: false
     properties:
-      kind: {enum: [CronJob, Deployment]}
+      kind: {enum: ["", CronJob, Deployment]}
       schedule: {type: string}
       activeDeadlineSeconds: {type: integer, minimum: 1}
       <<: *workload
@@ -77,15 +82,16 @@ properties:
   surge:
     type: object
     additionalProperties: false
-    properties: {enabled: {type: [boolean, "null"]}, fence: {enum: [basic, extended]}}
-  enrolment: {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
-  page: &switch {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
-  consolidation: *switch
+    properties: {enabled: {type: [boolean, "null"]}, fence: {enum: ["", basic, extended]}}
+  enrolment: &optional {type: object, additionalProperties: false, properties: {enabled: {type: [boolean, "null"]}}}
+  page: *optional
+  consolidation: {type: object, additionalProperties: false, properties: {enabled: {type: boolean}}}
   drains:
     type: object
     additionalProperties: false
     properties:
-      enabled: {type: boolean}
+      enabled: {type: [boolean, "null"]}
+      enforce: *namespaces
       <<: &webhook
         certManager: {type: boolean}
         issuerRef:
@@ -135,5 +141,5 @@ properties:
         properties: {enabled: {type: boolean}, labels: *strings}
       prometheusRule: *option
       dashboard: *option
-  valuesVersion: {const: 2}
+  valuesVersion: {enum: [2, 3]}
   global: {type: object}

@@ -1,8 +1,22 @@
-# descheduler: the descheduler alone, with no extender and no Prometheus. Its default preset is standalone.
-# webhook: a mutating webhook steers each moved pod's replacement, with no extender. Its default preset is recommended.
-# base: a second kube-scheduler with the extender as its sidecar.
+# Most installations need only the first five values, which `bayplan assess --write-values values.yaml` chooses.
+
+# Name recommended-v2. It brings surges, drains, plans, objectives and the page, and runs as a Deployment.
+preset: ""  # default: standalone in the layout descheduler, recommended in webhook and with `kubelets`, else kubelet-psi
+
+# Where Bayplan acts: [shop, search], [] for nowhere, or ["*"] for all but the protected namespaces.
+# It observes all others, and its rights follow the list. Without a list, the policy's modes and scope decide.
+enforce: null  # --set 'enforce={shop}'
+
+# base: a second kube-scheduler with the extender as its sidecar. Before Kubernetes 1.36, pods must name it.
+# webhook: a mutating webhook steers each moved pod's replacement, with no extender.
 # control-plane-host, service: the cluster's own kube-scheduler calls the extender (docs/reference/deployment.md).
+# descheduler: the descheduler alone, which measures no load.
 layout: base
+
+# Reads load from the kubelets instead of Prometheus. Latencies still come from policy.signals.prometheus.
+# verified: their serving certificates must be signed by the cluster's CA.
+# unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet can falsify its load.
+kubelets: ""
 
 image:
   registry: ""  # where you pushed bayplan-extender and bayplan-descheduler
@@ -12,24 +26,14 @@ image:
   pullSecrets: []  # names of Secrets
   architecture: ""  # amd64 or arm64, if the images have only that one: all pods then keep to such nodes
 
-# Reads load from the kubelets instead of Prometheus, and makes recommended the default preset.
-# Latencies still come from policy.signals.prometheus.
-# verified: their serving certificates must be signed by the cluster's CA.
-# unverified: self-signed ones are accepted, as on kubeadm and kind. Whoever impersonates a kubelet can falsify its load.
-kubelets: ""
-
 # The policy is `policyText`, or else the preset, with `policy` merged over it: mappings merge, lists replace unless
 # written as {add: [...]}, and `off` switches off a rule, resource, query or objective. RBAC is derived from the result.
 # Avoid null: Helm 4.2 loses it when this is a subchart, and what it dropped is on again.
-# Begin with recommended, or with recommended-v2 to protect services and make room; `bayplan policy preset` lists all.
-preset: ""  # default: standalone in the layout descheduler, recommended in webhook and with `kubelets`, else kubelet-psi
 policyText: ""  # --set-file policyText=policy.yaml
 policy: {}
 #  signals: {prometheus: {url: "http://prometheus.monitoring:9090"}}
 #  signals: {source: metrics-server}  # with recommended-v2: needs no Prometheus, and sends no token to any node
-#  eviction: {mode: enforce}
 #  rules: {tooManyRestarts: off}
-#  scope: {namespaces: {include: [shop]}}  # the descheduler may then evict only there
 
 # Each `resources` is merged over the shipped requests and limits, which suit up to 100 nodes (docs/large-clusters.md).
 # `limits: {memory: off}` drops one.
@@ -48,7 +52,9 @@ extender:  # in layout base these also apply to the scheduler's pod; in webhook,
   priorityClassName: ""  # default: a system class, since scheduling depends on these pods
 
 descheduler:
-  kind: CronJob  # or Deployment, which runs continuously and is always used for a history in memory, for the plans of recommended-v2 and in the layout webhook
+  # CronJob or Deployment. recommended-v2 defaults to a Deployment; as a CronJob, it does without what Helm's notes name.
+  # Other presets default to a CronJob, but always get a Deployment if a feature needs one.
+  kind: ""
   schedule: "*/2 * * * *"  # CronJob
   activeDeadlineSeconds: 300  # CronJob
   replicas: 2  # Deployment
@@ -80,18 +86,20 @@ criticalPodsQuota: false  # a ResourceQuota that admits the system priority clas
 # true or false overrides that. In the layouts descheduler and webhook, surge follows the policy.
 surge:  # Kubernetes 1.30; the policy needs eviction.surge.enabled: true
   enabled: null  # the right to detach pods from their ReplicaSets, and the admission policy that fences it
-  fence: basic  # extended grants more, so that surges get along with drains, autoscalers, Cilium and OpenShift (docs/surge.md)
+  # extended grants more than basic, so that surges get along with drains, autoscalers, Cilium and OpenShift (docs/surge.md).
+  fence: ""  # default: extended with recommended-v2, else basic
 
 enrolment:  # layout base, Kubernetes 1.36; the policy needs scope.enrolment: true
-  enabled: null  # the label bayplan.dev/enroll=true gives a namespace's pods to bayplan-scheduler
+  enabled: null  # gives bayplan-scheduler the pods of the namespaces in `enforce`, or else of those labelled bayplan.dev/enroll=true
 
 consolidation:  # Kubernetes 1.30; the policy needs plan.consolidation.mode: enforce
   enabled: false  # the right to taint nodes, and the admission policy that fences it; makes the descheduler a Deployment
 
-# Everybody's evictions wait for a Ready replacement (docs/drains.md), once the policy enforces.
-# Deadlines and namespaces are set under policy.drains.
+# Everybody's evictions wait for a Ready replacement (docs/drains.md), where Bayplan acts.
+# Deadlines are set under policy.drains.
 drains:
-  enabled: false  # the webhook, the policy's drains.enabled and the extended fence; makes the descheduler a Deployment
+  enabled: null  # the webhook, which needs the extended fence and a Deployment; default: on with recommended-v2
+  enforce: null  # where drains are held besides `enforce`: ["*", kube-system] takes in CoreDNS
   certManager: false  # cert-manager issues the webhook's certificate; otherwise it makes its own
   issuerRef: {}  # with certManager, your own issuer: {kind: ClusterIssuer, name: company}; without a name, a self-signed CA
   clientCA: ""  # callers must show a certificate from this CA: --set-file drains.clientCA=ca.crt (docs/security.md)
@@ -122,7 +130,7 @@ steering:
   priorityClassName: ""
 
 page:
-  enabled: false  # the live page for `bayplan page`, and the Role bayplan-page to bind to its viewers
+  enabled: null  # for `bayplan page`, with the Role bayplan-page to bind to its viewers; default: on with recommended-v2
 
 # Who may read /explain, /nodes and the details of /readyz, which reveal pod names from all namespaces.
 diagnosticsAccess: loopback  # users who may forward a port; `any` opens them to every pod
@@ -136,4 +144,4 @@ monitoring:  # set `labels` to match the selectors of your Prometheus Operator o
   prometheusRule: {enabled: false, labels: {}}
   dashboard: {enabled: false, labels: {grafana_dashboard: "1"}}
 
-valuesVersion: 2  # leave this alone: it tells these defaults from an earlier chart's, which --reuse-values brings along
+valuesVersion: 3  # leave this alone: it tells these defaults from an earlier chart's, which --reuse-values brings along

@@ -28,6 +28,36 @@
   new: '""'
   why: Empty selects the same presets as the old default did, and lets a named kubelet-psi stay.
 
+- item: chart > defaults > descheduler.kind
+  old: '"CronJob"'
+  new: '""'
+  why: Unset means the old default under every released preset.
+
+- item: chart > defaults > surge.fence
+  old: '"basic"'
+  new: '""'
+  why: Unset means the old default under every released preset.
+
+- item: chart > defaults > page.enabled
+  old: 'false'
+  new: 'null'
+  why: Unset means the old default under every released preset.
+
+- item: chart > defaults > drains.enabled
+  old: 'false'
+  new: 'null'
+  why: Unset means the old default under every released preset.
+
+- item: chart > defaults > valuesVersion
+  old: '2'
+  new: '3'
+  why: It tells those unset values from the old defaults.
+
+- item: chart > values > valuesVersion > type
+  old: any
+  new: enum
+  why: It accepts 3 besides 2.
+
 - item: policy > eviction.placeholderRoom > default
   old: 'True'
   new: nothing

@@ -51,6 +51,7 @@ which marks the installed policy as checked. It is decided once, since it may li
   {{- /* These two make no policy invalid, and must work when no pod can start. */ -}}
   {{- $judged := omit (.Values.policy | default dict) "eviction" -}}
   {{- with omit ((.Values.policy).eviction | default dict) "mode" "paused" }}{{ $_ := set $judged "eviction" . }}{{ end -}}
+  {{- with include "bayplan.valuePatches" . | fromJsonArray | last }}{{ $_ := set $judged "lists" . }}{{ end -}}
   {{- if not (or $forced .Values.preset .Values.policyText $judged) -}}
     {{- $check = dict -}}{{/* the chart's tests load every default */}}
   {{- else if eq $wanted "false" -}}
@@ -61,9 +62,12 @@ which marks the installed policy as checked. It is decided once, since it may li
     {{- $mark := list $policy (first $pod.containers).image .Chart.Version | toJson | sha256sum | trunc 16 -}}
     {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "metadata" "annotations" "bayplan.dev/checked" "" -}}
     {{- $context := dict "namespace" .Release.Namespace "pod" $pod -}}
-    {{- $obstacle := and (not $forced) (ne $installed $mark) (or (include "bayplan.lackInNamespace" $context) (include "bayplan.lackOfNode" $pod)) -}}
+    {{- $narrows := include "bayplan.onlyNarrows" . -}}
+    {{- $obstacle := and (not $forced) (not $narrows) (ne $installed $mark) (or (include "bayplan.lackInNamespace" $context) (include "bayplan.lackOfNode" $pod)) -}}
     {{- if and (eq $installed $mark) (not $forced) -}}
       {{- $check = dict "passed" $mark -}}
+    {{- else if $narrows -}}
+      {{- $check = ternary (dict "whyNot" "this upgrade only narrows where Bayplan acts") (dict "passed" $mark) (empty $installed) -}}
     {{- else if $obstacle -}}
       {{- $check = dict "whyNot" $obstacle -}}
     {{- else if and .Release.IsInstall (include "bayplan.enrolment" .) (eq $pod.serviceAccountName "default") -}}
@@ -75,6 +79,9 @@ which marks the installed policy as checked. It is decided once, since it may li
   {{- else if not (or $forced (.Capabilities.APIVersions.Has "apps/v1/Deployment")) -}}
     {{- /* Argo CD names the cluster's kinds, and runs hooks. After `helm template`, nobody would wait for the Job. */ -}}
     {{- $check = dict "whyNot" "Helm has no cluster" -}}
+  {{- else if and (not $forced) (eq (toJson (include "bayplan.effectivePolicy" . | fromJson).enforce) "[]") -}}
+    {{- /* Argo CD does not show what is installed, so any sync may be the one that empties the list. */ -}}
+    {{- $check = dict "whyNot" "enforce is empty" -}}
   {{- end -}}
   {{- toJson $check -}}
 {{- end -}}

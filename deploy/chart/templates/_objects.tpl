@@ -25,7 +25,7 @@
   {{- $text := .Files.Get "files/kube-scheduler.yaml" -}}
   {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
   {{- $modes := list (dig "eviction" "mode" "" $policy) (dig "plan" "consolidation" "mode" "" $policy) -}}
-  {{- if and (dig "steering" "sampleNodes" false $policy) (without $modes "enforce") -}}
+  {{- if and (dig "steering" "sampleNodes" false $policy) (or (without $modes "enforce") (not (dig "enforce" true $policy))) -}}
     {{- $text = regexReplaceAll "(?m)^percentageOfNodesToScore:.*$" $text "percentageOfNodesToScore: 1  # 100 nodes, by steering.sampleNodes" -}}
   {{- end -}}
   {{- $text -}}
@@ -88,7 +88,7 @@ bayplan-scheduler-configuration-{{ include "bayplan.schedulerConfiguration" . | 
           {{- $_ := set . "value" $values.diagnosticsAccess -}}
         {{- end -}}
       {{- end -}}
-      {{- if and ($values.page).enabled (eq .name "extender") -}}
+      {{- if and (eq .name "extender") (include "bayplan.page" $.root) -}}
         {{- $_ := set . "env" (append .env (dict "name" "BAYPLAN_PAGE" "value" "true")) -}}
       {{- end -}}
       {{- $_ := set . "env" (include "bayplan.env" (dict "own" .env "extra" $values.extraEnv) | fromJsonArray) -}}

@@ -4,7 +4,7 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
 */}}
 {{- define "bayplan.policy" -}}
   {{- .Values.policyText | default (printf "preset: %s" (include "bayplan.preset" .)) | trimSuffix "\n" -}}
-  {{- range list (include "bayplan.layoutPatch" . | fromJson) (omit (.Values.policy | default dict) "kind") -}}
+  {{- range prepend (include "bayplan.valuePatches" . | fromJsonArray) (include "bayplan.layoutPatch" . | fromJson) -}}
     {{- with . }}{{ printf "\n---\nkind: PolicyPatch\n%s" (toYaml .) }}{{ end -}}
   {{- end -}}
 {{- end -}}
@@ -23,6 +23,27 @@ them. Nothing that the user wrote as text passes through Helm's YAML 1.1, in whi
     {{- with $document }}{{ $documents = append $documents (omit . "kind") }}{{ end -}}
   {{- end -}}
   {{- toJson $documents -}}
+{{- end -}}
+
+{{/* The patches that values make, as a JSON list: `policy`, and then `enforce` and `drains.enforce`. */}}
+{{- define "bayplan.valuePatches" -}}
+  {{- $policy := omit (.Values.policy | default dict) "kind" | deepCopy -}}
+  {{- $lists := dict -}}
+  {{- if not (kindIs "invalid" .Values.enforce) }}{{ $_ := set $lists "enforce" .Values.enforce }}{{ end -}}
+  {{- if not (kindIs "invalid" (.Values.drains).enforce) }}{{ $_ := set $lists "drains" (pick .Values.drains "enforce") }}{{ end -}}
+  {{- range list $policy $policy.drains $lists $lists.drains | compact -}}
+    {{- if not (kindIs "invalid" .enforce) }}{{ include "bayplan.cleanList" (dict "of" . "key" "enforce") }}{{ end -}}
+  {{- end -}}
+  {{- list $policy $lists | toJson -}}
+{{- end -}}
+
+{{/* What the user wrote in `policyText` and `policy`, without the preset, as JSON. */}}
+{{- define "bayplan.ownSettings" -}}
+  {{- $own := dict -}}
+  {{- range append (include "bayplan.policyDocuments" . | fromJsonArray) (.Values.policy | default dict) -}}
+    {{- include "bayplan.merge" (dict "into" $own "patch" .) -}}
+  {{- end -}}
+  {{- toJson $own -}}
 {{- end -}}
 
 {{/* The name of the preset that the policy is based on. It is empty if `policyText` is a whole policy. */}}
@@ -154,7 +175,8 @@ another policy, which moves pods that the installed one protects.
   {{- end -}}
   {{- if eq .Values.layout "webhook" }}{{ $_ := set $patch "steering" (dict "by" "webhook" "reserveDestination" true) }}{{ end -}}
   {{- if include "bayplan.gates" . }}{{ $_ := set $patch.steering "gates" true }}{{ end -}}
-  {{- if (.Values.drains).enabled }}{{ $_ := set $patch "drains" (dict "enabled" true) }}{{ end -}}
+  {{- $drains := eq (include "bayplan.drains" .) "true" -}}
+  {{- if or $drains (include "bayplan.v2" .) }}{{ $_ := set $patch "drains" (dict "enabled" $drains) }}{{ end -}}
   {{- toJson $patch -}}
 {{- end -}}
 
@@ -167,13 +189,14 @@ mistakes; it is never deployed.
   {{- with include "bayplan.preset" . -}}
     {{- $policy = include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}
   {{- end -}}
-  {{- $patches := list (include "bayplan.layoutPatch" . | fromJson) (.Values.policy | default dict) -}}
+  {{- $patches := prepend (include "bayplan.valuePatches" . | fromJsonArray) (include "bayplan.layoutPatch" . | fromJson) -}}
   {{- $definitions := (.Files.Get "policy.schema.json" | fromJson).definitions -}}
   {{- range concat (include "bayplan.policyDocuments" . | fromJsonArray) $patches -}}
     {{- $patch := deepCopy . -}}
     {{- include "bayplan.expandLists" (dict "patch" $patch "base" $policy "schema" $definitions.Policy "definitions" $definitions) -}}
     {{- include "bayplan.merge" (dict "into" $policy "patch" $patch) -}}
   {{- end -}}
+  {{- if hasKey $policy "enforce" }}{{ include "bayplan.resolveModes" (dict "root" . "policy" $policy) }}{{ end -}}
   {{- omit $policy "preset" | toJson -}}
 {{- end -}}
 
@@ -227,41 +250,4 @@ mistakes; it is never deployed.
   {{- $resources := (.policy.signals).resources | default dict -}}
   {{- $saved := or (eq (toString ($resources.cpu).node) "usage") (eq (toString ($resources.memory).node) "workingSet") -}}
   {{- if and (eq (dig "signals" "source" "" .policy) "metrics-server") (or $saved (eq (include "bayplan.preset" .root) "recommended-v2")) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
-{{- define "bayplan.recommended" -}}
-  {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}
-  {{- if eq (include "bayplan.basePreset" (dict "root" . "name" $name)) "recommended" }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the component surge is installed. */}}
-{{- define "bayplan.surge" -}}
-  {{- if or (.Values.drains).enabled (include "bayplan.surgeForRules" .) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if it would be without drains too. Unless it is set, it comes with the preset recommended, or with the
-policy of the layouts descheduler and webhook. */}}
-{{- define "bayplan.surgeForRules" -}}
-  {{- $set := (.Values.surge).enabled -}}
-  {{- $wanted := include "bayplan.recommended" . -}}
-  {{- if has .Values.layout (list "descheduler" "webhook") -}}
-    {{- $wanted = include "bayplan.effectivePolicy" . | fromJson | dig "eviction" "surge" "enabled" false -}}
-  {{- end -}}
-  {{- if ternary $set $wanted (kindIs "bool" $set) }}true{{ end -}}
-{{- end -}}
-
-{{/* "true" if the component surge-extended is installed too. */}}
-{{- define "bayplan.extendedFence" -}}
-  {{- if or (.Values.drains).enabled (and (include "bayplan.surge" .) (eq ((.Values.surge).fence | default "") "extended")) }}true{{ end -}}
-{{- end -}}
-
-{{/* The same for the component enrolment, which the preset brings only where it can work. */}}
-{{- define "bayplan.enrolment" -}}
-  {{- if not (include "bayplan.enrolmentLeftOut" .) }}{{ include "bayplan.enrolmentWanted" . }}{{ end -}}
-{{- end -}}
-
-{{- define "bayplan.enrolmentWanted" -}}
-  {{- $set := (.Values.enrolment).enabled -}}
-  {{- if ternary $set (and (eq .Values.layout "base") (include "bayplan.recommended" .)) (kindIs "bool" $set) }}true{{ end -}}
 {{- end -}}

@@ -23,7 +23,7 @@ because --reuse-values from an earlier chart brings none.
   {{- $taken := list 10249 10250 -}}
   {{- $steers := eq .own.section "steering" -}}
   {{- $drains := .root.Values.drains | default dict -}}
-  {{- if and $steers $drains.enabled $drains.hostNetwork -}}
+  {{- if and $steers (include "bayplan.drains" .root) $drains.hostNetwork -}}
     {{- range list -1 0 1 }}{{ $taken = append $taken (add $drains.port . | int) }}{{ end -}}
   {{- end -}}
   {{- if has (int .own.port) $taken -}}

@@ -1,6 +1,8 @@
 {{- /* The Kustomize manifests of the layout, which `make docs` copies to files/, with the values applied. */ -}}
 {{- $policy := include "bayplan.effectivePolicy" . | fromJson -}}
 {{- include "bayplan.checkPolicy" (dict "root" . "policy" $policy) -}}
+{{- include "bayplan.checkLists" (dict "root" . "policy" $policy) -}}
+{{- include "bayplan.checkComponents" . -}}
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}{{/* kinds */}}
@@ -9,12 +11,12 @@
 {{- if $kubelets }}{{ $folders = append $folders "components/kubelet-stats" }}{{ end -}}
 {{- $consolidation := (.Values.consolidation).enabled -}}
 {{- if $consolidation }}{{ $folders = append $folders "components/consolidation" }}{{ end -}}
-{{- $drains := (.Values.drains).enabled -}}
+{{- $drains := include "bayplan.drains" . -}}
 {{- if $drains -}}
   {{- include "bayplan.checkDrains" (dict "root" . "policy" $policy) -}}
   {{- $folders = append $folders "components/drains" -}}
 {{- end -}}
-{{- if and $drains .Values.drains.certManager -}}
+{{- if and $drains (.Values.drains).certManager -}}
   {{- $folders = append $folders "components/drains-cert-manager" -}}
   {{- if (.Values.drains.issuerRef).name }}{{ $skipped = append $skipped "components/drains-cert-manager/authority" }}{{ end -}}
   {{- $skipped = append $skipped "components/drains/certificates-" -}}
@@ -31,20 +33,17 @@
   {{- $folders = append $folders "components/plan-nominate" -}}
   {{- $skipped = append $skipped "components/plan-nominate/rbac" -}}{{/* see optional-rbac.yaml */}}
 {{- end -}}
-{{- /* A single run could never move a pod for load, as the kubelets and metrics-server keep no history. It closes no node and serves no drain. */ -}}
-{{- /* A waiting pod would have to wait for the next run, and each run would search anew for one that never fits. */ -}}
-{{- $trigger := dig "plan" "trigger" "off" $policy | default "off" -}}
-{{- $makesRoom := and (ne $trigger "off") (or ($policy.plan).alsoFor (eq (include "bayplan.preset" .) "recommended-v2")) -}}
-{{- if or $makesRoom $kubelets (include "bayplan.keepsUsage" (dict "root" . "policy" $policy)) $consolidation $drains $steers (eq .Values.descheduler.kind "Deployment") -}}
+{{- if include "bayplan.loop" (dict "root" . "policy" $policy) -}}
   {{- $folders = append $folders "components/descheduler-deployment" -}}
   {{- $omitted = append $omitted "CronJob" -}}
 {{- end -}}
+{{- $page := include "bayplan.page" . -}}
 {{- $alone := eq .Values.layout "descheduler" -}}
 {{- if and $alone $kubelets }}{{ fail "moves for the kubelets' load need another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
 {{- if and $alone $consolidation }}{{ fail "consolidation needs another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
-{{- if and $alone (.Values.page).enabled }}{{ fail "the page needs another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
-{{- if (.Values.page).enabled }}{{ $folders = append $folders "components/page" }}{{ end -}}
-{{- if and $steers (.Values.page).enabled -}}
+{{- if and $alone $page }}{{ fail "the page needs another layout than descheduler, such as --set layout=webhook" }}{{ end -}}
+{{- if $page }}{{ $folders = append $folders "components/page" }}{{ end -}}
+{{- if and $steers $page -}}
   {{- $folders = append $folders "components/page-deployment" -}}
 {{- else if or $alone $steers -}}
   {{- $skipped = append $skipped "components/drains/page-rbac" -}}

@@ -3,7 +3,7 @@
 {{- end -}}
 {{- $dashboard := dict "bayplan.json" (.Files.Get "files/monitoring/dashboard.json") -}}
 {{- $rules := .Files.Get "files/monitoring/prometheus-rule.yaml" -}}
-{{- if and (.Values.drains).enabled (eq .Values.layout "descheduler") -}}
+{{- if and (include "bayplan.drains" .) (eq .Values.layout "descheduler") -}}
   {{- $rules = $rules | replace "absent(bayplan_extender_policy)" "absent(bayplan_webhook_ready)" | replace "No extender is" "No webhook is" -}}
 {{- end -}}
 {{- $rules = fromYaml $rules -}}

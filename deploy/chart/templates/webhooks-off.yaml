@@ -3,7 +3,7 @@ An upgrade that removes a webhook would delete its configuration last. This hook
 all else. `helm uninstall` begins with these kinds anyway.
 */ -}}
 {{- $removed := dict -}}
-{{- if and .Release.IsUpgrade (not (.Values.drains).enabled) (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "bayplan-drains") -}}
+{{- if and .Release.IsUpgrade (not (include "bayplan.drains" .)) (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "bayplan-drains") -}}
   {{- $_ := set $removed "bayplan-drains" "ValidatingWebhookConfiguration" -}}
 {{- end -}}
 {{- if and (ne .Values.layout "webhook") (include "bayplan.steeringInstalled" .) -}}

@@ -1,0 +1,98 @@
+{{/* Makes a list of names of .key in .of, in place. Helm reads `--set x={}` as [""], x=shop as a string, and x={7} as a number. */}}
+{{- define "bayplan.cleanList" -}}
+  {{- $value := get .of .key -}}
+  {{- if kindIs "map" $value -}}
+    {{- range keys $value }}{{ include "bayplan.cleanList" (dict "of" $value "key" .) }}{{ end -}}
+  {{- else -}}
+    {{- if kindIs "string" $value }}{{ $value = trimAll "[]{}" $value | splitList "," }}{{ end -}}
+    {{- $names := list -}}
+    {{- range ternary $value (list $value) (kindIs "slice" $value) -}}
+      {{- if kindIs "bool" . }}{{ fail (printf "enforce: Helm reads a name as %v; put it in quotes" .) }}{{ end -}}
+      {{- $names = append $names (ternary (int64 .) . (kindIs "float64" .) | toString | trim) -}}
+    {{- end -}}
+    {{- $_ := set .of .key (compact $names | uniq) -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Gives .policy, which has the list, the modes that policies/model/enforcing.py does, in place. */}}
+{{- define "bayplan.resolveModes" -}}
+  {{- range list .policy .policy.drains | compact -}}
+    {{- if kindIs "slice" .enforce }}{{ include "bayplan.cleanList" (dict "of" . "key" "enforce") }}{{ end -}}
+  {{- end -}}
+  {{- $own := include "bayplan.ownSettings" .root | fromJson -}}
+  {{- range $section, $acts := dict "eviction" (or .policy.enforce (.policy.drains).enforce) "plan" true -}}
+    {{- $mode := dig $section "mode" "enforce" $own -}}
+    {{- if and (not $acts) (eq (toString $mode) "enforce") }}{{ $mode = "observe" }}{{ end -}}
+    {{- include "bayplan.merge" (dict "into" $.policy "patch" (dict $section (dict "mode" $mode))) -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* Fails on lists of .policy that the services would reject. Rights follow the lists, also where no hook checks them. */}}
+{{- define "bayplan.checkLists" -}}
+  {{- $definitions := (.root.Files.Get "policy.schema.json" | fromJson).definitions -}}
+  {{- $drains := .policy.drains | default dict -}}
+  {{- if and (hasKey $drains "enforce") (not (hasKey .policy "enforce")) -}}
+    {{- fail "drains.enforce adds to enforce, which is not set: add --set 'enforce={}' to hold drains and do nothing else" -}}
+  {{- end -}}
+  {{- if and $drains.enforce (include "bayplan.singleRuns" .root) -}}
+    {{- fail "drains.enforce needs a descheduler that keeps running: use --set descheduler.kind=Deployment, or --set 'drains.enforce={}'" -}}
+  {{- end -}}
+  {{- $barred := dict
+    "is in policy.eviction.protectedNamespaces" (dig "eviction" "protectedNamespaces" $definitions.Eviction.properties.protectedNamespaces.default .policy)
+    "is in policy.scope.namespaces.exclude" (dig "scope" "namespaces" "exclude" $definitions.Namespaces.properties.exclude.default .policy)
+    "hosts the Service in policy.signals.prometheus.url" (list (include "bayplan.prometheusNamespace" .policy)) -}}
+  {{- $included := dig "scope" "namespaces" "include" list .policy -}}
+  {{- range $setting, $names := dict "enforce" .policy.enforce "drains.enforce" $drains.enforce -}}
+    {{- range $names -}}
+      {{- if has . (list $.root.Release.Namespace (and (ne $setting "enforce") "bayplan-system")) -}}
+        {{- fail (printf "%s: %s is Bayplan's own namespace, in which it never acts" $setting .) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- range $name := without (.policy.enforce | default list) "*" -}}
+    {{- range $how, $names := $barred -}}
+      {{- if has $name $names -}}
+        {{- fail (printf "enforce: %s %s, so no pod may move there; to hold only its drains, name it in drains.enforce" $name $how) -}}
+      {{- end -}}
+    {{- end -}}
+    {{- if and $included (not (has $name $included)) -}}
+      {{- fail (printf "enforce: %s is not in policy.scope.namespaces.include; add it there, or empty that list with --set-json 'policy.scope.namespaces.include=[]'" $name) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* A policy's text as JSON: its `lists`, its eviction `mode`, and the `rest` of its documents without eviction.paused. */}}
+{{- define "bayplan.listsAndRest" -}}
+  {{- $lists := dict }}{{ $rest := list }}{{ $mode := "" -}}
+  {{- range regexSplit "(?m)^---([ \t].*)?\r?$" . -1 -}}
+    {{- $document := omit (fromYaml .) "kind" -}}
+    {{- if kindIs "map" $document.eviction }}{{ $mode = dig "mode" $mode $document.eviction | toString }}{{ end -}}
+    {{- range $name, $section := dict "enforce" $document "drains" $document.drains -}}
+      {{- if not (and (kindIs "map" $section) (hasKey $section "enforce")) }}{{ continue }}{{ end -}}
+      {{- $names := $section.enforce -}}
+      {{- if kindIs "map" $names -}}
+        {{- $names = ternary (concat (get $lists $name | default list) (toStrings $names.add)) $names.replace (hasKey $names "add") -}}
+      {{- end -}}
+      {{- $_ := unset $lists $name -}}
+      {{- if kindIs "slice" $names }}{{ $_ := set $lists $name (toStrings $names) }}{{ end -}}
+    {{- end -}}
+    {{- include "bayplan.merge" (dict "into" $document "patch" (dict "enforce" nil "drains" (dict "enforce" nil) "eviction" (dict "mode" nil "paused" nil))) -}}
+    {{- range list "drains" "eviction" }}{{ if not (get $document .) }}{{ $_ := unset $document . }}{{ end }}{{ end -}}
+    {{- with $document }}{{ $rest = append $rest . }}{{ end -}}
+  {{- end -}}
+  {{- dict "lists" $lists "mode" $mode "rest" $rest | toJson -}}
+{{- end -}}
+
+{{/* "true" if the policy differs from the installed one only by narrower lists. That must work when no pod can start. */}}
+{{- define "bayplan.onlyNarrows" -}}
+  {{- $text := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "" -}}
+  {{- $old := include "bayplan.listsAndRest" $text | fromJson -}}
+  {{- $new := include "bayplan.listsAndRest" (print (include "bayplan.policy" .) "\n") | fromJson -}}
+  {{- $narrows := and (hasKey $new.lists "enforce") (deepEqual $old.rest $new.rest) (not (deepEqual $old.lists $new.lists)) -}}
+  {{- $acted := dig "enforce" (ternary (list "*") list (eq $old.mode "enforce")) $old.lists -}}
+  {{- range $name, $names := $new.lists -}}
+    {{- $before := concat $acted (get $old.lists $name | default list) -}}
+    {{- range $names }}{{ $narrows = and $narrows (or (has . $before) (has "*" $before)) }}{{ end -}}
+  {{- end -}}
+  {{- if $narrows }}true{{ end -}}
+{{- end -}}
