@@ -38,7 +38,7 @@ from policies.model.policy import Policy, needs_loop
 from sources.kube.api import ApiError, KubeApi, Unauthorized
 from sources.kube.client import connect
 from sources.metrics_server.past import UsagePast
-from sources.policy_file import PolicyFile, log_single_run_warnings
+from sources.policy_file import PolicyFile
 from sources.runtime import keep_freed_memory
 from sources.signals import reader
 from sources.signals.opening import open_signals
@@ -108,14 +108,13 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
     keep_freed_memory()
     stop = stop_on_signals()
     with exit_on_bad_policy():
-        policy = _read_policy(process)
+        policy = _read_policy(process, once=once)
     try:
         api = connect(process.kubeconfig, context=process.context, trim=True)
     except ApiError as problem:
         raise ClusterUnreachable(str(problem)) from problem
     setting = _setting(process, api, policy, stop=stop, interval=interval)
     if once:
-        log_single_run_warnings(policy.current)
         setting = replace(setting, open_signals=partial(_open_for_one_run, api))
     made = Process(replace(setting, failed_solves=failed_solves, keeper_image=keeper_image))
     try:
@@ -136,10 +135,10 @@ def run(  # noqa: PLR0913  # one argument an option, as click has it
         api.close()
 
 
-def _read_policy(process: ProcessSettings) -> PolicyFile:
+def _read_policy(process: ProcessSettings, *, once: bool) -> PolicyFile:
     """Read the policy. If it is invalid, say so in the DeschedulerReport, which would otherwise go stale."""
     try:
-        return PolicyFile(process.policy)
+        return PolicyFile(process.policy, once=once)
     except PolicyErrors as errors:
         cause = f"the descheduler cannot start: {errors.problems[0]}"
         with suppress(ApiError), closing(connect(process.kubeconfig, context=process.context)) as api:

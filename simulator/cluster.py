@@ -139,16 +139,17 @@ class SimulatedCluster:
         self._by_webhook = False
         self._renewal_due = math.inf
 
-    def install(self, policy: str, *, page: bool = False) -> None:
+    def install(self, policy: str, *, page: bool = False, drained: bool = True) -> None:
         """Start the extender and descheduler with `policy` (YAML text), and make kube-scheduler call the extender.
 
         If the policy sets `scope.enrolment`, the same kube-scheduler also acts as bayplan-scheduler. If it enables
         drains, two replicas of the admission webhook start too. With `page`, the extender reads what the page shows.
+        If no node will be `drained`, the webhook is left out, as its watches only take time.
         """
         known = policy_file(policy)
         self.install_extender(known, page=page)
         self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
-        if known.current.policy.drains.enabled:
+        if drained and known.current.policy.drains.enabled:
             self.admission = [SimulatedWebhook(self.server, known, name=f"webhook-{index}") for index in range(2)]
 
     def install_extender(self, policy: PolicyFile, *, page: bool = False) -> None:

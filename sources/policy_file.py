@@ -41,18 +41,24 @@ def read_policy(path: Path) -> LoadedPolicy:
 class PolicyFile:
     """The active policy. If the file becomes invalid, the old policy stays active and `trouble` has the error."""
 
-    def __init__(self, path: Path, *, listener: PolicyListener | None = None, clock: Clock | None = None) -> None:
-        """Read the policy file, raising `PolicyErrors` if it is invalid."""
+    def __init__(
+        self, path: Path, *, listener: PolicyListener | None = None, clock: Clock | None = None, once: bool = False
+    ) -> None:
+        """Read the policy file, raising `PolicyErrors` if it is invalid. `once` reads it for a single run."""
         self._path = path
+        self._once = once
         self._listener = listener
         self._clock = clock or SystemClock()
         content = _read(path)
         self._seen = self._in_force = _digest(content)
-        self._current = _parse(content, path)
+        loaded = _parse(content, path)
+        self._current = self._as_followed(loaded)
         self._trouble: str | None = None
         self.reloaded = 0
         self.rejected = 0
-        _log_warnings(self._current)
+        _log_warnings(loaded)
+        if once:
+            log_single_run_warnings(loaded)
 
     @property
     def current(self) -> LoadedPolicy:
@@ -86,12 +92,15 @@ class PolicyFile:
         except PolicyErrors as errors:
             self._reject(digest, errors)
             return False
-        return self._accept(digest, loaded)
+        return self._accept(digest, self._as_followed(loaded))
 
     def run(self, stop: threading.Event, *, every: float = POLL_EVERY) -> None:
         """Poll until `stop` is set."""
         while not stop.wait(every):
             self.poll()
+
+    def _as_followed(self, loaded: LoadedPolicy) -> LoadedPolicy:
+        return loaded.for_single_run() if self._once else loaded
 
     def _accept(self, digest: str, loaded: LoadedPolicy) -> bool:
         changed = loaded.hash != self._current.hash  # the hash ignores comments and key order
@@ -168,7 +177,9 @@ def _log_warnings(loaded: LoadedPolicy) -> None:
 
 
 def log_single_run_warnings(loaded: LoadedPolicy) -> None:
-    """Log the warnings that a `PolicyFile` leaves out because they do not apply to a service that keeps running."""
+    """Log the warnings that do not apply to a service that keeps running."""
+    if loaded.left_out_of_single_runs:
+        _LOG.info("%s", loaded.left_out_of_single_runs)
     for warning in loaded.warnings:
         if warning.only_with == "single-run":
             _LOG.warning("policy: %s", warning)

@@ -43,8 +43,17 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
                     "set drains.enabled: true, or remove the component, beginning with:\n"
                     "kubectl delete validatingwebhookconfiguration bayplan-drains",
                 )
+    elif installation.makes_single_runs and installation.loaded.left_out_of_single_runs:
+        if installation.webhooks:
+            yield error(
+                "the webhook for drains is installed, but a CronJob starts no replacements: evictions wait in vain",
+                "run the descheduler as a Deployment, or set drains.enabled: false",
+            )
     elif not installation.webhooks:
-        yield error(f"drains.enabled is true, but no workload in {installation.namespace} runs the {WEBHOOK}", INSTALL)
+        yield error(
+            f"drains.enabled is true, but no workload in {installation.namespace} runs the {WEBHOOK}",
+            f"{INSTALL}; to do without, set drains.enabled: false",
+        )
     for container in installation.webhooks:
         yield from services.check_pods(installation, container)
 

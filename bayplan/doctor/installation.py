@@ -178,6 +178,11 @@ class InstallationReader:
         return any(one.service == DESCHEDULER and "--once" not in one.words for one in self.containers)
 
     @property
+    def makes_single_runs(self) -> bool:
+        """Whether a descheduler is installed, but none that keeps running."""
+        return any(one.service == DESCHEDULER for one in self.containers) and not self.runs_as_loop
+
+    @property
     def serves_drains(self) -> bool:
         """Whether the webhook is installed, and the policy enables drains."""
         return bool(self.webhooks) and self.policy.drains.enabled
@@ -358,9 +363,8 @@ def check_policy(installation: InstallationReader) -> Iterator[Finding]:
     once = ["--once" in one.words for one in installation.containers if one.service == DESCHEDULER]
     if needs_loop and all(once):
         yield error(str(needs_loop[0]), _RUN_AS_LOOP.format(kubectl=installation.kubectl))
-    elif loaded.policy.paces_plans and once and all(once):
-        seen = "a Pending pod waits for the CronJob's next run, and every run searches for its room anew"
-        yield note(seen, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
+    elif loaded.left_out_of_single_runs and once and all(once):
+        yield note(loaded.left_out_of_single_runs, _RUN_AS_LOOP.format(kubectl=installation.kubectl))
     # Whether other schedulers' pods exist is known to the check `scope`, and no line of the policy would fix it.
     others = [one for one in loaded.warnings if one.only_with is None]
     for finding, problems, advice in (

@@ -85,6 +85,8 @@ def _head(status: _Json, now: float) -> Iterator[str]:
     if status["services"] is not None:
         nothing = f"no Deployment, DaemonSet or CronJob in {status['namespace']}"
         yield f"Runs as: {'; '.join(map(_service, status['services'])) or nothing}"
+    if status.get("leftOut"):
+        yield status["leftOut"]
     if run:
         # The example of a refusal has a section of its own.
         counts = (

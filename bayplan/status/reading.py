@@ -91,6 +91,8 @@ class StatusReader:
         fenced = is_fenced_to_observe(installation)
         if fenced and policy and policy.eviction.mode == "enforce" and state["state"] in {State.ACTING, State.RESTING}:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
+        single = policy and services and installation.makes_single_runs
+        left_out = self._inputs.loaded.left_out_of_single_runs if single else None
         period = period_in(stored or {}, now=now)
         return {
             "namespace": self._namespace,
@@ -98,13 +100,14 @@ class StatusReader:
             **state,
             "totals": period and period.as_json(detailed=False),
             "services": services,
+            "leftOut": left_out,
             "judgedBy": policy and self._inputs.chosen.as_json(),
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | {"onlyUndoing": fenced},
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "objectives": _objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
-            "heldEvictions": self._holds(policy, state),
+            "heldEvictions": None if left_out else self._holds(policy, state),
             "noPlan": (report or {}).get("noPlan"),
             "consolidation": (report or {}).get("consolidation"),
             "budgets": None if policy is None or records is None else _budgets(policy, records, now),

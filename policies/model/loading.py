@@ -22,7 +22,7 @@ from pydantic import ValidationError
 from pydantic.fields import FieldInfo
 from pydantic_core import ErrorDetails
 
-from policies.model import enforcing, lists
+from policies.model import enforcing, lists, single_runs
 from policies.model.document import (
     PolicyErrors,
     PolicyProblem,
@@ -233,6 +233,15 @@ class LoadedPolicy:
     broken: tuple[PolicyProblem, ...] = ()
     preset: str | None = None
 
+    @property
+    def left_out_of_single_runs(self) -> str | None:
+        """A line on what a single run leaves out, or None if it takes the policy as it is."""
+        return single_runs.describe_left_out(self.policy) if single_runs.adapts(self.policy, self.preset) else None
+
+    def for_single_run(self) -> "LoadedPolicy":
+        """Return the policy as a single run follows it. The hash stays the file's, which the other services report."""
+        return replace(self, policy=single_runs.for_single_run(self.policy)) if self.left_out_of_single_runs else self
+
 
 def load(text: str, *, file: str) -> LoadedPolicy:
     """Read a policy, merged over its preset if it names one; `file` is the name that errors show.
@@ -244,10 +253,13 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     document = merged.document
     _restore_types(merged)
     policy = enforcing.with_modes(validate_document(document, Policy), held_back=_told_to_observe(document))
+    remarks = [*all_warnings(policy), *_mistaken_units(policy, document)]
+    if single_runs.adapts(policy, merged.preset):
+        remarks = [one for one in remarks if one.only_with != "single-run"]
     return LoadedPolicy(
         policy=policy,
         hash=content_hash(policy),
-        warnings=(*merged.warnings, *_placed((*all_warnings(policy), *_mistaken_units(policy, document)), document)),
+        warnings=(*merged.warnings, *_placed(remarks, document)),
         broken=_placed(policy.broken(), document),
         preset=merged.preset,
     )

@@ -125,7 +125,7 @@ class ReplayTrial:
                 created = {"metadata": {"creationTimestamp": timestamp(record.at)}}
                 server.put(merged(encode_record(record, OWN), created))
         cluster.scraper.replayed = self._signals
-        cluster.install(dump(self.policy))
+        cluster.install(dump(self.policy), drained=False)
         cluster.kube_scheduler.scheduler_names.update(pod.scheduler_name for pod in _all_pods(self._recording))
 
 

@@ -140,7 +140,7 @@ class ScenarioTrial:
         if installed:
             for workload in scenario.workloads if self.policy.enrols or self.policy.steers_by_webhook else ():
                 self.cluster.enrol(workload.namespace)
-            self.cluster.install(dump(self.policy))
+            self.cluster.install(dump(self.policy), drained=scenario.has_drains or scenario.autoscaler is not None)
 
     def steps(self) -> Iterator[Sequence[str]]:
         """Run the scenario."""

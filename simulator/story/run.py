@@ -100,7 +100,7 @@ class ScenarioRun:
         self._gaps.were_short.clear()
         slow, hot = scenario.latency_surge(self.beginning), scenario.overload_surge(self.beginning)
         if self.policy is not None:
-            self.cluster.install(self.policy)
+            self.cluster.install(self.policy, drained=False)
         name = "kube-scheduler alone" if self.policy is None else "with Bayplan"
         usual = partial(PageRecorder, name=name, policy=scenario.demo_policy())
         self.recorder = recorder = (self.open_recorder or usual)(self.cluster)

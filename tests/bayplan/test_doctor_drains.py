@@ -195,3 +195,16 @@ def test_caller_that_did_not_wait_is_named_until_it_is_listed(caller, named):
     installation.objects.append(encode_hold(hold, NAMESPACE))
 
     assert (f"not held for eight days: {caller}" in installation.report("drains")) is named
+
+
+V2 = {"preset": "recommended-v2", "signals": {"source": "metrics-server"}}
+
+
+def test_a_cron_job_under_v2_gets_one_note():
+    found = re.findall(r"(?m)^\d+\. (.*?):", FakeInstallation(**V2).report("policy", "drains"))
+
+    assert found == ["note [policy] A CronJob leaves out what needs a living process"]
+
+
+def test_a_webhook_beside_a_cron_job_is_an_error():
+    assert "a CronJob starts no replacements" in Draining(without="descheduler-deployment", **V2).report("drains")

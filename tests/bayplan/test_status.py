@@ -379,3 +379,13 @@ def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, 
     api.answers |= {"accessreviews": reviews, "admissionpolicies": fence}
 
     assert f"\nfenced {said}" in status()
+
+
+@pytest.mark.parametrize("once", [True, False])
+def test_single_runs_say_what_they_leave_out(api, once):
+    workload = json.loads(json.dumps(DEPLOYMENT))
+    workload["spec"]["template"]["spec"]["containers"][0]["args"] = ["descheduler", "run", *["--once"] * once]
+    text = "preset: recommended-v2\nsignals: {source: kubelet}"
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "deployments": listed(workload)}
+
+    assert ("a living process: moves for load and objectives, holding drains" in status()) == once

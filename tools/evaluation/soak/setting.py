@@ -83,7 +83,7 @@ def policy(
     """Return a preset as it is shipped but enforcing, with or without every optional feature."""
     alone = {"preset": preset, "eviction": {"mode": "enforce"}}
     chosen = merged(merged(alone, _OPTIONAL) if optional else alone, STEERINGS[steering])
-    return yaml.safe_dump(chosen | ({"drains": {"enabled": True, "fullCapacity": full_capacity}} if drains else {}))
+    return yaml.safe_dump(chosen | {"drains": {"enabled": drains, "fullCapacity": drains and full_capacity}})
 
 
 def _node(name: str, kind: int) -> Raw:

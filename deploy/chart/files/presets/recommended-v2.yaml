@@ -1,8 +1,8 @@
 # All that recommended does, and keeps services within their latency objectives: it learns how busy a node each one
 # tolerates, places pods by that, and cures a lasting miss by moving the pod or a neighbour.
-# It also makes room for pods that fit on no node.
+# It also makes room for pods that fit on no node, and holds a drain's evictions until their replacements are Ready.
 #
-# Needs what recommended needs, and for prompt plans the descheduler as a Deployment.
+# Needs what recommended needs, and the component drains. A CronJob says what it leaves out.
 # For all settings, run `bayplan policy check recommended-v2 --effective`.
 preset: recommended  # only what differs follows
 signals:  # where values come from
@@ -14,6 +14,8 @@ steering:  # where pods go
   sampleNodes: true  # the second scheduler weighs 100 nodes a pod; replacements are nominated to theirs
 objectives:  # what services need
   namespaces: ["*"]  # any workload in scope may say so: bayplan.dev/latency: "p99 <= 250ms", or sensitive
+drains:  # other people's evictions
+  enabled: true  # a pod whose loss would leave a gap gets its replacement first
 plan:  # room for pods that wait
   trigger: scheduling-failure  # plan as soon as a pod fits on no node
   mode: enforce  # follow eviction.mode; observe would only show plans while other moves are made

@@ -1,0 +1,48 @@
+"""What a single run, as a CronJob's, leaves out of a preset that is written for a process that lives on."""
+
+from typing import Final
+
+from policies.model.policy import Policy
+
+_PRESET: Final = "recommended-v2"
+
+
+def adapts(policy: Policy, preset: str | None) -> bool:
+    """Return whether a single run does what it can. Under earlier presets, it warns and fails instead.
+
+    A copy of the preset does not name it, and is known by `signals.calmStep`, which no other one sets.
+    """
+    return preset == _PRESET or bool(policy.signals.calm_step)
+
+
+def for_single_run(policy: Policy) -> Policy:
+    """Return the policy without the load that only a loop measures, and the waits that would outlast a Job."""
+    plan = policy.plan.model_copy(update={"wait_for_slow_pods": 0.0, "wait_for_jobs": 0.0})
+    if not _keeps_history_in_memory(policy):
+        return policy.model_copy(update={"plan": plan})
+    protected = policy.eviction.protected_namespaces
+    if policy.reads_prometheus and (host := policy.signals.prometheus.namespace):
+        protected = (*protected, host)  # as it is while Prometheus is read
+    return policy.model_copy(
+        update={
+            "plan": plan,
+            "signals": policy.signals.model_copy(update={"source": "none", "resources": {}}),
+            "slos": (),
+            "eviction": policy.eviction.model_copy(update={"protected_namespaces": protected}),
+        }
+    )
+
+
+def describe_left_out(policy: Policy) -> str:
+    """Say in one line what single runs do not do. Helm's notes have the same words."""
+    parts = {
+        "moves for load and objectives": _keeps_history_in_memory(policy),
+        "holding drains": True,
+        "plans between runs, plans that wait for slow pods or Jobs": policy.plan.trigger != "off",
+        "closing nodes": policy.plan.consolidation.enabled,
+    }
+    return f"A CronJob leaves out what needs a living process: {', '.join(name for name in parts if parts[name])}."
+
+
+def _keeps_history_in_memory(policy: Policy) -> bool:
+    return policy.signals.source in {"kubelet", "metrics-server"}
