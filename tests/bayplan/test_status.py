@@ -386,6 +386,10 @@ def test_single_runs_say_what_they_leave_out(api, once):
     workload = json.loads(json.dumps(DEPLOYMENT))
     workload["spec"]["template"]["spec"]["containers"][0]["args"] = ["descheduler", "run", *["--once"] * once]
     text = "preset: recommended-v2\nsignals: {source: kubelet}"
-    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "deployments": listed(workload)}
+    api.answers |= {
+        "configmaps": {"data": {"policy.yaml": text}},
+        "deployments": listed(workload),
+        "cronjobs": listed(),
+    }
 
     assert ("a living process: moves for load and objectives, holding drains" in status()) == once

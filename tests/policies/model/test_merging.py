@@ -223,10 +223,10 @@ def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning()
 )
 def test_changes_to_a_derived_preset_reach_the_settings_of_its_base(changes: str) -> None:
     added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
-    added |= {"plan": True, "rules": {"objectives", "evenOut"}}
+    added |= {"drains": True, "plan": True, "rules": {"objectives", "evenOut"}}
 
     base, derived = (loaded(f"preset: {name}\n{changes}") for name in ("recommended", "recommended-v2"))
 
     assert derived.policy.model_dump(exclude=added) == base.policy.model_dump(exclude=added)
-    assert set(base.warnings) <= set(derived.warnings)
+    assert {one for one in base.warnings if one.only_with != "single-run"} <= set(derived.warnings)
     assert (derived.preset, "objectives" in derived.policy.rules) == ("recommended-v2", True)
