@@ -40,9 +40,15 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     )
     selector, wanted = label_selector(entry.get("namespaceSelector") or {}), policy.drains.namespace_selector.compiled()
     selected = {name for name, its in labels.items() if selector is not None and selector.matches(its)}
-    served = {name for name, its in labels.items() if policy.scope.namespaces.cover(name) and wanted.matches(its)}
-    served -= protected
-    if needless := sorted(selected & protected):
+    named = (labels.keys() & {*(policy.drains.enforce or ())}) - {installation.namespace}
+    covered = named | ({*filter(policy.scope.namespaces.cover, labels)} - protected)
+    served = {name for name in covered if wanted.matches(labels[name])}
+    if unmatched := sorted(named - served):
+        yield warning(
+            f"drains.enforce names namespaces that drains.namespaceSelector leaves out: {first_and_count(unmatched)}",
+            "label them to match, or remove the selector",
+        )
+    if needless := sorted((selected & protected) - named):
         yield warning(f"the webhook is asked about protected namespaces: {first_and_count(needless)}", _SELECT)
     if missed := sorted(served - selected):
         yield error(f"the webhook's namespaceSelector leaves out served namespaces: {first_and_count(missed)}", _SELECT)
@@ -50,7 +56,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
         yield warning(
             "drains serve no namespace", "label one to match drains.namespaceSelector, or widen scope.namespaces"
         )
-    if both := sorted(served & selected):
+    if both := sorted(served & selected, key=lambda name: (name in protected, name)):
         yield from _check_probe(installation, entry, both)
 
 

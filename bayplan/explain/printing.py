@@ -170,14 +170,17 @@ def _drain(drain: _Json | None, most: int | None) -> Iterator[str]:
     """Count a drain's outcomes, and name the pods; unless all are asked for, only the first troubled ones."""
     if drain is None or not drain["pods"]:
         return
-    on, off = (
+    now, on, off = (
         ", ".join(f"{drain[key][outcome]} {text}" for outcome, text in _DRAINED.items() if drain[key][outcome])
-        for key in ("withDrains", "withoutDrains")
+        for key in ("now", "withDrains", "withoutDrains")
     )
     if drain["withDrains"][Outcome.SURGES] and not drain["roomChecked"]:
         on += ", if the replacements find room"
     if drain["whyOff"]:
         rows = [("now", f"{off} ({drain['whyOff']})"), ("with drains", on)]
+    elif drain["observedIn"]:
+        unlisted = f"in neither enforce nor drains.enforce: {_some(drain['observedIn'])}"
+        rows = [("now", f"{now} ({unlisted})"), ("with drains", on), ("without drains", off)]
     else:
         rows = [("now, with drains", on), ("without drains", off)]
     yield from [on] if on == off else columns(rows)

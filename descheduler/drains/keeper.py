@@ -18,6 +18,7 @@ from descheduler.reporting.events import EventWriter, about_pod
 from descheduler.reporting.metrics import Metrics
 from policies.drains import holds
 from policies.drains.autoscalers import shorter_veto
+from policies.drains.eligibility import is_observed
 from policies.drains.holds import HoldState
 from policies.drains.stakes import stake_of
 from policies.eviction.context import live_context
@@ -208,7 +209,7 @@ class HoldKeeper:
         context = live_context(
             cluster,
             policy,
-            observing=policy.eviction.mode == "observe",
+            observing=is_observed(policy, hold.namespace),
             own_namespace=self._namespace,
             controls=controls,
             load=KnownLoad(measured=cluster.nodes),

@@ -259,7 +259,7 @@ class Mover(Undoer):
         if pod.detached is None or self._server_time.now() >= pod.detached.deadline:
             return False
         policy, for_drain = self._policy().policy, move == mark_of(pod.uid, namespace=self._namespace)
-        return for_drain or find_drain_halt(policy, self._controls.read(policy)) is None
+        return for_drain or find_drain_halt(policy, self._controls.read(policy), pod.namespace) is None
 
     def _read(
         self, record: EvictionRecord, *, troubled: Container[str] = (), records: tuple[EvictionRecord, ...] = ()

@@ -4,7 +4,7 @@ import math
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.drains import callers, eligibility
+from policies.drains import add_ons, callers, eligibility
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
 from policies.drains.holds import hidden_siblings, why_waiting
 from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
@@ -107,8 +107,12 @@ def _find_needless(request: EvictionRequest, pod: Pod, context: EvictionContext,
     if why := eligibility.why_not_held(pod, context):
         return Answer("not-held", why)
     node = around.node()
-    if node is None or not (is_draining(node) or callers.is_listed(request.caller, settings.held_callers)):
+    add_on = add_ons.is_add_on(pod, context.policy)
+    anywhere = not add_on and callers.is_listed(request.caller, settings.held_callers)
+    if node is None or not (is_draining(node) or anywhere):
         return Answer("no-drain", f"node {pod.node} is neither cordoned nor marked for removal")
+    if add_on and add_ons.is_drainer(pod, request.caller):
+        return Answer("not-held", "the pod seems to be the drainer's own")
     return _spare(pod, context, around)
 
 
@@ -137,13 +141,15 @@ def _answer_first(
             return Answer("no-retries", f"{request.caller} did not wait for the last replacement")
         if harmful := _find_harm(hold, pod, drainer, context, around):
             return harmful
+    if add_ons.preempts_others(pod) and around.is_short_of_room():  # the scheduler would wait for no new node
+        return Answer("no-room", add_ons.NO_FREE_ROOM)
     why = why_room_stays_short(
         drainer, context.policy.drains, noticed=bool(hold.release_by), is_growing=around.is_growing
     )
     if why and around.is_short_of_room():
         return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
     if context.observing:
-        return Answer("observing", "eviction.mode is observe", note=hold)
+        return Answer("observing", eligibility.why_observed(context.policy, pod.namespace), note=hold)
     advice = callers.advice_for(request.caller, drainer)
     return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
@@ -197,7 +203,7 @@ def _answer_retry(
     request: EvictionRequest, pod: Pod, hold: EvictionHold, context: EvictionContext, around: Surroundings
 ) -> Answer:
     if context.observing:
-        return Answer("observing", "eviction.mode is observe")
+        return Answer("observing", eligibility.why_observed(context.policy, pod.namespace))
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_not_serving(pod, context):
         return Answer("not-held", why)
     own = hold if request.caller == hold.caller else _as_joined_by(request.caller, hold)

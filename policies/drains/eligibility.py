@@ -7,6 +7,7 @@ from collections.abc import Container, Iterator
 from dataclasses import replace
 from typing import Final
 
+from policies.drains import add_ons
 from policies.drains.notices import is_draining
 from policies.eviction.context import EvictionContext
 from policies.eviction.halting import Halt, find_halt
@@ -15,6 +16,7 @@ from policies.eviction.rails.pod import check_protected
 from policies.eviction.rails.state import is_single, opts_in
 from policies.eviction.verdict.copies import check_copies, detached_labels, why_budget_is_short
 from policies.eviction.verdict.intents import DRAIN
+from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import PodScope
 from policies.values.cluster import Node
@@ -23,27 +25,47 @@ from policies.values.evictions import Candidate
 from policies.values.pods import Pod
 from policies.values.status import State
 from policies.values.surges import SURGE
+from policies.values.workload_kinds import traits_of
 
 _HOSTNAME: Final = "kubernetes.io/hostname"
 _CORDONED: Final = "node.kubernetes.io/unschedulable"
 
 
-def find_drain_halt(policy: Policy, controls: Controls) -> Halt | None:
-    """Return why no eviction is held at all, or None. Many cordoned nodes are no reason: that is an upgrade."""
+def find_drain_halt(policy: Policy, controls: Controls, namespace: str | None = None) -> Halt | None:
+    """Return why no eviction is held in a namespace, or at all. Many cordoned nodes are no reason: it is an upgrade."""
     if not policy.drains.enabled:
         return Halt(State.STOPPED, "drains.enabled is false")
-    return find_halt(policy, replace(controls, lasting_stops=()))
+    halt = find_halt(policy, replace(controls, lasting_stops=()))
+    if halt is None and namespace is not None and is_observed(policy, namespace):
+        return Halt(State.OBSERVING, why_observed(policy, namespace))
+    return halt
+
+
+def is_observed(policy: Policy, namespace: str) -> bool:
+    """Return whether the mode or the lists make a namespace's holds mere records."""
+    return policy.eviction.mode == "observe" or (policy.enforce is not None and not policy.holds_drains_in(namespace))
+
+
+def why_observed(policy: Policy, namespace: str) -> str:
+    """Name the setting by which a namespace's holds are only observed."""
+    listed = policy.enforce is None or {namespace, EVERYWHERE} & {*policy.enforce, *(policy.drains.enforce or ())}
+    return "eviction.mode is observe" if listed else f"{namespace} is in neither enforce nor drains.enforce"
 
 
 def why_out_of_scope(pod: Pod, context: EvictionContext) -> str | None:
     """Return why the policy leaves a pod's drains alone, or None."""
     policy = context.policy
-    if (refusal := check_protected(_candidate(pod), context)) is not None:
-        return refusal.message
+    foreign = pod.namespace != context.own_namespace
+    add_on = foreign and add_ons.is_add_on(pod, policy)
+    if not add_on and (refusal := check_protected(_candidate(pod), context)) is not None:
+        return refusal.message + (", and not named in drains.enforce" if foreign and policy.enforce is not None else "")
     labels = context.cluster.namespace_labels.get(pod.namespace, {})
     if not policy.drains.namespace_selector.compiled().matches(labels):
         return f"namespace {pod.namespace} does not match drains.namespaceSelector"
-    return PodScope.of(policy.scope, context.own_namespace).explained(pod, any_scheduler=True)
+    scope = PodScope.of(policy.scope, context.own_namespace)
+    if add_on and not traits_of(pod.owner).per_node and not pod.static:
+        return None if scope.selector.matches(pod.labels) else "out of scope: podSelector (scope.podSelector)"
+    return scope.explained(pod, any_scheduler=True)
 
 
 def why_not_serving(pod: Pod, context: EvictionContext) -> str | None:
@@ -57,6 +79,8 @@ def why_not_serving(pod: Pod, context: EvictionContext) -> str | None:
 def why_cannot_surge(pod: Pod, context: EvictionContext) -> str | None:
     """Return why a second copy of a pod is impossible or unsafe, as far as the snapshot and the ledger show."""
     obstacle = check_copies(_candidate(pod), context, waived=DRAIN.waives)
+    if obstacle is None and add_ons.is_add_on(pod, context.policy):
+        return add_ons.why_in_doubt(pod) or why_in_the_way(pod)
     return None if obstacle is None else obstacle.message
 
 
@@ -103,7 +127,8 @@ def would_have_gone(pod: Pod, context: EvictionContext, *, at: float, ready_sinc
     whole = workload is not None and ready_since_then >= (workload.wanted or 0)  # or a PDB may have refused then
     free = not context.view.pdbs_of(pod) or (whole and is_evictable(pod, context))
     existed = (pod.created_at or 0.0) + 1 <= at  # creation times are whole seconds
-    return free and existed and not (why_out_of_scope(pod, context) or why_not_serving(pod, context))
+    skipped = why_out_of_scope(pod, context) or add_ons.is_add_on(pod, context.policy)  # some drainers take those last
+    return free and existed and not (skipped or why_not_serving(pod, context))
 
 
 def keeps_serving(pod: Pod, node: Node | None, *, ready_for: float, now: float) -> bool:

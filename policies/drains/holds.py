@@ -181,12 +181,12 @@ def _workload(hold: EvictionHold, context: EvictionContext) -> Workload | None:
 def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[_Reason]:
     context = state.context
     if hold.observed:
-        yield PassCause.OBSERVING, "it would have been held, but eviction.mode is observe"
+        yield PassCause.OBSERVING, _why_only_observed(hold, context)
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_cannot_surge(pod, context):
         yield PassCause.CANNOT_SURGE, why
     if hold.cause is not None and hold.cause is not PassCause.HALTED and not _is_tried_again(hold, pod, context):
         yield hold.cause, hold.message
-    if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
+    if (halt := eligibility.find_drain_halt(context.policy, context.controls, hold.namespace)) is not None:
         yield PassCause.HALTED, halt.message
     if context.now >= deadline_of(hold, context.policy.drains):
         noticed = context.now >= end_by_notice(hold, pod, context)
@@ -203,6 +203,12 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
             why_looping(hold, pod, state.others, context),
         )
         yield from ((PassCause.CANNOT_SURGE, why) for why in objections if why)
+
+
+def _why_only_observed(hold: EvictionHold, context: EvictionContext) -> str:
+    if hold.cause is PassCause.OBSERVING and hold.message:  # the lists may have changed since
+        return hold.message
+    return f"it would have been held, but {eligibility.why_observed(context.policy, hold.namespace)}"
 
 
 def _leaving(state: HoldState) -> set[str]:
@@ -303,14 +309,14 @@ def _after_leaving(hold: EvictionHold, state: HoldState) -> EvictionHold:
 
 def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[PassCause | None, str]:
     if hold.observed:
-        return PassCause.OBSERVING, "it would have been held, but eviction.mode is observe"
+        return PassCause.OBSERVING, _why_only_observed(hold, context)
     new, workload = context.cluster.pods.get(hold.replacement_uid or ""), _workload(hold, context)
     whole = workload is not None and len(context.view.ready_in(workload.ref)) >= (workload.wanted or 0)
     if (new is not None and new.ready) or (whole and hold.phase in {HoldPhase.SURGING, HoldPhase.LANDED}):
         return None, "its replacement was Ready first"
     if hold.cause is not None:
         return hold.cause, hold.message
-    if (halt := eligibility.find_drain_halt(context.policy, context.controls)) is not None:
+    if (halt := eligibility.find_drain_halt(context.policy, context.controls, hold.namespace)) is not None:
         return PassCause.HALTED, halt.message
     if context.now + _CLOCKS_DIFFER >= deadline_of(hold, context.policy.drains):
         return PassCause.DEADLINE, f"timed out: {hold.message or 'no leader started a replacement'}"

@@ -34,7 +34,7 @@ _SPOT_LABELS: Final = {
 }
 _SHORT_CLOUDS: Final = ("azure.com/", "cloud.google.com/", "gke.io/", "k8s.gcp/")  # in the keys of a node's labels
 VANISHING_SIGNS: Final = frozenset({*_NOTICE_TAINTS, *_SPOT_LABELS, *_SPOT_LABELS.values()} - {""})  # kept by masking
-_CLOSING_TAINTS: Final = frozenset({*REMOVAL_TAINTS, *_NOTICE_TAINTS, "node.kubernetes.io/unschedulable"})
+CLOSING_TAINTS: Final = frozenset({*REMOVAL_TAINTS, *_NOTICE_TAINTS, "node.kubernetes.io/unschedulable"})
 _HEARD_AFTER: Final = 5.0  # seconds from a notice to the cordon
 _RETRY: Final = 10.0
 _SLOW_RETRY: Final = 60.0
@@ -43,7 +43,7 @@ _SHORTEST_HOLD: Final = 20.0  # seconds; arbitrary: hardly a replacement would b
 
 def is_draining(node: Node) -> bool:
     """Return whether a node is cordoned or marked for removal."""
-    marked = (one.key in _CLOSING_TAINTS or one.key.startswith(_HANDLER_TAINTS) for one in node.taints)
+    marked = (one.key in CLOSING_TAINTS or one.key.startswith(_HANDLER_TAINTS) for one in node.taints)
     return node.cordoned or node.terminating or any(marked)
 
 

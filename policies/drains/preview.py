@@ -11,7 +11,7 @@ from enum import StrEnum
 from functools import partial
 from typing import Final
 
-from policies.drains import eligibility
+from policies.drains import add_ons, eligibility
 from policies.drains.added_nodes import AddedNodes
 from policies.drains.deadlines import longest_hold
 from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stays_short
@@ -182,6 +182,8 @@ class DrainPreviewer:
         took = f"it took {format_duration(start)} to start"
         if start > longest:
             return found.without_surge(f"{took}, and the deadline is {deadline}")
+        if pod.detached is None and add_ons.preempts_others(pod) and self._is_rival(pod):
+            return found.without_surge(f"no surge: {add_ons.NO_FREE_ROOM}")
         if not self._fits_elsewhere(pod, surging=True):
             why = self._why_not_awaited(pod)
             end = f"and {why}" if why else f"unless one is added within {deadline}"
@@ -209,8 +211,12 @@ class DrainPreviewer:
         fixed = why_room_stays_short(
             Drainer.KUBECTL, self._context.policy.drains, noticed=noticed, is_growing=self._is_growing
         )
-        if self._occupancy is None or self._added or not fixed:
-            return None
+        return f"{SHORT_OF_ROOM}, and {fixed}" if fixed and self._is_rival(pod) else None
+
+    def _is_rival(self, pod: Pod) -> bool:
+        view, node = self._context.view, pod.node or ""
+        if self._occupancy is None or self._added:
+            return False
 
         def used_on(name: str) -> tuple[int, ...]:
             return tuple(map(sum, zip((0, 0, 0), *map(demand_of, view.pods_on.get(name, ())), strict=True)))
@@ -218,7 +224,7 @@ class DrainPreviewer:
         room = view.memo(OpenRoom, lambda: OpenRoom(view.cluster.nodes.values(), used_on))
         may_go = partial(eligibility.is_evictable, context=self._context)
         rivals = view.memo((OpenRoom, node), lambda: room.find_rivals(view.pods_on.get(node, ()), may_go=may_go))
-        return f"{SHORT_OF_ROOM}, and {fixed}" if pod.uid in rivals else None
+        return pod.uid in rivals
 
     def _leaves_in_turns(self, pod: Pod) -> bool:
         """Return whether a PDB keeps some of the node's replicas until the others are replaced."""

@@ -6,6 +6,7 @@ from typing import Final
 import numpy as np
 from numpy.typing import NDArray
 
+from policies.drains.add_ons import preempts_others
 from policies.drains.notices import is_draining
 from policies.feasibility.node_filters import matches_node_affinity, tolerated
 from policies.feasibility.occupancy import Mask
@@ -42,6 +43,7 @@ class OpenRoom:
         """Return the UIDs of pods of several workloads that each fit, but not together.
 
         It packs by best fit, decreasing. If PDBs let none go, nobody loses its room, and only a surge ends the drain.
+        A system-critical pod that may find no room is always among them: its rivals are the pods that it would preempt.
         """
         moving = sorted(filter(_gets_replacement, pods), key=demand_of, reverse=True)
         moving.sort(key=lambda one: np.count_nonzero(self._allowed_for(one)))  # those with the least choice first
@@ -59,12 +61,14 @@ class OpenRoom:
             return True
 
         unplaced = [one for one in moving if not place(one)]
+        pushing = {one.uid for one in moving if unplaced and preempts_others(one) and not fits(one, left).any()}
         if not any(fits(one, self._free).any() for one in unplaced):
-            return set()
+            return pushing
         takers = [one for one in moving if fits(one, self._free).any()]
         if len({one.owner for one in takers}) == 1 or not any(map(may_go, takers)):
-            return set()
-        return {one.uid for one in reversed(moving) if not place(one)}  # what fits twice also fits if it comes last
+            return pushing
+        # What fits twice also fits if it comes last.
+        return pushing | {one.uid for one in reversed(moving) if not place(one)}
 
     def _allowed_for(self, pod: Pod) -> Mask:
         wants = pod.constraints

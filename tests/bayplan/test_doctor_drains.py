@@ -208,3 +208,13 @@ def test_a_cron_job_under_v2_gets_one_note():
 
 def test_a_webhook_beside_a_cron_job_is_an_error():
     assert "a CronJob starts no replacements" in Draining(without="descheduler-deployment", **V2).report("drains")
+
+
+def test_a_named_protected_namespace_must_reach_the_webhook():
+    drains = {"enabled": True, "enforce": ["kube-system"]}
+    others = {"matchExpressions": [{"key": "kubernetes.io/metadata.name", "operator": "NotIn", "values": [NAMESPACE]}]}
+    narrowed = drains | {"namespaceSelector": {"matchLabels": {"a": "b"}}}
+
+    assert "leaves out served namespaces: kube-system" in Draining(enforce=[], drains=drains).report("drains")
+    assert "namespaces" not in Draining(enforce=[], drains=drains, entry={"namespaceSelector": others}).report("drains")
+    assert "drains.namespaceSelector leaves out: kube-system" in Draining(enforce=[], drains=narrowed).report("drains")

@@ -60,14 +60,14 @@ class DrainSite:
         self.server.put(merged(raw, patch or {}))
         self.apps.append(name)
         if pdb:
-            self.protect(name, **pdb)
+            self.protect(name, raw["metadata"]["namespace"], **pdb)
         return self
 
-    def protect(self, name, **spec):
+    def protect(self, name, namespace="default", **spec):
         """Add a PDB for a Deployment."""
         head = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget"}
         spec |= {"selector": {"matchLabels": {"app": name}}}
-        self.server.put(head | {"metadata": {"name": name, "namespace": "default"}, "spec": spec})
+        self.server.put(head | {"metadata": {"name": name, "namespace": namespace}, "spec": spec})
 
     def start(self, *, spare=("n2",), leader=True):
         """Let the workloads age, then add the spare nodes and start Bayplan."""

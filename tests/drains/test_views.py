@@ -297,3 +297,15 @@ def test_the_page_reads_holds_only_with_drains_and_their_right(new_site):
     site.set_policy(drains={"enabled": False})
     site.server.calls.clear()
     assert (page_of(site, []), site.server.calls.of("list", "evictionholds")) == (None, [])
+
+
+def test_a_preview_tells_listed_namespaces_from_observed_ones(new_site, desk_at, monkeypatch):
+    monkeypatch.setattr(LiveInputs, "why_nothing_holds", lambda _: None)
+    site = new_site(enforce=[], drains={"enforce": ["kube-system"]}).add().add("dns", namespace="kube-system")
+    desk = desk_at(site.add("graphs", namespace="monitoring").start())
+
+    drain, text = desk("explain node n1 -ojson")["drain"], desk("explain node n1")
+
+    assert [drain[key]["gap"] for key in ("withoutDrains", "now", "withDrains")] == [3, 2, 1]
+    assert "(in neither enforce nor drains.enforce: default)" in text
+    assert "and not named in drains.enforce" in text

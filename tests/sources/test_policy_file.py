@@ -17,8 +17,7 @@ OTHER = "buoyancy: {filterBelow: 0.2}\n"
 WRONG = "buoyancy: {filterBelow: high}\nmode: observe\n"
 KEYS = (
     "apiVersion, kind, enforce, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
-    "eviction, steering, plan, "
-    "drains, preset"
+    "eviction, steering, plan, drains, preset"
 )
 
 

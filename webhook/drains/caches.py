@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import Final
 
-from policies.drains.eligibility import find_drain_halt
+from policies.drains.eligibility import find_drain_halt, is_observed
 from policies.drains.holds import steady_after, why_waiting
 from policies.eviction.context import EvictionContext, live_context
 from policies.eviction.known_load import KnownLoad
@@ -68,7 +68,7 @@ class Caches:
         return live_context(
             replace(cluster, unreadable={**cluster.unreadable, **self.watch.troubles()}),
             policy,
-            observing=policy.eviction.mode == "observe",
+            observing=is_observed(policy, pod.namespace),
             own_namespace=self.namespace,
             controls=self._controls(),
             load=KnownLoad(measured=cluster.nodes),

@@ -7,7 +7,7 @@ from typing import Final
 from bayplan.doctor.drains import INSTALL, why_not_held
 from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import InstallationReader
-from policies.model.fields import duration_text
+from policies.model.fields import EVERYWHERE, duration_text
 from policies.model.policy import Policy
 
 LEAVE_OUT: Final = "leave its nodes out of plan.consolidation.nodeSelector"
@@ -42,7 +42,8 @@ def advise_on_drains(drains: OwnDrains, installation: InstallationReader) -> Fin
         return _without_own_drains(drains, policy, held=unheld is None)
     if unheld is None:
         narrowed = policy.drains.namespace_selector.compiled().requirements or policy.scope.namespaces.include
-        where = ", but only in the namespaces that the policy selects" if narrowed else ""
+        listed = policy.enforce is not None and EVERYWHERE not in {*policy.enforce, *(policy.drains.enforce or ())}
+        where = ", but only in the namespaces that the policy selects" if narrowed or listed else ""
         fix = f"to save more nodes, {drains.restore}" if drains.restore else _KEEP
         return note(f"{drains.seen}; its drains are held{where}", fix)
     seen = f"{drains.seen}; that takes single replicas down, since drains are not held ({unheld})"
