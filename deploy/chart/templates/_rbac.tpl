@@ -19,19 +19,32 @@ A hook gives its own .account and .annotations.
 {{/*
 Drops from .object, a ClusterRole, the rules that the policy does not need. Where the policy names namespaces, the
 rules that write are printed as Roles there. Reading stays cluster-wide: every pod takes room on its node.
+The list `enforce` narrows only the right to evict. Undoing needs the others after a namespace has left it, so the fence narrows those.
 */}}
 {{- define "bayplan.clusterRole" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
   {{- $namespaces := $reach.namespaces -}}
+  {{- if $namespaces -}}
+    {{- $namespaces = concat $namespaces ($reach.drained | default list) -}}
+    {{- /* A protected namespace that was named for drains need not be in scope. */ -}}
+    {{- range include "bayplan.leftNamespaces" . | fromJsonArray -}}
+      {{- if and (ne . "*") (not (has . $namespaces)) (lookup "v1" "Namespace" "" .) }}{{ $namespaces = append $namespaces . }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $evicted := $reach.namespaces | default (list "*") -}}
+  {{- if $reach.listed -}}
+    {{- $evicted = $reach.enforced -}}
+    {{- range $reach.protected }}{{ $evicted = without $evicted . }}{{ end -}}
+  {{- end -}}
   {{- $kept := list -}}
   {{- range .object.rules -}}
     {{- $evicts := has "pods/eviction" .resources -}}
     {{- $unused := or
-      (and $evicts $reach.observing)
+      (and $evicts (or $reach.observing (not $evicted)))
       (and (has "metrics.k8s.io" .apiGroups) (ne (dig "signals" "source" "" $.policy) "metrics-server")) -}}
     {{- if $unused }}{{ continue }}{{ end -}}
-    {{- if and $namespaces $evicts -}}
-      {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-evictions" "rules" (list .) "namespaces" $namespaces) -}}
+    {{- if and $evicts (not (has "*" $evicted)) -}}
+      {{- include "bayplan.grant" (dict "root" $.root "name" "bayplan-evictions" "rules" (list .) "namespaces" $evicted) -}}
     {{- else if and $namespaces (has "events" .resources) -}}
       {{- /* Events about nodes go to default, those about plans to Bayplan's own namespace. */ -}}
       {{- $all := concat $namespaces (list "default" $.root.Release.Namespace) -}}

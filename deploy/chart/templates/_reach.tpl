@@ -1,15 +1,99 @@
 {{/*
 Where .policy lets Bayplan act, as JSON: nowhere while `observing`, else in `namespaces` (all if empty) but not in
-the `protected` ones. Roles and the fence bayplan-reach follow this.
+the `protected` ones. If it is `listed`, then only in `enforced`, and for drains in `drained`; these may have "*".
+Roles, selectors and the fence bayplan-reach follow this.
 */}}
 {{- define "bayplan.reach" -}}
   {{- $default := (.root.Files.Get "policy.schema.json" | fromJson).definitions.Eviction.properties.protectedNamespaces.default -}}
-  {{- $listed := dig "eviction" "protectedNamespaces" $default .policy | toStrings -}}
-  {{- dict
+  {{- $named := dig "eviction" "protectedNamespaces" $default .policy | toStrings -}}
+  {{- $reach := dict
     "observing" (ne (dig "eviction" "mode" "" .policy | toString) "enforce")
     "namespaces" (dig "scope" "namespaces" "include" list .policy)
-    "protected" (concat $listed (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy)) | compact | uniq | sortAlpha)
-    | toJson -}}
+    "protected" (concat $named (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy)) | compact | uniq | sortAlpha)
+    "listed" (kindIs "slice" .policy.enforce) -}}
+  {{- if $reach.listed -}}
+    {{- $drains := and (.policy.drains).enabled .policy.drains.enforce | default list -}}
+    {{- range $key, $names := dict "enforced" .policy.enforce "drained" $drains -}}
+      {{- $names = without (toStrings $names) "" $.root.Release.Namespace -}}
+      {{- if and $reach.namespaces (has "*" $names) -}}
+        {{- $names = without $names "*" -}}
+        {{- range $reach.namespaces }}{{ if not (has . $reach.protected) }}{{ $names = append $names . }}{{ end }}{{ end -}}
+      {{- end -}}
+      {{- $_ := set $reach $key (uniq $names | sortAlpha) -}}
+    {{- end -}}
+  {{- end -}}
+  {{- toJson $reach -}}
+{{- end -}}
+
+{{/* Fails if a list names a namespace that the cluster lacks. A parent chart may be about to create it. */}}
+{{- define "bayplan.checkListed" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- $alone := not (contains "/charts/" .root.Template.BasePath) -}}
+  {{- if and $reach.listed (not $reach.observing) $alone (lookup "v1" "Namespace" "" "kube-system") -}}
+    {{- $problems := list -}}
+    {{- range $setting, $names := dict "enforce" $reach.enforced "drains.enforce" $reach.drained -}}
+      {{- range without $names "*" -}}
+        {{- if not (lookup "v1" "Namespace" "" .) -}}
+          {{- $problems = append $problems (printf "%s: the namespace %s does not exist. Create it, or take it off the list" $setting .) -}}
+        {{- end -}}
+      {{- end -}}
+    {{- end -}}
+    {{- with $problems }}{{ fail (join "\n" .) }}{{ end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The terms of a namespaceSelector for a list of names, as JSON. `In` takes no empty list. */}}
+{{- define "bayplan.selectListed" -}}
+  {{- $term := ternary (dict "operator" "DoesNotExist") (dict "operator" "In" "values" .) (empty .) -}}
+  {{- ternary list (list (set $term "key" "kubernetes.io/metadata.name")) (has "*" .) | toJson -}}
+{{- end -}}
+
+{{/* Makes .object, enrolment's admission policy, go by the list in place of the label. */}}
+{{- define "bayplan.enrolListed" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- if $reach.listed -}}
+    {{- $spared := dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" $reach.protected -}}
+    {{- $terms := prepend (include "bayplan.selectListed" $reach.enforced | fromJsonArray) $spared -}}
+    {{- $_ := set .object.spec.matchConstraints "namespaceSelector" (dict "matchExpressions" $terms) -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The namespaces that the installed Bayplan may have a move in, and .policy no longer lists, as JSON. It is decided once. */}}
+{{- define "bayplan.leftNamespaces" -}}
+  {{- if not (hasKey .root "leftNamespaces") }}{{ $_ := set .root "leftNamespaces" (include "bayplan.findLeftNamespaces" .) }}{{ end -}}
+  {{- .root.leftNamespaces -}}
+{{- end -}}
+
+{{- define "bayplan.findLeftNamespaces" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- $was := dict "enforced" `["*"]` "drained" "[]" "left" "[]" -}}
+  {{- range lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "bayplan-reach" | dig "spec" "variables" list -}}
+    {{- $_ := set $was .name .expression -}}
+  {{- end -}}
+  {{- $left := list -}}
+  {{- if eq (toString $was.observing) "false" -}}
+    {{- $left = concat $left (fromJsonArray $was.enforced) (fromJsonArray $was.drained) -}}
+  {{- else if and $reach.listed (not $was.observing) (include "bayplan.mayHaveMoves" .root) -}}
+    {{- $left = list "*" -}}
+  {{- end -}}
+  {{- /* Bayplan can write records and holds, so they may keep a namespace here, but add none. */ -}}
+  {{- $earlier := ternary (list "*") (fromJsonArray $was.left) (and $reach.listed (eq (toString $was.windingDown) "true")) -}}
+  {{- range list "EvictionRecord" "EvictionHold" -}}
+    {{- if not (and $earlier ($.root.Capabilities.APIVersions.Has (print "bayplan.dev/v1alpha1/" .))) }}{{ continue }}{{ end -}}
+    {{- range (lookup "bayplan.dev/v1alpha1" . $.root.Release.Namespace "").items -}}
+      {{- $name := .spec.pod.namespace -}}
+      {{- $kept := or (has $name $earlier) (and (has "*" $earlier) (not (has $name $reach.protected))) -}}
+      {{- if and $kept (eq (toString .spec.mode) "enforce") (not (has $name $left)) }}{{ $left = append $left $name }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- /* Without the list, windingDown stands for "*". */ -}}
+  {{- range ternary (ternary list $reach.enforced $reach.observing) (list "*") $reach.listed -}}
+    {{- $left = without $left . -}}
+  {{- end -}}
+  {{- if not $reach.observing -}}
+    {{- range $reach.drained }}{{ if has . (fromJsonArray $was.drained) }}{{ $left = without $left . }}{{ end }}{{ end -}}
+  {{- end -}}
+  {{- uniq $left | sortAlpha | toJson -}}
 {{- end -}}
 
 {{/* "true" if the cluster shows that a move may be left from enforcing, so never for a renderer without a cluster. */}}
@@ -18,6 +102,7 @@ the `protected` ones. Roles and the fence bayplan-reach follow this.
   {{- $mode := "" -}}
   {{- range regexSplit "(?m)^---([ \t].*)?\r?$" $installed -1 -}}
     {{- $eviction := (fromYaml .).eviction -}}
+    {{- if (fromYaml .).enforce }}{{ $mode = "enforce" }}{{ end -}}
     {{- if kindIs "map" $eviction }}{{ $mode = dig "mode" $mode $eviction | toString }}{{ end -}}
   {{- end -}}
   {{- $fence := lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "bayplan-reach" | dig "spec" "variables" list -}}
@@ -36,8 +121,16 @@ the `protected` ones. Roles and the fence bayplan-reach follow this.
 {{/* Fills in .object, the fence bayplan-reach, in place. The copy for a hook's .account admits nothing but undoing. */}}
 {{- define "bayplan.reachFence" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
-  {{- if .account }}{{ $_ := set $reach "observing" true }}{{ end -}}
-  {{- $_ := set $reach "windingDown" (and $reach.observing (not (empty (or .account (include "bayplan.mayHaveMoves" .root))))) -}}
+  {{- $_ := set $reach "left" (include "bayplan.leftNamespaces" . | fromJsonArray) -}}
+  {{- if .account -}}
+    {{- $left := concat $reach.left ($reach.drained | default list) | uniq -}}
+    {{- $reach = dict "observing" true "windingDown" true "protected" $reach.protected "left" $left -}}
+  {{- else if not $reach.listed -}}
+    {{- $_ := set $reach "windingDown" (and $reach.observing (not (empty (include "bayplan.mayHaveMoves" .root)))) -}}
+  {{- else if has "*" (concat $reach.enforced $reach.drained) -}}
+    {{- $excluded := dig "scope" "namespaces" "exclude" list .policy | toStrings -}}
+    {{- $_ := set $reach "protected" (concat $reach.protected $excluded | uniq | sortAlpha) -}}
+  {{- end -}}
   {{- range .object.spec.variables -}}
     {{- if hasKey $reach .name }}{{ $_ := set . "expression" (get $reach .name | toJson) }}{{ end -}}
   {{- end -}}

@@ -110,8 +110,18 @@ because --reuse-values from an earlier chart brings none.
     {{- end -}}
   {{- end -}}
 
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- $included := $reach.namespaces -}}
+  {{- if eq $own.section "drains" -}}
+    {{- range $reach.drained -}}
+      {{- $spared = without $spared . -}}
+      {{- if $included }}{{ $included = append $included . | uniq }}{{ end -}}
+    {{- end -}}
+  {{- else if $reach.listed -}}
+    {{- $selector = dict "matchExpressions" (include "bayplan.selectListed" $reach.enforced | fromJsonArray) -}}
+  {{- end -}}
   {{- $terms := list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (compact $spared | uniq | sortAlpha)) -}}
-  {{- with dig "scope" "namespaces" "include" list .policy -}}
+  {{- with $included -}}
     {{- $terms = append $terms (dict "key" "kubernetes.io/metadata.name" "operator" "In" "values" .) -}}
   {{- end -}}
   {{- $_ := set $selector "matchExpressions" (concat $terms ($selector.matchExpressions | default list)) -}}

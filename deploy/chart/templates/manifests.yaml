@@ -4,6 +4,7 @@
 {{- include "bayplan.checkLists" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkComponents" . -}}
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
+{{- include "bayplan.checkListed" (dict "root" . "policy" $policy) -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}{{/* kinds */}}
 {{- $skipped := list -}}{{/* the beginnings of paths */}}
@@ -77,6 +78,8 @@
         {{- include "bayplan.webhookConfiguration" $context -}}
       {{- else if and (eq $object.kind "ValidatingAdmissionPolicy") (eq $object.metadata.name "bayplan-reach") -}}
         {{- include "bayplan.reachFence" $context -}}
+      {{- else if eq $object.kind "MutatingAdmissionPolicy" -}}
+        {{- include "bayplan.enrolListed" $context -}}
       {{- else if eq $object.kind "ClusterRole" -}}
         {{- include "bayplan.clusterRole" $context -}}
       {{- else if and $alone (eq $object.kind "Role") -}}

@@ -1,4 +1,4 @@
-# Where Bayplan may act. While it observes, and in protected namespaces, it may only undo what it has done.
+# Where Bayplan may act. While it observes, outside the list `enforce` and in protected namespaces, it may only undo what it has done.
 # The other fences limit the shape of a write. Each component binds this one to the writes that it grants.
 # The policy's ConfigMap cannot be its parameter: an API server stops following those once a binding is deleted (kubernetes#130887).
 apiVersion: admissionregistration.k8s.io/v1
@@ -16,10 +16,13 @@ spec:
   - name: by-bayplan  # in any namespace, because Kustomize would not rewrite one here
     expression: request.userInfo.username.matches('^system:serviceaccount:[^:]+:.*bayplan-(descheduler|steering).*$')
   variables:
-  # The chart sets these three, and so do the components observing and protected-namespaces. `bayplan doctor` reads them as JSON.
+  # The chart sets these six, and the components observing, protected-namespaces and enforce some. `bayplan doctor` reads them.
   - {name: observing, expression: "false"}
   - {name: protected, expression: "[]"}
   - {name: windingDown, expression: "false"}  # it observes, but a move may be left from enforcing
+  - {name: enforced, expression: '["*"]'}  # the policy's enforce
+  - {name: drained, expression: "[]"}  # its drains.enforce
+  - {name: left, expression: "[]"}  # namespaces that were on these lists, and may have a move left
   - {name: account, expression: "request.userInfo.username.split(':')"}
   - {name: target, expression: "request.?subResource.orValue('') == '' ? request.resource.resource : request.subResource"}
   - {name: new, expression: dyn(object)}
@@ -46,13 +49,25 @@ spec:
     expression: >-
       variables.withdraws || variables.target == 'pods' && variables.labels == variables.oldLabels
       && variables.new.metadata.?annotations[?'controller.kubernetes.io/pod-deletion-cost'].orValue('') == '-2147483648'
+  - name: places  # the entries of a list that stand for a pod's namespace
+    expression: "request.namespace in variables.protected ? [request.namespace] : [request.namespace, '*']"
+  - name: servesDrain  # by a surge; the drainer evicts
+    expression: variables.target == 'pods' && variables.places.exists(place, place in variables.drained)
+  - name: endsMove
+    expression: variables.mayUndo && variables.places.exists(place, place in variables.left)
   validations:
   - expression: >-
       request.resource.resource != 'pods' || variables.undoes
-      || request.namespace != variables.account[2] && !(request.namespace in variables.protected)
+      || request.namespace != variables.account[2]
+      && (!(request.namespace in variables.protected) || variables.servesDrain || variables.endsMove)
     messageExpression: "'Bayplan may only undo its own changes in the protected namespace ' + request.namespace"
     reason: Forbidden
-  - expression: "!variables.observing || variables.undoes || variables.windingDown && variables.mayUndo"
+  - expression: >-
+      variables.observing || variables.undoes || (request.resource.resource != 'pods' ? size(variables.enforced) > 0 :
+      variables.places.exists(place, place in variables.enforced) || variables.servesDrain || variables.endsMove)
+    message: Bayplan may only undo its own changes outside the list enforce
+    reason: Forbidden
+  - expression: "!variables.observing || variables.undoes || variables.windingDown && variables.mayUndo || variables.endsMove"
     message: Bayplan is installed to observe, so it may only undo its own changes
     reason: Forbidden
 ---
