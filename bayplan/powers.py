@@ -181,7 +181,12 @@ def describe_powers(powers: Mapping[str, Any]) -> list[str]:
 
 
 def _fence(powers: Mapping[str, Any]) -> list[str]:
-    """Say whether the rights of a Bayplan that observes are narrowed to undoing."""
+    """Say whether the rights of a Bayplan that observes are narrowed to undoing, or to which lists they are."""
+    if lists := powers.get("fence"):
+        uses = (("moves", lists["enforce"]), ("drains", lists["drains"]))
+        admitted = "".join(f"{use} in {', '.join(names)}; " for use, names in uses if names)
+        summary = f"to {admitted}elsewhere to undoing" if admitted else _FENCED[True]
+        return [f"  {'fenced':<14}  {summary}", *(f"  {'fence differs':<14}  {one}" for one in lists["disagreements"])]
     granted, needed, fenced = powers.get("rightsGranted"), powers["rightsNeeded"], powers.get("onlyUndoing")
     observes = all(one["right"] != _EVICT.words for one in needed)
     if not (needed if granted is None else granted) or not (fenced or observes):

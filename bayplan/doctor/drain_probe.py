@@ -1,12 +1,15 @@
 """Proves by a dry run that the API server calls the webhook for drains."""
 
+import re
 from collections.abc import Iterator
+from contextlib import suppress
 from time import monotonic
 from typing import Final
 
 from bayplan.doctor.drains import CONFIGURATION_PATH, INSTALL
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import REAPPLY, InstallationReader, Raw
+from bayplan.doctor.reach import names_in
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
 from policies._compat import messages as earlier
 from policies.scope import protected_namespaces
@@ -18,6 +21,7 @@ from sources.signals.reader import first_and_count
 
 _NAME: Final = "evictions.bayplan.dev"
 _NAMESPACES_TRIED: Final = 20  # arbitrary; each costs a request
+_UNLESS_NAMED: Final = re.compile(r"!\(request\.namespace in (\[.*?\])\) \|\| request\.namespace in (.*)", re.DOTALL)
 _SELECT: Final = "change the policy through Helm, or patch the webhook's namespaceSelector with Kustomize"
 
 
@@ -40,6 +44,7 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     )
     selector, wanted = label_selector(entry.get("namespaceSelector") or {}), policy.drains.namespace_selector.compiled()
     selected = {name for name, its in labels.items() if selector is not None and selector.matches(its)}
+    selected -= _left_out_by_condition(entry)
     named = (labels.keys() & {*(policy.drains.enforce or ())}) - {installation.namespace}
     covered = named | ({*filter(policy.scope.namespaces.cover, labels)} - protected)
     served = {name for name in covered if wanted.matches(labels[name])}
@@ -58,6 +63,15 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
         )
     if both := sorted(served & selected, key=lambda name: (name in protected, name)):
         yield from _check_probe(installation, entry, both)
+
+
+def _left_out_by_condition(entry: Raw) -> frozenset[str]:
+    """Return the protected namespaces that the overlays recommended-v2 keep from the webhook without a selector."""
+    for condition in entry.get("matchConditions") or ():
+        if parts := _UNLESS_NAMED.fullmatch(condition["expression"]):
+            with suppress(TypeError, ValueError):  # another's condition of a like form
+                return names_in(parts[1]) - names_in(parts[2])
+    return frozenset()
 
 
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:

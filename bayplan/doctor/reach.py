@@ -1,7 +1,9 @@
 """Checks that the fence `bayplan-reach` lets the descheduler act where the policy does, and nowhere else."""
 
 import json
+import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -9,6 +11,8 @@ from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, REAPPLY, InstallationReader
 from bayplan.doctor.rights import NeededRight, is_allowed
+from policies.model.fields import EVERYWHERE
+from policies.model.policy import Policy
 from policies.scope import protected_namespaces
 from sources.kube.api import Forbidden
 from sources.kube.fence import REACH
@@ -17,15 +21,52 @@ _ADMISSION: Final = "/apis/admissionregistration.k8s.io/v1"
 _ACCOUNT: Final = "bayplan-descheduler"
 _BY_HELM: Final = "with Helm, change the policy by `helm upgrade`, not in its ConfigMap"
 _BOUND_BY: Final = ("surge", "consolidation", "plan-keeper", "plan-nominate", "steering-gates")
+_FOLLOW: Final = (
+    f"{_BY_HELM}\nwith Kustomize, build on an overlay recommended-v2, "
+    "and add deploy/components/enforce beside your policy (docs/kustomize.md)"
+)
+_CUT_OUT: Final = re.compile(r"r'''(.*)'''\.findAll\(", re.DOTALL)
+_NAME: Final = re.compile(r"[-_.*A-Za-z0-9]+")
 STILL_OBSERVING: Final = f"eviction.mode is enforce, but the fence {REACH} is set to observe, and refuses every move"
 
 
 @dataclass(frozen=True, slots=True)
 class _Reach:
-    """Where the fence admits only undoing: everywhere while `observing`, and else in the `protected` namespaces."""
+    """Where the fence admits only undoing: everywhere while `observing`, and else in the `protected` namespaces.
+
+    It admits moves only in `enforced`, and a drain's surges also in `drained`. These are lists like the policy's.
+    """
 
     observing: bool
     protected: frozenset[str]
+    enforced: frozenset[str] = frozenset({EVERYWHERE})
+    drained: frozenset[str] = frozenset()
+
+    @property
+    def has_lists(self) -> bool:
+        return self.enforced != {EVERYWHERE} or bool(self.drained)
+
+    @property
+    def only_undoing(self) -> bool:
+        return self.observing or not (self.enforced or self.drained)
+
+    def admits_moves(self, namespace: str) -> bool:
+        return not self.observing and namespace not in self.protected and bool({namespace, EVERYWHERE} & self.enforced)
+
+    def admits_drains(self, namespace: str) -> bool:
+        listed = namespace in self.drained or (EVERYWHERE in self.drained and namespace not in self.protected)
+        return self.admits_moves(namespace) or (listed and not self.observing)
+
+
+def names_in(expression: str) -> frozenset[str]:
+    """Return the names in a list of CEL, or in the line of a policy that Kustomize has put into an expression.
+
+    Raises:
+        TypeError, ValueError: it is neither.
+    """
+    if line := _CUT_OUT.search(expression):
+        return frozenset(_NAME.findall(line[1]))
+    return frozenset(map(str, json.loads(expression.replace("'", '"'))))
 
 
 def read_reach(installation: InstallationReader) -> _Reach | None:
@@ -37,12 +78,13 @@ def read_reach(installation: InstallationReader) -> _Reach | None:
     raw = _find(installation, "validatingadmissionpolicies", REACH)
     if raw is None or why_unfenced(installation, _account(installation), fence=REACH):
         return None
-    texts = {one["name"]: one["expression"].replace("'", '"') for one in raw["spec"].get("variables", ())}
+    texts = {one["name"]: one["expression"] for one in raw["spec"].get("variables", ())}
     try:
-        protected = frozenset({installation.namespace, *map(str, json.loads(texts["protected"]))})
-        return _Reach(json.loads(texts["observing"]) is True, protected)
+        protected = names_in(texts["protected"]) | {installation.namespace}
+        lists = {name: names_in(texts[name]) for name in ("enforced", "drained") if name in texts}
+        return _Reach(json.loads(texts["observing"]) is True, protected, **lists)
     except (KeyError, TypeError, ValueError) as cause:
-        seen = f"the fence {REACH}: expected true or false in its variable observing, and a list of names in protected"
+        seen = f"the fence {REACH}: expected true or false in its variable observing, and plain names in its lists"
         raise CannotCheckError(seen, REAPPLY) from cause
 
 
@@ -65,6 +107,7 @@ def _denies(installation: InstallationReader, name: str) -> bool:
 def check_reach(installation: InstallationReader) -> Iterator[Finding]:
     """Report a fence that refuses what the policy asks for, and note one that admits more."""
     observing = installation.policy.eviction.mode == "observe"
+    yield from _check_existence(installation)
     try:
         reach = read_reach(installation)
     except Forbidden:  # no failure: without a component, no other check needs that right
@@ -75,6 +118,8 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
         return
     if reach.observing and not observing:
         yield error(STILL_OBSERVING, f"{_BY_HELM}\nwith Kustomize, take out deploy/components/observing")
+    elif installation.policy.enforce is not None or reach.has_lists:
+        yield from compare_lists(installation.policy, reach)
     elif observing and not reach.observing:
         yield note(
             f"eviction.mode is observe, but the fence {REACH} would let the descheduler move pods",
@@ -89,6 +134,38 @@ def check_reach(installation: InstallationReader) -> Iterator[Finding]:
             )
 
 
+def compare_lists(policy: Policy, reach: _Reach) -> Iterator[Finding]:
+    """Report the namespaces about which the policy's lists and the fence's disagree."""
+    # "*" is judged like a name, and stands for the namespaces that neither side names.
+    names = {EVERYWHERE, *reach.enforced, *reach.drained, *policy.scope.namespaces.include}
+    names.update(policy.enforce or (), policy.drains.enforce or ())
+    moved, held = ({*filter(test, names)} for test in (policy.acts_in, policy.holds_drains_in))
+    may_move, may_hold = ({*filter(test, names)} for test in (reach.admits_moves, reach.admits_drains))
+    for doing, shut in (("moves pods", moved - may_move), ("holds drains", held - moved - may_hold)):
+        if shut:
+            yield error(f"the policy {doing} in {_places(shut)}, but the fence {REACH} refuses that", _FOLLOW)
+    if wider := (may_move - moved) | (may_hold - held - moved):
+        seen = f"the fence {REACH} admits more than the policy asks for in {_places(wider)}"
+        if policy.eviction.mode == "observe" and (policy.enforce or policy.drains.enforce):
+            yield note(seen, "empty the lists in place of eviction.mode: observe")
+        else:
+            yield warning(seen, _FOLLOW)
+
+
+def _places(names: set[str]) -> str:
+    return ", ".join(sorted(names - {EVERYWHERE}) + ["all namespaces that no list names"] * (EVERYWHERE in names))
+
+
+def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
+    policy = installation.policy
+    for setting, names in (("enforce", policy.enforce), ("drains.enforce", policy.drains.enforce)):
+        for name in sorted({*(names or ())} - {EVERYWHERE}):
+            with suppress(Forbidden):
+                if installation.find(f"/api/v1/namespaces/{name}") is None:
+                    fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
+                    yield warning(f"{setting}: the namespace {name} does not exist", fix)
+
+
 def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterator[Finding]:
     policy = installation.policy
     wanted = protected_namespaces(policy, installation.namespace)
@@ -96,9 +173,9 @@ def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterato
         f"{_BY_HELM}\nwith Kustomize, use the patch of deploy/components/protected-namespaces "
         f"with the list {json.dumps(sorted(wanted))}"
     )
-    if shut := sorted(filter(policy.scope.namespaces.cover, reach.protected - wanted)):
+    if shut := sorted(filter(policy.acts_in, reach.protected - wanted)):
         yield error(f"the policy moves pods in {', '.join(shut)}, but the fence {REACH} refuses that", fix)
-    if unfenced := sorted(wanted - reach.protected):
+    if unfenced := sorted(filter(reach.admits_moves, wanted) if reach.has_lists else wanted - reach.protected):
         yield note(f"the policy protects {', '.join(unfenced)}, but the fence {REACH} does not", fix)
 
 

@@ -28,6 +28,7 @@ from bayplan.doctor.installation import (
     InstalledContainer,
     title_of,
 )
+from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.steering import CONFIGURATION
@@ -74,6 +75,25 @@ def _resource(path: str) -> str:
     return resource if root == "api" else f"{resource}.{group}"
 
 
+def eviction_namespaces(policy: Policy) -> tuple[str, ...]:
+    """Return where the descheduler needs the right to evict. "" stands for the whole cluster."""
+    included = policy.scope.namespaces.include
+    if not policy.moves_pods:
+        return ()
+    if policy.enforce is None:
+        return included or ("",)
+    if EVERYWHERE not in policy.enforce:
+        return policy.enforce
+    return tuple(filter(policy.acts_in, included)) if included else ("",)
+
+
+def surge_namespaces(policy: Policy) -> tuple[str, ...]:
+    """Return where it needs the rights to surge: in the scope, and in the namespaces that are named for drains."""
+    included = policy.scope.namespaces.include
+    named = (one for one in policy.drains.enforce or () if policy.drains.enabled and one not in {EVERYWHERE, *included})
+    return (*included, *named) if included else ("",)
+
+
 def _common_rights(policy: Policy) -> Iterator[NeededRight]:
     if policy.signals.source == "metrics-server":
         yield from _rights("list", "nodes.metrics.k8s.io", "pods.metrics.k8s.io")
@@ -114,9 +134,8 @@ def descheduler_rights(policy: Policy, own: str, *, once: bool, optional: Sequen
     included = policy.scope.namespaces.include
     for namespace in (*included, own, "default") if included else ("",):  # events about nodes go to `default`
         yield from _rights("create get patch", "events", namespace=namespace)
+    yield from (NeededRight("create", "pods/eviction", namespace) for namespace in eviction_namespaces(policy))
     for namespace in included or ("",):
-        if policy.eviction.mode == "enforce":
-            yield NeededRight("create", "pods/eviction", namespace)
         if policy.plan.nominate and any(purpose.is_enforced(policy) for purpose in purposes):
             yield NeededRight("patch", "pods/status", namespace)
         for owner in policy.eviction.scalable_owners:

@@ -6,7 +6,7 @@ from typing import Final
 from bayplan.doctor.fences import why_unfenced
 from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader
-from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.doctor.rights import NeededRight, is_allowed, surge_namespaces
 from descheduler.reporting import reporter
 from policies._compat import messages as earlier
 from policies.values.messages import PatchCause, cause_of, decode_message
@@ -29,7 +29,7 @@ def check_component(installation: InstallationReader) -> Iterator[Finding]:
     Also report if the descheduler may patch pods and no admission policy restricts what it can change.
     """
     policy = installation.policy
-    namespaces = policy.scope.namespaces.include or ("",)
+    namespaces = surge_namespaces(policy)
     surges = policy.eviction.surge.enabled or installation.serves_drains
     loss = (
         "eviction.surge is on, but single replicas cannot move"

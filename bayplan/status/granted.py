@@ -5,8 +5,8 @@ from typing import Any
 
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import DESCHEDULER, STEERING, InstallationReader
-from bayplan.doctor.reach import read_reach
-from bayplan.doctor.rights import NeededRight, is_allowed
+from bayplan.doctor.reach import compare_lists, read_reach
+from bayplan.doctor.rights import NeededRight, eviction_namespaces, is_allowed, surge_namespaces
 from bayplan.powers import RIGHTS, Right
 from policies.model.policy import Policy
 from policies.scope import excluded_namespaces
@@ -21,6 +21,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
 
     Return None if the user may not create SubjectAccessReviews, or no workload names the ServiceAccount.
     """
+    named = dict.fromkeys(filter(None, (*surge_namespaces(policy), *eviction_namespaces(policy))))
 
     def accounts_of(service: str) -> set[str]:
         return {one.account for one in installation.containers if one.service == service}
@@ -34,7 +35,7 @@ def granted_rights(installation: InstallationReader, policy: Policy, pool: Execu
 
         if allowed(installation.namespace if right.own_namespace else ""):
             return right.as_json(())
-        places = [*filter(allowed, policy.scope.namespaces.include)] if right.namespaced else []
+        places = [*filter(allowed, named)] if right.namespaced else []
         return right.as_json(places) if places else None
 
     try:
@@ -49,7 +50,22 @@ def is_fenced_to_observe(installation: InstallationReader) -> bool | None:
         reach = read_reach(installation)
     except (ApiError, CannotCheckError):
         return None
-    return reach is not None and reach.observing
+    return reach is not None and reach.only_undoing
+
+
+def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, list[str]] | None:
+    """Return the fence's lists, and where the policy's differ. None if neither has any, or they cannot be read."""
+    try:
+        reach = read_reach(installation)
+    except (ApiError, CannotCheckError):
+        return None
+    if reach is None or (policy.enforce is None and not reach.has_lists):
+        return None
+    return {
+        "enforce": [] if reach.observing else sorted(reach.enforced),
+        "drains": [] if reach.observing else sorted(reach.drained),
+        "disagreements": [one.seen for one in compare_lists(policy, reach)],
+    }
 
 
 def enrolled_namespaces(installation: InstallationReader) -> list[str] | None:

@@ -28,7 +28,13 @@ from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.installations import has_leader
 from bayplan.powers import powers_of
 from bayplan.report.period import period_in
-from bayplan.status.granted import enrolled_namespaces, granted_rights, is_fenced_to_observe, steered_namespaces
+from bayplan.status.granted import (
+    enrolled_namespaces,
+    fenced_lists,
+    granted_rights,
+    is_fenced_to_observe,
+    steered_namespaces,
+)
 from bayplan.status.moves import describe_moves, describe_plan
 from descheduler.ledger.keeper import LedgerKeeper, LedgerUnreadable
 from descheduler.plans.store import PlanStore
@@ -93,6 +99,7 @@ class StatusReader:
             state |= {"state": State.NO_RIGHT_TO_EVICT, "cause": STILL_OBSERVING}  # the descheduler cannot read it
         single = policy and services and installation.makes_single_runs
         left_out = self._inputs.loaded.left_out_of_single_runs if single else None
+        fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
         period = period_in(stored or {}, now=now)
         return {
             "namespace": self._namespace,
@@ -102,7 +109,7 @@ class StatusReader:
             "services": services,
             "leftOut": left_out,
             "judgedBy": policy and self._inputs.chosen.as_json(),
-            "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | {"onlyUndoing": fenced},
+            "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "objectives": _objectives(stored or {}, policy, records or (), now=now),
             "moves": None if records is None else describe_moves(records),

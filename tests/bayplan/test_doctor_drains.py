@@ -4,6 +4,7 @@ import itertools
 import re
 
 import pytest
+import yaml
 
 from bayplan.doctor import drain_probe
 from policies.values.drains import EvictionHold, HoldPhase
@@ -13,7 +14,7 @@ from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, Stat
 from sources.kube.holds import encode_hold
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.builders import NOW
-from tests.manifests import FOR_DRAINS, NAMESPACE, rendered
+from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, documents, rendered
 from tests.raw import raw_namespace, raw_pod
 
 CHECKS = ("installation", "crds", "policy", "rights", "eviction", "drains")
@@ -218,3 +219,24 @@ def test_a_named_protected_namespace_must_reach_the_webhook():
     assert "leaves out served namespaces: kube-system" in Draining(enforce=[], drains=drains).report("drains")
     assert "namespaces" not in Draining(enforce=[], drains=drains, entry={"namespaceSelector": others}).report("drains")
     assert "drains.namespaceSelector leaves out: kube-system" in Draining(enforce=[], drains=narrowed).report("drains")
+
+
+@pytest.mark.parametrize(
+    ("named", "seen", "expected"),
+    [
+        ([], "", []),
+        (["kube-system"], "kube-system", []),
+        (["kube-system"], "", ["leaves out served"]),
+        ([], "kube-system", ["asked about protected"]),
+    ],
+)
+def test_webhook_must_see_a_protected_namespace_only_if_it_is_named(named, seen, expected):
+    patches = documents(DEPLOY / "components/recommended-v2/kustomization.yaml")[0]["patches"]
+    spared, condition = (step["value"] for step in yaml.safe_load(patches[-1]["patch"]))
+    condition["expression"] = condition["expression"].replace("' '", f"'[{seen}]'")
+    installation = Draining(enforce=["shop"], drains={"enabled": True, "enforce": named})
+    (entry,) = installation.named(*CONFIGURATION)["webhooks"]
+    entry["namespaceSelector"]["matchExpressions"][0]["values"] = spared
+    entry["matchConditions"].append(condition)
+
+    assert re.findall("leaves out served|asked about protected", installation.report("drains")) == expected

@@ -2,9 +2,12 @@
 
 import pytest
 
+from bayplan.doctor.rights import descheduler_rights
+from policies.model.loading import load
 from sources.kube.fence import REACH
 from tests.bayplan.test_doctor import FakeInstallation
 from tests.manifests import pod_spec, rendered
+from tests.raw import raw_namespace, raw_workload
 
 
 @pytest.mark.parametrize(
@@ -62,3 +65,34 @@ def test_user_who_may_not_read_fences_gets_a_note():
 
     assert "note [eviction] you may not read the fence" in fake.report("eviction")
     assert "unchecked" not in fake.report("eviction")
+
+
+@pytest.mark.parametrize(
+    ("enforce", "fence", "expected"),
+    [
+        (["shop"], {}, "No problems found."),
+        (["shop", "blog"], {}, "error [eviction] the policy moves pods in blog, but the fence"),
+        (["*"], {}, "moves pods in all namespaces that no list names, but"),
+        ([], {}, "warning [eviction] the fence bayplan-reach admits more than the policy asks for in shop"),
+        (["shop"], {"drained": '["*"]'}, "error [eviction] the policy holds drains in kube-system, but"),
+        (["shpo"], {"enforced": '["shpo"]'}, "warning [eviction] enforce: the namespace shpo does not exist"),
+    ],
+)
+def test_lists_are_compared(enforce, fence, expected):
+    fake = FakeInstallation(enforce=enforce, drains={"enabled": True, "enforce": ["kube-system"]})
+    fake.objects += map(raw_namespace, ("shop", "blog", "default", "kube-system"))
+    fake.objects += raw_workload(namespace="shop", nodes=["n1"] * 3)
+    variables = {"observing": "false", "enforced": '["shop"]', "drained": '["kube-system"]'} | fence
+    for one in fake.named("ValidatingAdmissionPolicy", REACH)["spec"]["variables"]:
+        one["expression"] = variables.get(one["name"], one["expression"])
+
+    assert expected in fake.report("eviction")
+
+
+@pytest.mark.parametrize(("enforce", "expected"), [("[]", []), ("[shop]", ["shop"]), ("['*']", [""])])
+def test_right_to_evict_is_needed_only_in_the_list(enforce, expected):
+    policy = load(f"preset: recommended-v2\nenforce: {enforce}\ndrains: {{enforce: [blog]}}", file="").policy
+
+    needed = descheduler_rights(policy, "own", once=False)
+
+    assert [one.namespace for one in needed if one.resource == "pods/eviction"] == expected

@@ -254,6 +254,25 @@ def test_fence_that_is_set_to_observe_is_shown(api, mode, state):
     assert status("-ojson")["state"] == state
 
 
+def test_rights_and_fence_are_shown_by_the_list(api):
+    text = "preset: recommended\nsignals: {source: kubelet}\nenforce: [shop, blog]"
+    fence, binding = (raw for raw in rendered("base") if raw["metadata"]["name"] == "bayplan-reach")
+    del fence["spec"]["matchConditions"]
+    fence["spec"]["variables"][3]["expression"] = '["shop"]'
+
+    def review(body):
+        asked = body["spec"]["resourceAttributes"]
+        return {"status": {"allowed": (asked["subresource"], asked["namespace"]) == ("eviction", "shop")}}
+
+    api.answers |= {"configmaps": {"data": {"policy.yaml": text}}, "accessreviews": review}
+    api.answers |= {"admissionpolicies": fence, "admissionpolicybindings": binding}
+
+    assert (
+        "rights granted evict pods in shop\nfenced to moves in shop; elsewhere to undoing\n"
+        "fence differs the policy moves pods in blog, but the fence bayplan-reach refuses that\n"
+    ) in status()
+
+
 @pytest.mark.parametrize(("where", "line"), [("bayplan-system", "rights granted"), ("shop", "rights lacking")])
 def test_the_keepers_right_counts_only_in_bayplans_namespace(api, where, line):
     text = "preset: recommended-v2\nsignals: {source: kubelet}\nplan: {keeper: true}\n"

@@ -16,9 +16,10 @@ from controlplane.waiting import WaitTimeoutError, wait_until
 from descheduler.moves.undoing import Reattachment, reattach
 from descheduler.plans.keeping import _job
 from policies.values.cluster import CLOSED_TAINT
-from policies.values.steering import GATE, STEERED_TO
+from policies.values.steering import CONFIGURATION, GATE, STEERED_TO
 from policies.values.surges import DELETION_COST, DETACHED, LOWEST_COST, TEMPLATE_HASH
 from policies.values.workload_kinds import DEPLOYMENT
+from sources.kube.decode_fields import label_selector
 from sources.kube.decode_pods import decode_pod
 from tests.e2e.charts import CHART, helm, render
 from tests.e2e.scenes import is_ready
@@ -133,6 +134,54 @@ def test_chart_lets_it_act_only_while_it_enforces_and_never_in_protected_namespa
         expect(api, "shop", UNDOING)
 
 
+def test_chart_follows_the_lists_and_lets_a_move_end_where_they_ended(cluster, install):
+    record = {"apiVersion": "bayplan.dev/v1alpha1", "kind": "EvictionRecord", "metadata": {"name": "a"}}
+    spec = {"pod": {"namespace": "shop", "name": "a", "uid": "a"}, "node": "spare", "rule": "a", "reason": "a"}
+    records = f"/apis/bayplan.dev/v1alpha1/namespaces/{NAMESPACE}/evictionrecords"
+    ending = UNDOING | {"cheapen", "withdraw"}
+    with pytest.raises(RuntimeError, match="enforce: the namespace shpo does not exist"):
+        install(*ALL_RIGHTS, "--set=enforce={shpo}")
+
+    install(*ALL_RIGHTS, "--set=enforce={shop},drains.enabled=true,drains.enforce={kube-system}")
+    with acting_as(cluster, "descheduler") as api, acting_as(cluster, "steering") as steering:
+        expect(api, "shop", EVERYTHING)
+        expect(steering, "shop", {"lift", "steer", "unsteer"})
+        expect(api, "kube-system", UNDOING | {"detach", "cheapen"})
+        assert keeper_refusal(api) == ""
+        cluster.admin.create(records, record | {"spec": spec | {"mode": "enforce"}})
+
+        install(*ALL_RIGHTS, "--set=enforce={default}")
+        expect(api, "shop", ending)
+        expect(api, "kube-system", ending)
+        expect(steering, "shop", {"lift", "unsteer"})
+
+        install(*ALL_RIGHTS, "--set=enforce={}")
+        expect(api, "kube-system", UNDOING)
+        expect(api, "shop", ending)
+        assert "installed to observe" in keeper_refusal(api)
+        cluster.admin.delete(f"{records}/a")
+
+
+@pytest.mark.parametrize(("listed", "placed"), [([], set()), (["shop"], {"shop"}), (["*"], {"shop", "blog"})])
+@pytest.mark.parametrize("layout", ["base", "webhook"])
+def test_selectors_follow_the_lists_and_need_no_label(layout, listed, placed):
+    found = render(preset="recommended-v2", layout=layout, enforce=listed, drains={"enforce": ["kube-system"]})
+
+    def selected(entry):
+        selector = label_selector(entry["namespaceSelector"])
+        names = ("shop", "blog", "kube-system", "monitoring", NAMESPACE)
+        return {name for name in names if selector.matches({"kubernetes.io/metadata.name": name})}
+
+    if layout == "base":
+        assert (
+            selected(found["MutatingAdmissionPolicy", None, "bayplan-enrolment"]["spec"]["matchConstraints"]) == placed
+        )
+    else:
+        assert selected(*found["MutatingWebhookConfiguration", None, CONFIGURATION]["webhooks"]) == placed
+    drains = found["ValidatingWebhookConfiguration", None, "bayplan-drains"]
+    assert selected(*drains["webhooks"]) == {"shop", "blog", "kube-system"}
+
+
 def keeper_refusal(api):
     job = _job("bayplan-keeper-a", SimpleNamespace(node="spare", key="app", values=["web"], priority_class=None))
     return refusal(api, f"/apis/batch/v1/namespaces/{NAMESPACE}/jobs", job, "POST")
@@ -198,7 +247,9 @@ def test_observer_that_is_rendered_without_a_cluster_may_only_undo(cluster):
 
 
 def test_hooks_may_only_undo(cluster):
-    found = render(surge={"enabled": True, "fence": "extended"}, consolidation={"enabled": True})
+    drains = {"enabled": True, "enforce": ["metrics"]}
+    policy = {"eviction": {"protectedNamespaces": {"add": ["metrics"]}}}
+    found = render(enforce=[], drains=drains, policy=policy, consolidation={"enabled": True})
     own = [
         raw for (kind, _, name), raw in found.items() if kind != "Job" and ("reattach" in name or "open-nodes" in name)
     ]
@@ -206,6 +257,7 @@ def test_hooks_may_only_undo(cluster):
 
     with acting_as(cluster, "reattach") as api, acting_as(cluster, "open-nodes") as opener:
         expect(api, "shop", {"give back", "lift", "cheapen"})
+        expect(api, "metrics", {"give back", "lift", "cheapen"})
         expect(api, "kube-system", {"give back", "lift"})
         wait_until(lambda: "a hook may only undo" in node_refusals(cluster, opener)[0], "the fence")
         assert node_refusals(cluster, opener)[1] == ""

@@ -38,6 +38,16 @@ BY_HELM = {
     "webhook, cert-manager": ("layout=webhook,steering.certManager=true", "surge everywhere"),
     "webhook, gates, scoped": (f"{GATES},{IN_SHOP}", "surge gates self-signed enforce"),
 }
+OF_V2 = "surge drains self-signed"
+V2 = "preset=recommended-v2,layout=webhook"
+BY_LIST = {
+    "empty": (f"{V2},enforce={{}}", OF_V2),
+    "one": (f"{ALL},enforce={{shop}}", f"{OF_ALL} enforce"),
+    "everywhere": (f"{V2},enforce={{*}}", f"{OF_V2} enforce everywhere"),
+    "only drains": (f"{ALL},enforce={{}},drains.enforce={{*}}", f"{OF_ALL} drains-everywhere"),
+    "add-ons, scoped": (f"{V2},{IN_SHOP},enforce={{*}},drains.enforce={{kube-system}}", f"{OF_V2} enforce add-ons"),
+    "held back": (f"{V2},enforce={{shop}},drains.enforce={{kube-system}},policy.eviction.mode=observe", OF_V2),
+}
 WIDE = "enforce everywhere unprotected"
 COMPONENTS = (
     "descheduler-deployment kubelet-stats surge surge-extended enrolment drains consolidation plan-nominate plan-keeper"
@@ -46,6 +56,8 @@ BY_KUSTOMIZE = {
     "all": (f"base {COMPONENTS}", f"{OF_ALL} {WIDE}"),
     "all, observing": (f"base {COMPONENTS} observing protected-namespaces", f"{OF_ALL} everywhere"),
     "service": ("overlays/service protected-namespaces", "extends enforce everywhere"),
+    "v2": ("overlays/recommended-v2", OF_V2),
+    "v2, service": ("overlays/recommended-v2-service enforce", f"{OF_V2} extends"),
     "descheduler": ("overlays/descheduler", WIDE),
     "webhook": ("overlays/webhook steering-gates", f"surge gates self-signed {WIDE}"),
 }
@@ -102,7 +114,14 @@ def test_helm_grants_what_the_table_says_and_no_more_than_the_last_release(serve
     assert gained <= {"get a token for kubelets"}  # which reads only what its requester could
 
 
-@pytest.mark.parametrize("values", ["preset=recommended", f"{ALL},{ENFORCE}"])
+@pytest.mark.parametrize("name", BY_LIST)
+def test_rights_follow_the_list(server, name):
+    values, traits = BY_LIST[name]
+
+    check_table(server, by_helm(values), traits)
+
+
+@pytest.mark.parametrize("values", ["preset=recommended", f"{ALL},{ENFORCE}", BY_LIST["add-ons, scoped"][0]])
 def test_hooks_can_only_undo(server, values):
     # The extended fence has one rule for the descheduler and its hook.
     rows = TABLE.keys() - {"rescue an enrolled pod"}

@@ -58,7 +58,7 @@ def _create_pods(api):
     enrolled = {"labels": {"bayplan.dev/enrolled": "true"}, "ownerReferences": [OWNER]}
     preempted = {"conditions": [PREEMPTED]}
     for namespace, body, status in (
-        *((one, web, {}) for one in ("shop", "blog", "kube-system")),
+        *((one, web, {}) for one in ("shop", "blog", "kube-system", NAMESPACE)),
         ("shop", pod("detached", detached, nodeName="calm"), {}),
         ("shop", pod("waiting", enrolled, schedulerName="bayplan-scheduler"), {}),
         ("shop", pod("gated", schedulingGates=[{"name": GATE}]), {}),
