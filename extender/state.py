@@ -340,7 +340,7 @@ class CompiledPolicy:
     def of(policy: Policy, *, digest: str, own_namespace: str) -> "CompiledPolicy":
         """Compile a policy."""
         decode = decode_lean_pod_with_protections if policy.consolidates else decode_lean_pod
-        return CompiledPolicy(policy, digest, PodScope.of(policy.scope, own_namespace), decode)
+        return CompiledPolicy(policy, digest, PodScope.under(policy, own_namespace), decode)
 
 
 class CompiledPolicyCache:

@@ -91,6 +91,10 @@ class PodScope:
         why = self.always_exempt(pod) or self._outside(pod, scheduler)
         return why if why or any_scheduler else self._unlabelled(pod)
 
+    def steered_scheduler(self, pod: Pod) -> str | None:
+        """Return the scheduler of a pod's replacement, or None if the list or a label keeps it from being steered."""
+        return None if self._unlisted(pod) or self._unlabelled(pod) else self._scheduler(pod)
+
     def _unlabelled(self, pod: Pod) -> str | None:
         if not self.by_label or self.cluster is None:
             return None

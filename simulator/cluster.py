@@ -158,6 +158,8 @@ class SimulatedCluster:
         With `steering.by: webhook`, two replicas of that webhook take its place, here and in the faults.
         """
         self._policy = policy
+        with self.server.writing() as writer:
+            writer.store.is_listed = self._is_listed
         self._by_webhook = policy.current.policy.steers_by_webhook
         if self._by_webhook:
             self.restart_extender()
@@ -165,6 +167,10 @@ class SimulatedCluster:
         self.extender = SimulatedExtender(self.server, self.scraper, policy, page=page)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.set_second_scheduler(running=policy.current.policy.enrols)
+
+    def _is_listed(self, namespace: str) -> bool | None:
+        policy = self._policy.current.policy
+        return None if policy.enforce is None else policy.lists(namespace)
 
     def set_second_scheduler(self, *, running: bool) -> None:
         """Start or stop bayplan-scheduler. While it is stopped, its Lease is not renewed.

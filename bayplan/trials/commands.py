@@ -20,6 +20,8 @@ from bayplan.tables import console
 from bayplan.terminal import echo, echo_document, progress
 from bayplan.trials.printing import TrialReport, print_report, report_as_dict, total_rows
 from policies.model.drains import Drains
+from policies.model.enforcing import enforcing_in
+from policies.model.fields import EVERYWHERE
 from policies.model.loading import dump, load_preset
 from policies.model.policy import Policy
 from simulator.page import PageRecorder, RunSummary, write_page
@@ -197,6 +199,8 @@ def _enforcing(policy: Policy, **plan: str) -> Policy:
     mode = {"mode": "enforce"}
     changes = {"eviction": policy.eviction.model_copy(update=mode), "plan": policy.plan.model_copy(update=mode | plan)}
     enforcing = policy.model_copy(update=changes)
+    if policy.enforce is not None:
+        enforcing = enforcing_in(enforcing, EVERYWHERE)
     return _consolidating(enforcing) if policy.plan.consolidation.enabled else enforcing
 
 

@@ -118,7 +118,7 @@ def _conclusion(outcome: TrialOutcome) -> str:
     if verdict == "no-overload":
         return f"had no overload to remove: no node was above {_LIMIT} ({moves})"
     if verdict == "unchanged":
-        if outcome.policy is not None and outcome.policy.eviction.mode == "observe":
+        if outcome.policy is not None and not outcome.policy.moves_pods:
             return f"only observes; use --enforce to see whether it helps with {was} node-minutes above {_LIMIT}"
         return f"did not help: {was} node-minutes above {_LIMIT} became {now} ({moves})"
     change = f"{was} node-minutes above {_LIMIT} became {now}"
@@ -130,8 +130,10 @@ def _conclusion(outcome: TrialOutcome) -> str:
 
 def _warnings(outcome: TrialOutcome) -> Iterator[str]:
     yield from outcome.warnings
-    if outcome.policy is not None and outcome.policy.eviction.mode == "observe":
-        yield "eviction.mode is observe, so no pod moves; --enforce shows what enforcing would do"
+    if outcome.policy is not None and not outcome.policy.moves_pods:
+        yield f"{outcome.policy.why_observing()}, so no pod moves; --enforce shows what enforcing would do"
+    elif outcome.policy is not None and outcome.policy.observes_others:
+        yield f"pods move only in {', '.join(outcome.policy.enforce or ())}; --enforce takes in every namespace"
     by_count: dict[int, list[str]] = {}
     for name, count in outcome.troubles.items():
         if name != "signals" and name.removeprefix("signal/") not in outcome.missing_queries:

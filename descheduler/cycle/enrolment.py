@@ -15,9 +15,9 @@ from typing import Final
 from descheduler import evictor
 from descheduler.evictor import AnswerKind
 from policies.model.policy import Policy
-from policies.scope import labelled_namespaces, wanted_enrolment, with_enrolment
+from policies.scope import opted_in_namespaces, wanted_enrolment, with_enrolment
 from policies.values.cluster import Cluster
-from policies.values.enrolment import NOT_LABELLED, SECOND_SCHEDULER, Enrolment
+from policies.values.enrolment import NONE_LISTED, NOT_LABELLED, SECOND_SCHEDULER, Enrolment
 from policies.values.pods import Pod
 from sources.kube import enrolment as kube
 from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound
@@ -44,7 +44,7 @@ class EnrolmentKeeper:
 
     def add_to(self, cluster: Cluster, policy: Policy) -> Cluster:
         """Turn enrolment on or off as needed, and return the cluster with its enrolled namespaces filled in."""
-        return with_enrolment(cluster, self._keep(policy, labelled_namespaces(cluster)))
+        return with_enrolment(cluster, self._keep(policy, opted_in_namespaces(cluster, policy)), policy)
 
     def fail_open(self) -> None:
         """Turn enrolment off if the second scheduler is down. For use when no cycle can run.
@@ -79,7 +79,8 @@ class EnrolmentKeeper:
         if switched:
             stored = kube.write_enrolment(self.api, self.namespace, stored, wanted)
         if wanted.admits and policy is not None:
-            trouble = self._probe([name for name in labelled if wanted.covers(name)], patient=switched)
+            covered = [name for name in labelled if wanted.covers(name)]
+            trouble = self._probe(covered, patient=switched) if covered or policy.enforce is None else NONE_LISTED
             wanted = replace(wanted, working=not trouble, message=trouble)
         kube.write_enrolment(self.api, self.namespace, stored, wanted)
         if not live:

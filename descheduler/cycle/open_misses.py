@@ -24,7 +24,8 @@ class OpenMisses:
 
     def add_to(self, outcomes: tuple[Outcome, ...], state: CycleState, loaded: LoadedPolicy) -> tuple[Outcome, ...]:
         """Return the outcomes for a cycle to report."""
-        if state.analysis is not None and not state.analysis.examines_misses:
+        seen = state.analysis
+        if seen is not None and not (seen.examines_unlisted_misses if state.for_unlisted else seen.examines_misses):
             return outcomes + self._refused
         rules = {soft_slo.NAME, *(name for name, one in state.policy.rules.items() if isinstance(one, ObjectivesRule))}
         own = (one for one in outcomes if one.proposal.rule in rules)

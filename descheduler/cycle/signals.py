@@ -108,7 +108,7 @@ class CycleSignals:
         finally:
             self._lock.release()
 
-    def evaluate(  # half are optional
+    def evaluate(  # noqa: PLR0913  # half are optional
         self,
         cluster: Cluster,
         ledger: Ledger,
@@ -116,12 +116,13 @@ class CycleSignals:
         *,
         age: float = 0.0,
         misses: bool = True,
+        unlisted_misses: bool = True,
         pass_over: Callable[[CycleState], CycleState] | None = None,
     ) -> CycleState:
         """Read and analyse the signals at the time of a snapshot that was taken `age` seconds ago.
 
-        Without `misses`, no pod is queried or proposed for a missed objective. `pass_over` marks the overloaded nodes
-        whose pods need no query.
+        Without `misses`, no pod is queried or proposed for a missed objective; `unlisted_misses` says the same of the
+        namespaces outside `enforce`. `pass_over` marks the overloaded nodes whose pods need no query.
         """
         policy = loaded.policy
         if not policy.needs_steering:
@@ -133,8 +134,9 @@ class CycleSignals:
             history = reader.history(cluster.now, span=policy.history_span)
         with self._timed("evaluate"):
             state = evaluate(cluster, ledger, history, policy, bound_pods=self._index(cluster)[0])
-        if not misses and state.analysis is not None:
-            state = replace(state, analysis=replace(state.analysis, examines_misses=False))
+        if not (misses and unlisted_misses) and state.analysis is not None:
+            paced = replace(state.analysis, examines_misses=misses, examines_unlisted_misses=unlisted_misses)
+            state = replace(state, analysis=paced)
         if pass_over is not None and self._scoped:
             with self._timed("decide"):
                 state = pass_over(state)

@@ -91,11 +91,12 @@ class CycleState:
     passed_over: tuple[Outcome, ...] = ()
     repeated: frozenset[str | None] = frozenset()  # the stuck nodes, which have not changed since their last look
     replacements: Mapping[str, MeasuredUse] = field(default_factory=dict)  # by resource, if moves were judged
+    for_unlisted: bool = False  # whether this is the second pass, for the namespaces outside `enforce`
 
     @property
     def observing(self) -> bool:
         """Whether this cycle only records what it would do."""
-        return self.policy.eviction.mode == "observe"
+        return self.for_unlisted or not self.policy.moves_pods
 
     @property
     def troubled(self) -> frozenset[str]:
@@ -360,13 +361,21 @@ def propose(
 
     All are refused if the signals mix several clusters. The rules share the indexes of `context`.
     """
-    given = RuleInput(state.cluster, state.policy, state.analysis, context)
+    given = RuleInput(state.cluster, state.policy, state.analysis, context, only_unlisted=state.for_unlisted)
     rules = rules_for(state.policy) if rules is None else rules
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
     if state.mixed is None:
         return proposals
     refusal = Refusal(SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
     return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
+
+
+def propose_for_unlisted(state: CycleState, rules: Iterable[Rule], *, context: EvictionContext) -> tuple[Proposal, ...]:
+    """Return what the rules that have left out the namespaces outside `enforce` propose for those."""
+    if not state.policy.observes_others:
+        return ()
+    apart = [rule for rule in rules if rule.rations]
+    return propose(replace(state, for_unlisted=True), apart, context=replace(context, observing=True))
 
 
 def rules_for_nodes(policy: Policy) -> list[Rule]:

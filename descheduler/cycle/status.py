@@ -1,7 +1,7 @@
 """What a cycle says about the descheduler: its state, the cluster-wide rails that stop it, and its metrics."""
 
 import collections
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -21,7 +21,8 @@ from policies.eviction.reservations import landed_on
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.surge_steps import surge_of
-from policies.scope import PodScope
+from policies.model.fields import EVERYWHERE
+from policies.model.policy import Policy
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
@@ -37,6 +38,7 @@ _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 
 _KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, "no-history": CauseKind.NO_HISTORY}  # by rail
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
+_MOST_NAMED: Final = 10
 _GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached per namespace
 
 
@@ -59,15 +61,33 @@ def status_of(
             causes.setdefault(State.STOPPED, refusal)
     if context.observing:
         halt = next(cluster_halts(replace(context, observing=False)), None)
-        remark = "" if halt is None else f"; in enforce mode, evictions would be refused by {halt}"
-        causes[State.OBSERVING] = f"eviction.mode is observe{remark}"
+        when = "in enforce mode" if state.policy.enforce is None else "when enforcing"
+        remark = "" if halt is None else f"; {when}, evictions would be refused by {halt}"
+        causes[State.OBSERVING] = _describe_observing(state.policy) + remark
     elif rests := [refusal.message for refusal in resting_rules(context)]:
         causes[State.RESTING] = "; ".join(rests)
     kinds = {key: kind for key, one in causes.items() if (kind := _kind_of(one))}
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
-    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: f"eviction.mode is enforce{pace}"}
+    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: _describe_acting(state.policy) + pace}
     return _with_stopped_namespaces(Status(texts, kinds, pause.checksum if pause else ""), context)
+
+
+def _describe_observing(policy: Policy) -> str:
+    held = policy.drains.enforce if policy.drains.enabled and policy.eviction.mode == "enforce" else None
+    return policy.why_observing() + (f"; drains are held in {_describe_list(held)}" if held else "")
+
+
+def _describe_acting(policy: Policy) -> str:
+    if policy.enforce is None:
+        return "eviction.mode is enforce"
+    return f"enforce has {_describe_list(policy.enforce)}" + "; other namespaces are observed" * policy.observes_others
+
+
+def _describe_list(names: Sequence[str]) -> str:
+    named = sorted({*names} - {EVERYWHERE})
+    shown = ["every namespace in scope"] * (EVERYWHERE in names) + named[:_MOST_NAMED]
+    return ", ".join(shown) + (f" and {len(named) - _MOST_NAMED} more" if len(named) > _MOST_NAMED else "")
 
 
 def _with_stopped_namespaces(status: Status, context: EvictionContext) -> Status:
@@ -163,12 +183,12 @@ class EvictionRight:
 def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     """Return the namespaces in which pods may be evicted.
 
-    These are the namespaces that the policy includes or, if it lists none, those with pods in scope. Protected
+    These are the namespaces that the policy names or, if it lists none, those with pods in scope. Protected
     namespaces are left out.
     """
     policy = context.policy
-    scope = PodScope.under(policy, context.own_namespace, context.cluster)
-    named = policy.scope.namespaces.include
+    scope = context.scope
+    named = policy.enforce if policy.observes_others else policy.scope.namespaces.include
     every = bool(policy.unsteered_rules)
     pods = context.cluster.pods.values()
     namespaces = named or (pod.namespace for pod in pods if scope.exemption(pod, any_scheduler=every) is None)
@@ -230,9 +250,8 @@ def _count(metrics: Metrics, result: CycleResult) -> None:
         if line.kind is DecisionKind.REFUSED:
             metrics.refusals.labels(line.rail, line.rule).inc()
         if line.answer_kind and line.kind is not DecisionKind.SURGING:
-            metrics.evictions.labels(
-                line.rule, _ANSWER_LABELS.get(line.answer_kind, line.answer_kind), result.mode
-            ).inc()
+            mode = "observe" if line.kind is DecisionKind.OBSERVED else result.mode
+            metrics.evictions.labels(line.rule, _ANSWER_LABELS.get(line.answer_kind, line.answer_kind), mode).inc()
         if line.kind in _EVICTIONS:
             metrics.workload_evicted(line.workload)
     for record in result.moves:

@@ -6,8 +6,8 @@ keeper, the reporter or the event writer.
 
 import math
 import random
-from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
@@ -19,6 +19,7 @@ from descheduler.cycle.dependencies import CycleDependencies
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.gates import lift_forgotten_gates
 from descheduler.cycle.open_misses import OpenMisses
+from descheduler.cycle.plan_requests import PlanRequester
 from descheduler.cycle.scored_nodes import ScoredNodes
 from descheduler.cycle.sharing import SharedSignals
 from descheduler.cycle.sightings import SightingKeeper
@@ -26,12 +27,11 @@ from descheduler.cycle.signals import CycleSignals, judge
 from descheduler.cycle.state import (
     CycleState,
     Landed,
-    collect_measurements,
     measure_landed,
     propose,
+    propose_for_unlisted,
     refuse_whole_nodes,
     stranded_pods,
-    without_destination,
 )
 from descheduler.cycle.status import EvictionRight, automatic_stops, record_cycle, status_of
 from descheduler.cycle.stuck_nodes import StuckNodes
@@ -43,8 +43,6 @@ from descheduler.ledger import verifying
 from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
-from descheduler.plans.requests import relief_request
-from descheduler.plans.violation_requests import ViolationRequests
 from descheduler.reporting import decisions
 from descheduler.reporting.decisions import CycleResult
 from descheduler.reporting.totals import Count
@@ -58,7 +56,8 @@ from policies.eviction.rules.analysis import overloaded_nodes
 from policies.eviction.rules.registry import rules_for
 from policies.eviction.services.replicas import cpu_use
 from policies.eviction.steering import why_plans_would_miss
-from policies.eviction.swaps import Swap, turn_at
+from policies.eviction.swaps import Swap
+from policies.eviction.unlisted import listed_proposals, listed_refusals, unlisted_proposals
 from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, swapping_rules
@@ -124,7 +123,9 @@ class Recheck:
         age = max(context.now - state.cluster.now, deps.clock.monotonic() - self.at)
         now = replace(state, cluster=context.cluster, ledger=ledger)
         if stale := age > state.policy.signals.stale_after:
-            now = replace(self._renew(victim, context.cluster, ledger), controls=context.controls)
+            now = replace(
+                self._renew(victim, context.cluster, ledger), controls=context.controls, for_unlisted=state.for_unlisted
+            )
             context = now.context(own_namespace=deps.own_namespace)
         rules = [rule for rule in rules_for(now.policy, deps.rules) if rule.name == victim.candidate.rule]
         measured = all(rule.needs_signals for rule in rules)
@@ -149,6 +150,16 @@ class Recheck:
         state = self.again(cluster, ledger)
         self._renewed[:] = [(now, state)]
         return state
+
+
+@dataclass(frozen=True, slots=True)
+class _Choice:
+    """The moves that a cycle has chosen. `left` has the proposals that are only to be observed, in `context`."""
+
+    outcomes: tuple[Outcome, ...]
+    swaps: tuple[Swap, ...]
+    left: Sequence[Proposal] = ()
+    context: EvictionContext | None = None
 
 
 def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
@@ -183,10 +194,9 @@ class Cycle:
             wait=deps.pause,
         )
         self._right = EvictionRight(deps.api, deps.clock)
-        self._violations = ViolationRequests(deps.ask)
         self._sightings = SightingKeeper(deps.reporter, leads=deps.leads)
         self._decision_log = decisions.DecisionLogger(warm_up=deps.warm_up)
-        self._misses = OpenMisses()
+        self._misses, self._unlisted_misses = OpenMisses(), OpenMisses()
         self._stuck: StuckNodes | None = None
         self._tolerances = ToleranceKeeper(deps.reporter)
         self._totals = TotalsKeeper(deps)
@@ -194,6 +204,7 @@ class Cycle:
             deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
         )
         self.shared = SharedSignals(self._signals, deps)
+        self._requester = PlanRequester(deps, self._signals, self.shared)
         self._rng = random.Random(deps.seed)  # noqa: S311  # retry jitter, not cryptography
 
     def run(self, loaded: LoadedPolicy, *, patience: float = math.inf, surge_wait: float = 0.0) -> CycleResult:
@@ -210,39 +221,44 @@ class Cycle:
             with self._timed("verify"):
                 state, landed = self._verify(state)
                 state, judged = self._judge(state, loaded)
-            state, outcomes, swaps = self._decide(state, loaded)
+            state, choice = self._decide(state, loaded)
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
         self.moves.load = state.load
         self.scored = ScoredNodes.of(state, loaded, at=began) if loaded.policy.steers_by_webhook else None
         self.measured = self.measured.after(None if state.analysis is None else state.analysis.saturation)
-        if self._stuck is not None:
-            self._stuck.note(outcomes, state, swapping=(one.leaving.node for one in swaps))
-        self._tell_consolidation(state, outcomes + state.passed_over)
+        passed_over = state.passed_over
+        if state.policy.observes_others:
+            passed_over = tuple(listed_refusals(passed_over, state.policy))
+        self._tell_consolidation(state, choice.outcomes + passed_over)
         with self._timed("act"):
             self.moves.end_needless(state.cluster, state.ledger)
-            attempts = self._act(outcomes, state, loaded, at=began, patience=patience)
-        written = [attempt.record for attempt in attempts if attempt.record is not None]
-        self.moves.follow(written)
+            attempts = self._act(choice.outcomes, state, loaded, at=began, patience=patience)
+        self.moves.follow(attempt.record for attempt in attempts if attempt.record is not None)
+        with self._signals.turn(), self._timed("plans"):
+            self._serve_plans(choice, state, loaded, at=began)
+        observed, noted = self._observe_unlisted(choice, state, loaded, at=began)
+        written = [attempt.record for attempt in attempts + noted if attempt.record is not None]
+        if self._stuck is not None:
+            self._stuck.note(choice.outcomes + observed, state, swapping=(one.leaving.node for one in choice.swaps))
         if surge_wait:
             self.moves.finish(min(surge_wait, max(_LEAST_WAIT, began + _WAITS_UNTIL - self._deps.clock.monotonic())))
-        ended = self.moves.take_ended()
-        with self._signals.turn(), self._timed("plans"):
-            self._serve_plans(outcomes, swaps, state, loaded, at=began)
-        outcomes = self._misses.add_to(outcomes, state, loaded) if loaded.policy.protects_services else outcomes
-        outcomes += state.passed_over
+        ended, outcomes = self.moves.take_ended(), choice.outcomes
+        if loaded.policy.protects_services:
+            outcomes = self._misses.add_to(outcomes, state, loaded)
+            observed = self._unlisted_misses.add_to(observed, replace(state, for_unlisted=True), loaded)
         result = CycleResult(
             at=state.cluster.now,
-            mode=loaded.policy.eviction.mode,
+            mode="observe" if state.observing else "enforce",
             policy_hash=loaded.hash,
             leading=self._deps.leads(),
             duration=self._deps.clock.monotonic() - began,
-            decisions=decisions.decisions_of(outcomes, attempts),
+            decisions=decisions.decisions_of(outcomes + state.passed_over + observed, attempts + noted),
             landed=(*landed, *((record, record.verification) for record in ended if record.counts)),
             moves=ended,
             judged=judged,
             troubles=state.troubles,
             top_users=state.top_users,
-            status=self._status(state, outcomes, acted=bool(attempts)),
+            status=self._status(state, outcomes + passed_over, acted=bool(attempts)),
         )
         with self._timed("tell"):
             self._report(result, state, outcomes, partial(self._totals.count, state=state, written=(*written, *ended)))
@@ -276,6 +292,7 @@ class Cycle:
             loaded,
             age=deps.clock.monotonic() - taken,
             misses=misses,
+            unlisted_misses=not loaded.policy.observes_others or self._unlisted_misses.are_due(loaded, cluster.now),
             pass_over=lambda seen: self._pass_over(replace(seen, controls=controls)),
         )
         return replace(state, controls=controls, lookups=self.moves.mover)
@@ -291,20 +308,41 @@ class Cycle:
         repeated = [*self._stuck.repeated(state.analysis, context)]
         return replace(state.passing_over(repeated), repeated=frozenset(one.proposal.node for one in repeated))
 
-    def _decide(
-        self, state: CycleState, loaded: LoadedPolicy
-    ) -> tuple[CycleState, tuple[Outcome, ...], tuple[Swap, ...]]:
+    def _decide(self, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, _Choice]:
         """Collect and check the rules' proposals. The returned state has node scores if there were candidates."""
         with self._timed("decide"):
             context = state.context(own_namespace=self._deps.own_namespace)
-            proposals = propose(state, rules_for(state.policy, self._deps.rules), context=context)
-        if any(proposal.candidates for proposal in proposals):
+            rules = rules_for(state.policy, self._deps.rules)
+            proposals = propose(state, rules, context=context)
+            apart = propose_for_unlisted(state, rules, context=context)
+        if any(proposal.candidates for proposal in proposals + apart):
             state = self._signals.score_destinations(state, loaded)
         with self._timed("decide"):
             view, context = context.view, state.context(own_namespace=self._deps.own_namespace)
-            sightings = self._sightings.note(proposals, context) if _has_waits(state.policy) else None
+            sightings = self._sightings.note(proposals + apart, context) if _has_waits(state.policy) else None
             context = replace(context, view=view, sightings=sightings)
-            return state, *self._choose(proposals, state, context, loaded)
+            if not state.policy.observes_others:
+                return state, _Choice(*self._choose(proposals, state, context, loaded))
+            outcomes, swaps = self._choose(listed_proposals(proposals, state.policy), state, context, loaded)
+            names = [rule.name for rule in rules]
+            left = (*unlisted_proposals(proposals, outcomes, state.policy), *apart)
+            return state, _Choice(outcomes, swaps, sorted(left, key=lambda one: names.index(one.rule)), context)
+
+    def _observe_unlisted(
+        self, real: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> tuple[tuple[Outcome, ...], tuple[EvictionAttempt, ...]]:
+        """Record what would move outside `enforce`. It comes after the real moves, and gets what they leave."""
+        if not real.left or real.context is None:
+            return (), ()
+        state, swap = replace(state, for_unlisted=True), next(iter(real.swaps), None)
+        context = swapping.after(real.outcomes, replace(real.context, observing=True), swap)
+        with self._timed("unlisted"):
+            with self._signals.turn(), COLLECTOR.paused():
+                choice = _Choice(*self._choose(real.left, state, context, loaded))
+            attempts = self._act(choice.outcomes, state, loaded, at=at, patience=0.0)
+            with self._signals.turn():
+                self._serve_plans(choice, state, loaded, at=at)
+        return choice.outcomes, attempts
 
     def _choose(
         self, proposals: Iterable[Proposal], state: CycleState, context: EvictionContext, loaded: LoadedPolicy
@@ -318,7 +356,11 @@ class Cycle:
         outcomes = choosing.choose(proposals, context, state.standings, state.troubled)
         while newest and (lasting := newest.call_off(proposals, outcomes)):
             proposals, outcomes = lasting, choosing.choose(lasting, context, state.standings, state.troubled)
-        if claims and (first := claims.in_the_way_of(outcomes, state.standings, state.troubled)):
+        if (
+            claims
+            and not state.for_unlisted
+            and (first := claims.in_the_way_of(outcomes, state.standings, state.troubled))
+        ):
             self._deps.gate.ask_to_end(claims.plan.name, f"the move of {first.pod} by the rule {first.rule}")
         if not swapping_rules(state.policy) or why_plans_would_miss(context):
             return outcomes, ()
@@ -422,7 +464,7 @@ class Cycle:
             pause=deps.pause,
             clock=deps.clock,
             rng=self._rng,
-            lock=partial(deps.gate.single, wait=self._gate_wait(state)),
+            lock=nullcontext if state.for_unlisted else partial(deps.gate.single, wait=self._gate_wait(state)),
         )
 
         def again(cluster: Cluster, known: Ledger) -> CycleState:
@@ -448,42 +490,9 @@ class Cycle:
             urgent = {one.proposal.rule for one in outcomes if not state.policy.urgency_of(one.proposal.rule).can_wait}
             self._deps.tell_handover(state.cluster, stranded_pods(outcomes, state.troubled, urgent))
 
-    def _serve_plans(
-        self,
-        outcomes: tuple[Outcome, ...],
-        swaps: tuple[Swap, ...],
-        state: CycleState,
-        loaded: LoadedPolicy,
-        *,
-        at: float,
-    ) -> None:
-        """Pass node measurements to the planner, and request a plan for candidates without a destination.
-
-        `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
-        """
-        plan, wanted = state.policy.plan, bool(state.policy.keeps_planner_ready or swaps or self._deps.gate.plan)
-        if not wanted and not self.shared.shares:
-            return
-        known, workloads = self.shared.end_cycle(state, loaded, at=at, wanted=wanted)
-        if swaps:
-            self._deps.ask(swapping.swap_request(swaps, state, at=at))
-        if plan.violations:
-            self._violations.ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
-        if not plan.relief or state.analysis is None:
-            return
-        swapped = {swap.leaving.node for swap in swaps}
-        stuck: dict[str, list[tuple[str, ...]]] = {}  # by the rule whose own limits apply, if it has any
-        for one in outcomes:
-            rule, settings = one.proposal.rule, state.policy.rules.get(one.proposal.rule)
-            for_load = not state.policy.serves_every_scheduler(rule)
-            if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
-                stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
-        if stuck:
-            rule = [*stuck][turn_at(at, state.policy) % len(stuck)]  # they take turns
-            use = self._signals.additive_use(known, loaded)
-            if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
-                measured = collect_measurements(known, pods=use, workloads=workloads)
-                self._deps.ask(relief_request(stuck[rule], measured, at=at, rule=rule))
+    def _serve_plans(self, choice: _Choice, state: CycleState, loaded: LoadedPolicy, *, at: float) -> None:
+        if state.policy.keeps_planner_ready or choice.swaps or self._deps.gate.plan or self.shared.shares:
+            self._requester.serve(choice.outcomes, choice.swaps, state, loaded, at=at)
 
     # ------------------------------------------------------------------ report
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import Final
+from typing import Final, NamedTuple
 
 from descheduler.cycle.state import CycleState, rules_for_nodes
 from policies.eviction.context import EvictionContext
@@ -11,7 +11,7 @@ from policies.eviction.rails.order import RAIL_NAMED
 from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes
 from policies.eviction.rules.memory import PAGE_CACHE
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
-from policies.values.evictions import ObstacleKind, Outcome
+from policies.values.evictions import Candidate, ObstacleKind, Outcome
 
 # In calm steps: from when on a node waits for one, and from when on for several.
 _STUCK_AFTER: Final = 3
@@ -30,6 +30,19 @@ class _Look:
     scores: Mapping[str, float]
 
 
+class _Contexts(NamedTuple):
+    """The contexts in which a cycle's candidates were refused."""
+
+    own: EvictionContext
+    observer: EvictionContext
+    hypothetical: EvictionContext
+
+    def of(self, candidate: Candidate) -> EvictionContext:
+        if candidate.hypothetical:
+            return self.hypothetical
+        return self.observer if self.own.policy.only_observes(candidate.pod.namespace) else self.own
+
+
 class StuckNodes:
     """Under `signals.calmStep`, repeats a stuck node's refusals until its turn comes, or something about it changes."""
 
@@ -40,7 +53,8 @@ class StuckNodes:
 
     def repeated(self, seen: SignalAnalysis, context: EvictionContext) -> Iterator[Outcome]:
         """Yield the outcomes of the nodes that need no new look."""
-        contexts = {False: context, True: replace(context, hypothetical=True)}
+        observer = replace(context, observing=True)
+        contexts = _Contexts(context, observer, replace(observer, hypothetical=True))
         for node in sorted(overloaded_nodes(seen) & self._looks.keys()):
             if not (self._is_due(node, seen) or _has_changed(node, self._looks[node], seen)):
                 outcomes = [_still_refused(one, contexts) for one in self._looks[node].outcomes]
@@ -96,11 +110,11 @@ def _has_changed(node: str, look: _Look, seen: SignalAnalysis) -> bool:
     )
 
 
-def _still_refused(outcome: Outcome, contexts: Mapping[bool, EvictionContext]) -> Outcome | None:
+def _still_refused(outcome: Outcome, contexts: _Contexts) -> Outcome | None:
     """Ask again the rails that refused, which needs no query. Return None if one of them has let go."""
     refused = []
     for candidate, before in outcome.refused:
-        context, rail = contexts[candidate.hypothetical], RAIL_NAMED.get(before.rail)
+        context, rail = contexts.of(candidate), RAIL_NAMED.get(before.rail)
         pod = context.cluster.pods[candidate.pod.uid]
         present = candidate if pod is candidate.pod else replace(candidate, pod=pod)
         if (refusal := before if rail is None else rail.check(present, context)) is None:

@@ -168,7 +168,7 @@ class CycleMoves:
 
     def _is_halted(self) -> bool:
         policy = self._deps.policy().policy
-        observing, controls = policy.eviction.mode == "observe", self._deps.controls.read(policy)
+        observing, controls = not policy.moves_pods, self._deps.controls.read(policy)
         return surge_steps.is_halted(
             live_context(
                 Cluster(now=0.0),

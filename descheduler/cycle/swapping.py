@@ -39,7 +39,7 @@ def after(outcomes: Sequence[Outcome], context: EvictionContext, swap: Swap | No
         victims += [
             Victim(candidate=one, destination=swap.targets[one.pod.uid]) for one in (swap.leaving, swap.partner)
         ]
-    return replace(context, victims=tuple(victims))
+    return replace(context, victims=(*context.victims, *victims))
 
 
 def mention(swaps: Sequence[Swap], outcomes: tuple[Outcome, ...]) -> tuple[Outcome, ...]:

@@ -19,7 +19,7 @@ from policies.eviction.rails.cluster import NO_EXTENDER, READABLE
 from policies.eviction.rails.order import first_halt
 from policies.eviction.rails.pod import SCOPE
 from policies.model.policy import Policy
-from policies.scope import excluded_namespaces, labelled_namespaces, relies_on_enrolment
+from policies.scope import excluded_namespaces, opted_in_namespaces, relies_on_enrolment
 from policies.values.cluster import PODS, Cluster
 from policies.values.controls import Controls
 from policies.values.enrolment import SECOND_SCHEDULER
@@ -94,7 +94,7 @@ class ControlsReader:
     def probe_webhook(self, cluster: Cluster, policy: Policy) -> None:
         """Test whether the API server reaches the steering webhook, which no heartbeat shows. `read` then tells."""
         excluded, why = excluded_namespaces(policy, self.namespace), None
-        covered = filter(policy.scope.namespaces.cover, labelled_namespaces(cluster))
+        covered = filter(policy.scope.namespaces.cover, opted_in_namespaces(cluster, policy))
         for namespace in [name for name in covered if name not in excluded][:PROBED_NAMESPACES]:
             if (why := why_unreached(self.api, namespace)) is None:
                 break
@@ -103,6 +103,8 @@ class ControlsReader:
     def check(self, candidate: Candidate, policy: Policy) -> Refusal | None:
         """Return why the current controls forbid this eviction, or None. Called right before the eviction call."""
         pod, steered = candidate.pod, not policy.serves_every_scheduler(candidate.rule)
+        if policy.enforce is not None and not policy.acts_in(pod.namespace):  # whatever the rails have said
+            return Refusal(SCOPE, policy.why_observing(pod.namespace))
         enrolled = frozenset({pod.namespace} if steered and relies_on_enrolment(pod, policy) else ())
         cluster = Cluster(now=0.0, enrolled=enrolled)
         context = live_context(

@@ -75,7 +75,7 @@ class Mover(Undoer):
 
         It also tries to detach the pod as a dry run. Only enforce mode insists on the right to do so.
         """
-        return self._obstacles.find(pod, patching=self._policy().policy.eviction.mode == "enforce", fresh=fresh)
+        return self._obstacles.find(pod, patching=not self._policy().policy.only_observes(pod.namespace), fresh=fresh)
 
     def find_autoscaler(self, ref: WorkloadRef) -> Autoscaler | None:
         """Return a workload's autoscaler, or None if it has none or that cannot be read."""
@@ -269,7 +269,7 @@ class Mover(Undoer):
         context = live_context(
             cluster,
             policy,
-            observing=policy.eviction.mode == "observe",
+            observing=policy.only_observes(record.namespace),
             records=records,
             own_namespace=self._controls.namespace,
             controls=self._controls.read(policy),

@@ -346,7 +346,8 @@ class Process:
         if loaded.policy.eviction.mode == "enforce":
             raise CrdsMissing(
                 "the CRD evictionrecords.bayplan.dev is not installed, and nothing is evicted without a record; "
-                "run `kubectl apply -f deploy/common/crds`, or set eviction.mode: observe"
+                "run `kubectl apply -f deploy/common/crds`, or set "
+                + ("eviction.mode: observe" if loaded.policy.enforce is None else "enforce: []")
             )
         self.installed = False
         self._keeper = EmptyLedgerKeeper(setting.api, namespace=setting.namespace, writer="", clock=setting.clock)

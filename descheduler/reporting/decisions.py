@@ -374,7 +374,7 @@ class DecisionLogger:
 
     def __init__(self, *, warm_up: float = 0.0) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
-        self._state: tuple[State, int] | None = None
+        self._state: tuple[State, int, str] | None = None
         self._warm_up, self._warm_at = warm_up, math.inf
 
     def log(self, result: CycleResult) -> None:
@@ -406,8 +406,8 @@ class DecisionLogger:
         waits = status.state is State.BLIND or status.kind is CauseKind.NO_EXTENDER
         starting = waits and not result.troubles and result.at < self._warm_at
         level = logging.INFO if status.state.healthy or starting else logging.WARNING
-        if (status.state, level) != self._state:
-            self._state = status.state, level
+        if (status.state, level, result.policy_hash) != self._state:
+            self._state = status.state, level, result.policy_hash  # a new policy may have a new list
             shown = status.state if result.troubles and status.state is State.BLIND else status  # logged already
             _LOG.log(level, "state: %s", shown)
 

@@ -13,7 +13,7 @@ from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.replacement import Replacements
 from policies.model.eviction import Limit
 from policies.model.policy import Policy
-from policies.scope import PodScope, left_out_nodes, next_scheduler, why_not_opted_in
+from policies.scope import PodScope, left_out_nodes
 from policies.scoring.expected_use import ExpectedUse
 from policies.values.cluster import Cluster, Workload, WorkloadRef
 from policies.values.controls import Controls
@@ -133,7 +133,18 @@ class EvictionContext:
     @property
     def scope(self) -> PodScope:
         """The pods that may move. While observing, every namespace is taken to be in `enforce`."""
-        return PodScope.under(self.policy, self.own_namespace, self.cluster, observing=self.observing)
+        policy, own, observing = self.policy, self.own_namespace, self.observing
+        # The memo keeps the policy, so that no other can get its id.
+        key = PodScope, id(policy), own, observing
+        return self.view.memo(key, lambda: (policy, PodScope.under(policy, own, self.cluster, observing=observing)))[1]
+
+    @property
+    def kept_records(self) -> Sequence[EvictionRecord]:
+        """The records that count against `eviction.maxRecords`. Under `enforce`, no observed one stops a real move."""
+        if self.observing or self.policy.enforce is None:
+            return self.records
+        state = RecordState.OBSERVED
+        return self.view.memo(state, lambda: [one for one in self.records if one.state is not state])
 
     def plus(self, victim: Victim) -> "EvictionContext":
         """Return the context with one more victim."""
@@ -165,9 +176,7 @@ class EvictionContext:
 
     def is_steered(self, pod: Pod) -> bool:
         """Return whether a live extender or webhook would steer the pod's replacement."""
-        if self.policy.steers_by_webhook and why_not_opted_in(pod, self.cluster, self.policy):
-            return False
-        scheduler = next_scheduler(pod, self.cluster)
+        scheduler = self.scope.steered_scheduler(pod)
         return scheduler in self.policy.scope.scheduler_names and scheduler in (self.controls.schedulers or ())
 
     def is_reserved(self, pod: Pod) -> bool:

@@ -39,6 +39,6 @@ def _halts(policy: Policy, controls: Controls) -> Iterator[Halt]:
     if controls.rejection is not None:
         yield Halt(State.POLICY_REJECTED, f"the newest policy was rejected: {controls.rejection}")
     if policy.eviction.mode == "observe":
-        yield Halt(State.OBSERVING, "eviction.mode is observe")
+        yield Halt(State.OBSERVING, policy.why_observing())
     outages = (stop for stop in controls.lasting_stops if stop.rail in rails_with(Trait.OUTAGE))
     yield from (Halt(State.STOPPED, str(stop)) for stop in outages)

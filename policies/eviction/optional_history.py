@@ -28,10 +28,13 @@ def landed_badly(record: EvictionRecord, node: str | None) -> bool:
 def ruled_out_by_history(candidate: Candidate, context: EvictionContext) -> Iterator[tuple[str, Collection[str]]]:
     """Yield each reason in the ledger not to send a pod to some nodes, with the names of those nodes."""
     view = context.view
-    relieved = view.memo(_made_room, lambda: {one.node for one in view.records if _made_room(one, context)})
+    relieved = view.memo(
+        (_made_room, context.observing), lambda: {one.node for one in view.records if _made_room(one, context)}
+    )
     yield "relieved by an earlier move", relieved
     if packed := packed_nodes(context):
-        yield "that consolidation took pods off", view.memo(_consolidated, lambda: _consolidated(context) & packed)
+        emptied = view.memo((_consolidated, context.observing), lambda: _consolidated(context) & packed)
+        yield "that consolidation took pods off", emptied
     earlier = [*moves_that_led_to(candidate, context)]
     if any(_made_room(record, context) for record in earlier):
         yield "that would undo the move that brought the pod here", context.cluster.nodes

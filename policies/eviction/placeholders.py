@@ -61,7 +61,7 @@ def find_placeholders(context: EvictionContext, *, is_idle: Callable[[Pod], bool
     if context.policy.steers_by_webhook:  # only the extender can make a pod preempt while another node has room
         return ()
     negative = _on_nodes(select(context.cluster.pods, _has_negative_priority))
-    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    scope = PodScope.under(context.policy, context.own_namespace, observing=context.observing)
     others = (
         pod
         for pod in negative

@@ -89,7 +89,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
     ratings = _rate([name for name in standings if name not in left_out], standings.get, policy.buoyancy.filter_below)
     return PlacementView(
         nodes=context.cluster.nodes,
-        scope=PodScope.of(policy.scope, context.own_namespace),
+        scope=PodScope.under(policy, context.own_namespace),
         buoyancy=policy.buoyancy,
         ratings=replace(ratings, left_out=left_out, sick=sick_nodes(context.cluster.nodes, policy)),
         steered=steered_nodes(records, now=context.now, avoid_source=policy.steering.avoid_source),

@@ -14,6 +14,7 @@ ENROLLED_KINDS: Final = frozenset({REPLICA_SET.name, STATEFUL_SET.name})  # as i
 NOT_LABELLED: Final = with_cause(
     f"no namespace eligible for enrolment has the label {ENROLL}=true", EnrolmentCause.NOT_LABELLED
 )
+NONE_LISTED: Final = "no namespace in enforce exists"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -38,8 +38,15 @@ def _is_enrolled(namespace: str, store: Store) -> bool:
     if switch is None:
         return False
     enrolment = decode_enrolment(switch)
+    return enrolment.admits and enrolment.covers(namespace) and is_selected(namespace, store)
+
+
+def is_selected(namespace: str, store: Store) -> bool:
+    """Return whether admission's namespaceSelector matches: by the list `enforce` or, without one, by the label."""
+    if (listed := store.is_listed(namespace)) is not None:
+        return listed
     labels = (store.get(_NAMESPACES, ("", namespace)) or {}).get("metadata", {}).get("labels") or {}
-    return enrolment.admits and enrolment.covers(namespace) and labels.get(ENROLL) == "true"
+    return labels.get(ENROLL) == "true"
 
 
 def _is_eligible(pod: Raw) -> bool:

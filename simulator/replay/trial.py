@@ -139,13 +139,13 @@ def _pods_after_enrolment(policy: Policy, recording: Recording) -> list[Pod]:
     pods = _all_pods(recording)
     if not policy.enrols:
         return pods
-    cluster = with_enrolment(recording.snapshot.cluster, Enrolment(enabled=True, working=True))
+    cluster = with_enrolment(recording.snapshot.cluster, Enrolment(enabled=True, working=True), policy)
     return [replace(pod, scheduler_name=next_scheduler(pod, cluster)) for pod in pods]
 
 
 def _other_schedulers(policy: Policy, recording: Recording) -> Counter[str]:
     """Count, by scheduler, the pods that only their scheduler keeps from being moved for load or by a plan."""
-    scope = PodScope.of(policy.scope, recording.header.namespace)
+    scope = PodScope.under(policy, recording.header.namespace)
     if policy.steers_by_webhook:
         scope = PodScope.under(policy, recording.header.namespace, recording.snapshot.cluster)
     pods = _pods_after_enrolment(policy, recording) if policy.needs_steering else ()

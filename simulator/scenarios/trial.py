@@ -138,7 +138,8 @@ class ScenarioTrial:
         self._enforcer = MemoryEnforcer(self.cluster.server, self.cluster.memory) if scenario.uses_memory else None
         self._autoscaler = _start_autoscaler(self.cluster, scenario)
         if installed:
-            for workload in scenario.workloads if self.policy.enrols or self.policy.steers_by_webhook else ():
+            by_label = self.policy.enforce is None and (self.policy.enrols or self.policy.steers_by_webhook)
+            for workload in scenario.workloads if by_label else ():
                 self.cluster.enrol(workload.namespace)
             self.cluster.install(dump(self.policy), drained=scenario.has_drains or scenario.autoscaler is not None)
 

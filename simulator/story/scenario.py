@@ -130,8 +130,8 @@ def overload_surge(pods: Iterable[RunningPod]) -> PodSurge:
 
 
 def demo_policy() -> str:
-    """Return the demo's policy: its preset, with evictions and plans enforced."""
-    return yaml.safe_dump({"preset": DEMO_PRESET, **_ENFORCED})
+    """Return the demo's policy: its preset, enforced in the demo's namespace."""
+    return yaml.safe_dump({"preset": DEMO_PRESET, "enforce": [NAMESPACE], "scope": _ENFORCED["scope"]})
 
 
 def policy(preset: str) -> str:

@@ -101,7 +101,8 @@ def _why_no_plan(outcome: TrialOutcome, policy: Policy) -> str:
     if not policy.plan.active:
         return "plans are off (plan.trigger)"
     if not policy.carries_out_plans:
-        return "plans are only observed (eviction.mode, plan.mode)"
+        why = policy.why_observing() if policy.enforce == () else "eviction.mode, plan.mode"
+        return f"plans are only observed ({why})"
     return (
         "no plan moved this pod at that time"
         if outcome.plans

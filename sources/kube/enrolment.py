@@ -170,4 +170,4 @@ class EnrolmentReader:
                 self._last = now, read_enrolment(self.api, self.namespace).value
             except ApiError:
                 self._last = now, None
-        return with_enrolment(cluster, self._last[1])
+        return with_enrolment(cluster, self._last[1], policy)

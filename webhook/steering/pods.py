@@ -56,7 +56,7 @@ class PodReviewer:
             return self._answer_probe(raw)
         pod = _decode_new_pod(raw, now=self._clock.now())
         found = [] if raw.get("dryRun") else self._claims.unclaimed(awaiting(pod, self._moves.reservations()))
-        if not found:
+        if not found or not self._serves(pod.namespace):
             return self._pass("unchanged")
         # Even a StatefulSet's pod claims: if a later admission step refuses our patch, the next try passes unchanged.
         return partial(self._claim, raw["object"], pod, found, until=self._clock.monotonic() + _CLAIM_WITHIN)
@@ -83,8 +83,15 @@ class PodReviewer:
         unwanted = "" if self._policy.current.policy.steers_by_webhook else "steering.by is not webhook in the policy"
         return filter(None, (unwanted, self._lease.trouble, self._gates.trouble))
 
+    def _serves(self, namespace: str) -> bool:
+        """A reservation and the webhook's configuration can outlast a namespace's place in `enforce`."""
+        policy = self._policy.current.policy
+        return policy.enforce is None or policy.lists(namespace)
+
     def _answer_probe(self, raw: _Raw) -> Response:
         if raw.get("name") != PROBE_EVENT or not raw.get("dryRun") or not self._moves.steers:
+            return {"allowed": True}
+        if not self._serves(raw.get("namespace", "")):  # the descheduler may have read a new list first
             return {"allowed": True}
         labels = raw["object"]["metadata"].get("labels") or {}
         return _patched({"/metadata/labels": {**labels, PROBE_ANSWERED: "true"}})

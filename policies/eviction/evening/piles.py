@@ -4,7 +4,7 @@ Kubernetes keeps no time for an uncordoning, so a returned node is known by how 
 """
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Final
 from zlib import crc32
@@ -36,7 +36,9 @@ def recent_evenings(context: EvictionContext) -> list[EvictionRecord]:
     return [one for one in recent if one.evens_out and context.counts(one)]
 
 
-def maybe_piled(context: EvictionContext, occupancy: Occupancy) -> Iterator[tuple[Workload, Pod]]:
+def maybe_piled(
+    context: EvictionContext, occupancy: Occupancy, *, serves: Callable[[str], bool] = lambda _: True
+) -> Iterator[tuple[Workload, Pod]]:
     """Yield the workloads that deserve a closer look, with a pod from their largest heap.
 
     The order changes at each turn. Until then it holds whatever other heaps do, so that the first outlast their wait.
@@ -55,7 +57,7 @@ def maybe_piled(context: EvictionContext, occupancy: Occupancy) -> Iterator[tupl
     for controller in sorted(largest, key=lambda uid: crc32(uid.encode(), turn)):
         count, neighbours, node = largest[controller]
         pod = next(one for one in context.view.pods_on[node] if one.owner and one.owner.uid == controller)
-        ref = cluster.workload_of.get(pod.uid)
+        ref = cluster.workload_of.get(pod.uid) if serves(pod.namespace) else None
         if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
             continue
         allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id

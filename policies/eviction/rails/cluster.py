@@ -98,14 +98,16 @@ def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | No
     """No pod is evicted while there are `eviction.maxRecords` EvictionRecords, which make up the ledger.
 
     Records are kept while a limit or cool-down needs them. Records of observed pods outside the scope never block
-    a pod in scope. Clean-ups may fill at most half of the ledger.
+    a pod in scope, and with the list `enforce` no observed record blocks a real move. Clean-ups may fill at most half
+    of the ledger.
     """
     most = context.policy.eviction.max_records
     if candidate.action is Action.CLEAN_UP and (cleaned := _count_clean_ups(context)) >= most / 2:
         return Refusal(LEDGER, f"{cleaned} records of clean-ups, half of eviction.maxRecords", Scope.WORKLOAD)
     if len(context.records) + len(context.victims) < most:
         return None
-    kept = len(context.records) - (0 if context.hypothetical else context.view.hypothetical_records)
+    in_scope = len(context.records) - (0 if context.hypothetical else context.view.hypothetical_records)
+    kept = min(in_scope, len(context.kept_records))
     if kept + len(context.unrecorded_victims()) < most:
         return None
     return Refusal(LEDGER, f"{kept} records, eviction.maxRecords allows {most}", Scope.CLUSTER)
@@ -113,7 +115,8 @@ def check_ledger(candidate: Candidate, context: EvictionContext) -> Refusal | No
 
 def _count_clean_ups(context: EvictionContext) -> int:
     recorded = context.view.memo(
-        _count_clean_ups, lambda: sum(record.action is Action.CLEAN_UP for record in context.records)
+        (_count_clean_ups, context.observing),
+        lambda: sum(one.action is Action.CLEAN_UP for one in context.kept_records),
     )
     return recorded + sum(victim.candidate.action is Action.CLEAN_UP for victim in context.unrecorded_victims())
 

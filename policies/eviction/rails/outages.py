@@ -10,7 +10,6 @@ from typing import Final, NamedTuple
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.pod import check_protected
-from policies.scope import PodScope
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate
 from policies.values.workload_kinds import KINDS, Replicas
@@ -99,7 +98,7 @@ def _new_pods(context: EvictionContext, *, besides: Mapping[WorkloadRef, float])
 
 
 def _has_pods_outside(stopped: Mapping[str, object], context: EvictionContext) -> bool:
-    scope = PodScope.under(context.policy, context.own_namespace, context.cluster)
+    scope = context.scope
     return any(
         pod.namespace not in stopped
         and scope.exemption(pod, any_scheduler=True) is None

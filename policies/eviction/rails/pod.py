@@ -87,6 +87,8 @@ def check_scope(candidate: Candidate, context: EvictionContext) -> Refusal | Non
     scheduler counts, as long as admission is known to work. With `steering.by: webhook`, such a move also needs the
     label `bayplan.dev/enroll=true` on the namespace.
 
+    The list `enforce` takes that label's place: a pod outside it never moves, and is observed as if it were listed.
+
     With `eviction.mode: observe`, another scheduler's pod is still evaluated if no pod in scope would be evicted for
     the same problem; its reason begins with "only if placed by". These observations do not count against the limits of
     pods in scope, steer nothing and trigger no plan.

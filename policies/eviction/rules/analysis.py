@@ -82,6 +82,7 @@ class SignalAnalysis:
     pod_pressure: Traces = field(default_factory=Traces)
     tolerances: Tolerances = NO_TOLERANCES
     examines_misses: bool = True  # False in a cycle that repeats what the last one found about them
+    examines_unlisted_misses: bool = True  # paced apart, so that they delay no real cure
     passed_over: frozenset[str] = frozenset()  # overloaded nodes whose refusal is known without a look at their pods
     goals: Goals = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)  # why some of `goals` have no value
@@ -237,7 +238,20 @@ def arithmetic(signals: Signals) -> ResourceArithmetic:
 
 def lasting_misses(analysis: SignalAnalysis) -> Iterator[Pod]:
     """Yield the pods for whose missed objective a move is looked for."""
-    return (pod for objective in analysis.objectives if analysis.examines_misses for pod in objective.lasting())
+    lasting = (pod for objective in examined_objectives(analysis) for pod in objective.lasting())
+    return (pod for pod in lasting if examines_misses_in(analysis, pod.namespace))
+
+
+def examined_objectives(analysis: SignalAnalysis) -> Sequence[Objective]:
+    """Return the objectives, or none if this cycle looks at no miss."""
+    unlisted = analysis.examines_unlisted_misses and analysis.policy.observes_others
+    return analysis.objectives if analysis.examines_misses or unlisted else ()
+
+
+def examines_misses_in(analysis: SignalAnalysis, namespace: str) -> bool:
+    """Return whether this cycle looks for cures of a namespace's misses."""
+    unlisted = analysis.policy.observes_others and not analysis.policy.lists(namespace)
+    return analysis.examines_unlisted_misses if unlisted else analysis.examines_misses
 
 
 def troubled_source_nodes(analysis: SignalAnalysis) -> frozenset[str]:

@@ -51,6 +51,7 @@ def build(_settings: RuleSettings) -> Rule:
     return Rule(
         propose=_propose,
         needs_signals=False,
+        rations=True,
         gain=replace(gain_in_evenness(_useless, _is_needed), check_timing=_check_start),
         otherwise="it is not among the surplus pods of a Deployment that is piled up beside a much emptier node",
     )
@@ -66,12 +67,12 @@ def _propose(given: RuleInput) -> Iterator[Proposal]:
 def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
     """Yield the workloads to look at, each with a pod: first those that are being evened out."""
     context = given.context
-    begun = dict.fromkeys(one.workload for one in recent_evenings(context))
+    begun = dict.fromkeys(one.workload for one in recent_evenings(context) if given.serves(one.namespace))
     for ref in begun:
         if ref and ref in context.cluster.workloads and (pods := context.view.pods_in(ref)):
             yield context.cluster.workloads[ref], pods[0]
     found: set[WorkloadRef] = set()
-    for workload, pod in maybe_piled(context, given.occupancy):
+    for workload, pod in maybe_piled(context, given.occupancy, serves=given.serves):
         if workload.ref not in begun and workload.ref not in found and given.covers(pod):
             found.add(workload.ref)
             yield workload, pod
@@ -169,7 +170,7 @@ def _check_calm(pile: Pile, context: EvictionContext) -> Refusal | None:
 
 def _check_start(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
     context = forecast.context
-    if 2 * len(context.records) >= context.policy.eviction.max_records:
+    if 2 * len(context.kept_records) >= context.policy.eviction.max_records:
         return Refusal(LEDGER, "half of eviction.maxRecords is kept for more urgent moves", Scope.CLUSTER)
     if _has_open_wave(candidate, context):
         # Overlapping waves would never give the workload's urgent moves a turn.

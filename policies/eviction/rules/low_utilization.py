@@ -104,7 +104,7 @@ class _Levels:
 
 def build(settings: LowNodeUtilizationRule) -> Rule:
     """Return the rule with these thresholds."""
-    return Rule(propose=partial(_propose, settings), needs_signals=False)
+    return Rule(propose=partial(_propose, settings), needs_signals=False, rations=True)
 
 
 def _propose(settings: LowNodeUtilizationRule, given: RuleInput) -> Iterator[Proposal]:
@@ -128,10 +128,14 @@ def _propose(settings: LowNodeUtilizationRule, given: RuleInput) -> Iterator[Pro
 
     for row in rows[np.argsort(-excess[rows], kind="stable")].tolist():
         node = occupancy.rows.nodes[row].name
-        pods = [pod for pod in occupancy.on(node) if has_taker(pod) and may_propose(pod, given)]
+        pods = [
+            pod
+            for pod in occupancy.on(node)
+            if given.serves(pod.namespace) and has_taker(pod) and may_propose(pod, given)
+        ]
         proposals = tuple(_moves_off(row, pods, levels, given))
         yield from proposals
-        if not proposals:
+        if not proposals and not given.only_unlisted:
             takers = format_count(underused, "underused node")
             message = (
                 f"pods on {node} request {levels.describe(row)}, but none that would help can move to the {takers}"

@@ -39,16 +39,17 @@ _TRY_AFTER: Final = 180.0  # seconds; longer than it takes to name a suspect, wh
 
 def build(settings: ObjectivesRule) -> Rule:
     """Return the rule for these settings."""
-    return Rule(propose=partial(_propose, settings=settings))
+    return Rule(propose=partial(_propose, settings=settings), rations=True)
 
 
 def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal]:
     """Yield a proposal for each node with a curable miss, and a refusal for each service with another."""
     seen = given.signals
-    if not given.policy.protects_services or not any(lasting_misses(seen)):
+    if not given.policy.protects_services or not any(given.serves(pod.namespace) for pod in lasting_misses(seen)):
         return
     by_node, trials = dict[str, list[Replica]](), set[str]()
-    for name, replicas in sorted(replicas_by_service(seen).items()):
+    served = (one for one in replicas_by_service(seen).items() if given.serves(one[0].partition("/")[0]))
+    for name, replicas in sorted(served):
         refused: dict[str, Proposal] = {}
         for one, refusal in _judge_misses(seen, seen.tolerances.services.get(name, Service()), replicas):
             if refusal is None:

@@ -30,6 +30,7 @@ class RuleInput:
     shared: EvictionContext | None = field(default=None, repr=False, compare=False)
     settings: RuleSettings | None = None
     rule: str = ""  # the running rule's name
+    only_unlisted: bool = False
 
     @property
     def signals(self) -> SignalAnalysis:
@@ -49,6 +50,12 @@ class RuleInput:
     def occupancy(self) -> Occupancy:
         """What occupies each node now. All rules share it, so it must not be changed."""
         return self.context.view.memo(Occupancy, self.context.new_occupancy)
+
+    def serves(self, namespace: str) -> bool:
+        """Return whether this run of a rule that `rations` is for the troubles of a namespace."""
+        if not self.policy.observes_others:
+            return True
+        return not self.only_unlisted if self.policy.lists(namespace) else self.context.observing
 
     def covers(self, pod: Pod) -> bool:
         """Return whether a pod is within the running rule's scope."""
@@ -91,6 +98,9 @@ class Rule:
     `otherwise` tells `bayplan explain` what is true of a pod that the rule does not propose. If the rule `is_local`, it
     looks only at the pod, so that command need not read the whole cluster. `rules_for` sets `name` and `settings` from
     the policy.
+
+    A rule that `rations` proposes only some of what it finds. It runs a second time for the namespaces outside
+    `enforce`, so that they take no real move's turn, and must ask `RuleInput.serves`.
     """
 
     name: str = ""
@@ -100,6 +110,7 @@ class Rule:
     action: Action = Action.MOVE
     otherwise: str = "it finds no reason to evict the pod"
     is_local: bool = False
+    rations: bool = False
     settings: RuleSettings | None = None
 
     def proposals(self, given: RuleInput) -> tuple[Proposal, ...]:

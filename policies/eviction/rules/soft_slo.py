@@ -10,7 +10,14 @@ from dataclasses import replace
 from typing import Final
 
 from policies.eviction.own_limits import OWN_LIMIT, describe_throttling, describe_unknown_use
-from policies.eviction.rules.analysis import SignalAnalysis, apply_fall_back, build_candidate, check_memory_known
+from policies.eviction.rules.analysis import (
+    SignalAnalysis,
+    apply_fall_back,
+    build_candidate,
+    check_memory_known,
+    examined_objectives,
+    examines_misses_in,
+)
 from policies.eviction.rules.objectives import Objective, SloReading
 from policies.eviction.services.replicas import lacks_another_resource
 from policies.model.rules.load import SOFT_SLO
@@ -27,7 +34,7 @@ FEWEST_REPLICAS: Final = 3  # with fewer, a share is meaningless: one of two is 
 
 def propose(analysis: SignalAnalysis) -> tuple[Proposal, ...]:
     """Return the proposals for all SLOs, in the order in which the policy lists the SLOs and then by workload."""
-    verified = (objective for objective in analysis.objectives if objective.verified and analysis.examines_misses)
+    verified = (objective for objective in examined_objectives(analysis) if objective.verified)
     return tuple(proposal for objective in verified for proposal in _of_objective(analysis, objective))
 
 
@@ -39,6 +46,8 @@ def blind_spot(analysis: SignalAnalysis) -> Refusal | None:
 
 def _of_objective(analysis: SignalAnalysis, objective: Objective) -> Iterator[Proposal]:
     for owner, readings in objective.breached().items():
+        if not examines_misses_in(analysis, readings[0].pods[0].namespace):
+            continue
         workload = analysis.bound_pods.workload(readings[0].pods[0])
         empty = Proposal(rule=NAME, trouble=f"{objective.slo.name} of {owner}", workload=workload)
         if not objective.remembers:

@@ -1,0 +1,70 @@
+"""Asks the planner for what single moves cannot do: swaps, and room for pods that lack a destination."""
+
+from dataclasses import replace
+from functools import partial
+
+from descheduler.cycle import swapping
+from descheduler.cycle.dependencies import CycleDependencies
+from descheduler.cycle.sharing import SharedSignals
+from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.state import CycleState, collect_measurements, without_destination
+from descheduler.plans.requests import PlanRequest, relief_request
+from descheduler.plans.violation_requests import ViolationRequests
+from policies.eviction.swaps import Swap, turn_at
+from policies.model.loading import LoadedPolicy
+from policies.model.policy import Policy
+from policies.values.evictions import Outcome
+
+
+class PlanRequester:
+    """Turns a cycle's outcomes into requests. Those for namespaces outside `enforce` have turns of their own."""
+
+    def __init__(self, deps: CycleDependencies, signals: CycleSignals, shared: SharedSignals) -> None:
+        self._deps, self._signals, self._shared = deps, signals, shared
+        self._violations = {one: ViolationRequests(partial(self._ask, observed=one)) for one in (False, True)}
+
+    def serve(
+        self,
+        outcomes: tuple[Outcome, ...],
+        swaps: tuple[Swap, ...],
+        state: CycleState,
+        loaded: LoadedPolicy,
+        *,
+        at: float,
+    ) -> None:
+        """Pass node measurements to the planner, and request a plan for candidates without a destination.
+
+        `at` (monotonic seconds) is when the cycle started; evicting may have taken minutes since.
+        """
+        policy, observed = state.policy, state.for_unlisted
+        stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
+        if swaps or stuck or not observed:
+            wanted = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
+            known, workloads = self._shared.end_cycle(replace(state, for_unlisted=False), loaded, at=at, wanted=wanted)
+        if swaps:
+            self._ask(swapping.swap_request(swaps, state, at=at), observed=observed)
+        if policy.plan.violations:
+            self._violations[observed].ask(outcomes, state.context(own_namespace=self._deps.own_namespace), at=at)
+        if stuck:
+            rule = [*stuck][turn_at(at, policy) % len(stuck)]  # they take turns
+            use = self._signals.additive_use(known, loaded)
+            if self._signals.was_read(use, known, loaded):  # or the plan would take requests for use
+                measured = collect_measurements(known, pods=use, workloads=workloads)
+                self._ask(relief_request(stuck[rule], measured, at=at, rule=rule), observed=observed)
+
+    def _ask(self, request: PlanRequest, *, observed: bool) -> None:
+        self._deps.ask(replace(request, observed=True) if observed else request)
+
+
+def _stuck_pods(
+    outcomes: tuple[Outcome, ...], swaps: tuple[Swap, ...], policy: Policy
+) -> dict[str, list[tuple[str, ...]]]:
+    """Return the candidates for relief plans, by the rule whose own limits apply, if it has any."""
+    swapped = {swap.leaving.node for swap in swaps}
+    stuck: dict[str, list[tuple[str, ...]]] = {}
+    for one in outcomes:
+        rule, settings = one.proposal.rule, policy.rules.get(one.proposal.rule)
+        for_load = not policy.serves_every_scheduler(rule)
+        if for_load and one.proposal.node not in swapped and (uids := without_destination(one)):
+            stuck.setdefault(rule if settings and settings.limits else "", []).append(uids)
+    return stuck

@@ -1,0 +1,73 @@
+"""The lists `enforce` and `drains.enforce`: what they mean beside the older switches, and what is refused."""
+
+import pytest
+
+from policies.model.document import PolicyErrors
+from policies.model.loading import dump, load
+from policies.model.presets import preset_names
+
+NAMESPACES = ("shop", "search", "kube-system", "metrics")
+PROMETHEUS = "signals: {prometheus: {url: 'http://prometheus.metrics.svc:9090'}}"
+
+
+def loaded(*lines, preset="recommended"):
+    return load("\n".join((f"preset: {preset}", *lines)), file="policy.yaml")
+
+
+@pytest.mark.parametrize(
+    ("written", "of_drains", "acts", "holds"),
+    [
+        ("", "null", "", ""),
+        ("eviction: {mode: enforce}", "null", "shop search", "shop search"),
+        ("enforce: []", "null", "", ""),
+        ("enforce: []\neviction: {mode: enforce}", "null", "", ""),
+        ("enforce: [shop]", "null", "shop", "shop"),
+        ("enforce: [shop]\n---\nkind: PolicyPatch\nenforce: {add: [search]}", "null", "shop search", "shop search"),
+        ("enforce: ['*']", "null", "shop search", "shop search"),
+        ("enforce: ['*']\nscope: {namespaces: {include: [shop]}}", "null", "shop", "shop"),
+        ("enforce: []", "['*']", "", "shop search"),
+        ("enforce: [shop]", "[kube-system]", "shop", "shop kube-system"),
+        ("enforce: [shop]\neviction: {mode: observe}", "[search]", "", ""),
+    ],
+)
+def test_where_pods_move_and_drains_are_held(written, of_drains, acts, holds):
+    first = loaded(PROMETHEUS, f"drains: {{enabled: true, enforce: {of_drains}}}", written)
+
+    assert [*filter(first.policy.acts_in, NAMESPACES)] == acts.split()
+    assert [*filter(first.policy.holds_drains_in, NAMESPACES)] == holds.split()
+    assert first.policy.moves_pods == bool(acts)
+    assert load(dump(first.policy), file="effective.yaml").hash == first.hash
+
+
+@pytest.mark.parametrize("preset", preset_names())
+def test_no_preset_holds_the_list_back_or_consolidates_by_it(preset):
+    policy = loaded("enforce: [shop]", preset=preset).policy
+
+    assert (policy.acts_in("shop"), policy.carries_out_plans, policy.consolidates) == (True, True, False)
+
+
+@pytest.mark.parametrize("section", ["eviction", "plan"])
+def test_a_written_observe_wins_with_a_warning(section):
+    found = loaded("enforce: [shop]", f"{section}: {{mode: observe}}")
+
+    assert not found.policy.carries_out_plans
+    assert [(one.path, one.line) for one in found.warnings if "overrides" in one.message] == [(f"{section}.mode", 3)]
+
+
+@pytest.mark.parametrize(
+    ("written", "error"),
+    [
+        ("enforce: [kube-system]", "is in eviction.protectedNamespaces"),
+        ("enforce: [a]\nscope: {namespaces: {exclude: [a]}}", "is in scope.namespaces.exclude"),
+        ("enforce: [a]\nscope: {namespaces: {include: [b]}}", "is not in scope.namespaces.include"),
+        ("enforce: [metrics]", "hosts the Service in signals.prometheus.url"),
+        ("enforce: ['team-*']\ndrains: {enforce: [a]}", "invalid namespace"),
+        ("drains: {enforce: [a]}", "adds to enforce, which is not set"),
+        ("enforce: []\ndrains: {enforce: [bayplan-system]}", "Bayplan's own namespace"),
+    ],
+)
+def test_a_name_that_could_have_no_effect_is_one_error(written, error):
+    with pytest.raises(PolicyErrors, match=error) as raised:
+        loaded(PROMETHEUS, written)
+
+    assert len(raised.value.problems) == 1
