@@ -138,7 +138,8 @@ def test_a_pile_is_observed_once_beside_one_that_is_evened_out(monkeypatch):
         teams.start(LISTED, monkeypatch)
         teams.wait(420)
 
-        assert (teams.moved(), teams.moved(observed=True)) == (["web"] * 4, ["index"] * 4)
+        assert teams.places("web") == {"n1": 4, "n2": 4, "n3": 4}
+        assert teams.moved(observed=True) == ["index"] * 4
 
 
 @pytest.mark.parametrize("left", [(), ("search",)])
