@@ -41,7 +41,9 @@ from descheduler.solver import protocol
 from descheduler.solver.opening import GuardedSolver, open_solver
 from descheduler.solver.opening import replay as replay_lines
 from descheduler.solver.solution import LARGEST
+from policies.model.enforcing import describe_reach
 from policies.model.policy import Policy
+from policies.plans.observed import unlisted_in
 from policies.values.formatting import printable
 from sources.input_files import InputError, read_input
 from sources.runtime import SystemClock
@@ -202,9 +204,16 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
         verdict = bench.explain(computed, stop)
         points = tuple(bench.curve(computed, stop)) if computed.solution is not None and curve else ()
         room = bench.attempt_room(stop)
+    why = bench.why_observed(computed)
     if output == "json":
-        echo_document(as_json(computed, points, verdict, room=room))
+        whole = json.loads(as_json(computed, points, verdict, room=room))
+        if policy.enforce is not None:
+            unlisted = unlisted_in(computed.plan, policy) if computed.plan else []
+            whole |= {"enforce": policy.enforce, "unlisted": unlisted, "whyObserved": why}
+        echo_document(json.dumps(whole, indent=2))
     else:
+        if policy.enforce is not None:
+            echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".\n")
         print_tables(computed, points, console(), verdict)
         if room is not None:
             print_room(room, console())

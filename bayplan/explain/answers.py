@@ -10,6 +10,7 @@ import click
 from bayplan.exits import ClusterUnreachable
 from bayplan.explain.drains import explain_drain
 from bayplan.explain.inputs import Inputs, Json, LiveInputs
+from bayplan.explain.listed import as_judged_in, explain_listing, why_plans_are_shown
 from bayplan.explain.load import full_shares, measured_scores, reported_users
 from bayplan.explain.namespaced import choose_workload
 from bayplan.explain.namespaced_printing import describe_past
@@ -57,7 +58,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
                 echo(line, err=True)
         raise click.UsageError(f"there is no pod {namespace}/{name}{hint}")
     placement = inputs.placement(pod)
-    answer = _policy(inputs) | {"node": pod.node} | _placing(inputs, pod, placement, None)
+    answer = _policy(inputs, namespace) | {"node": pod.node} | _placing(inputs, pod, placement, None)
     answer["heldEvictions"] = inputs.holds(lambda one: pod.uid in {one.pod_uid, one.replacement_uid})
     if STEERED_TO in pod.annotations and isinstance(inputs, LiveInputs):  # the marks outlast the record
         answer["moves"] = inputs.within(namespace).read_moves(name)
@@ -65,7 +66,7 @@ def explain_pod(inputs: Inputs, namespace: str, name: str) -> Json:
         rules = replacement_differences(pod, cluster, scheduler)
         answer["objectives"] = explain_services(inputs, cluster, [pod], node=None)
         return answer | {"pending": _pending(inputs, pod, placement), "schedulerRules": rules}
-    case = inputs.case([pod], [pod.node], placement)
+    case = as_judged_in(inputs.case([pod], [pod.node], placement), namespace)
     answer |= _placing(inputs, pod, placement, case)
     if pod.deferred is not None:
         answer["deferredResize"] = {"adds": describe_growth(pod.deferred), "plans": _plans_for(inputs, pod, None)}
@@ -178,7 +179,7 @@ def explain_workload(inputs: Inputs, namespace: str, name: str, *, kind: str | N
         inputs.missing["pods"] = f"only {MOST_PODS} of {len(bound)} pods were evaluated (those on the busiest nodes)"
     bound = bound[:MOST_PODS]
     case = inputs.case(bound, sorted({pod.node or "" for pod in bound}), placement) if bound else None
-    return _policy(inputs) | {
+    return _policy(inputs, namespace) | {
         **_placing(inputs, newest, placement, None if pending else case),
         "pending": _pending(inputs, newest, placement) if newest and pending else None,
         "objectives": explain_services(inputs, cluster, pods, node=None),
@@ -213,12 +214,13 @@ def explain_plan(inputs: Inputs, name: str) -> Json:
     return {"plan": plan_as_dict(plan), "records": _records(records)}
 
 
-def _policy(inputs: Inputs) -> Json:
+def _policy(inputs: Inputs, namespace: str | None = None) -> Json:
     state = {key: inputs.report[key] for key in ("state", "cause", "updatedAt") if key in inputs.report}
     chosen = inputs.chosen
     policy: Json = {"policyHash": chosen.loaded.hash, "judgedBy": chosen.as_json(), "mode": chosen.policy.eviction.mode}
     policy["reportedMode"] = (inputs.report.get("lastRun") or {}).get("mode")
     policy["steeredBy"] = chosen.policy.steering.by
+    policy |= explain_listing(chosen.policy, namespace, own_namespace=inputs.namespace)
     return policy | ({"descheduler": state} if state else {})
 
 
@@ -238,7 +240,7 @@ def _pending(inputs: Inputs, pod: Pod, placement: Json | None) -> Json:
 
 def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
     policy, active = inputs.loaded.policy, (placement or {}).get("plan")
-    scope = PodScope.of(policy.scope, inputs.namespace)
+    scope = PodScope.under(policy, inputs.namespace, observing=True)
     plan = inputs.active_plan() if tie_of(pod, policy) or is_unheld(pod, policy, scope) else None
     if exempt := why_out_of_reach(pod, policy, scope):
         plans = [f"plans leave it alone: {exempt}"]
@@ -257,10 +259,7 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
             plans.append("plans are paused by eviction.paused")
         if policy.plan.trigger == "off":
             plans.append("plan.trigger is off, so pending pods do not trigger a plan")
-        if policy.plan.mode == "enforce" and not policy.carries_out_plans:
-            plans.append("plans are only shown while eviction.mode is observe")
-        elif not policy.carries_out_plans:
-            plans.append("plans are carried out only if plan.mode and eviction.mode are both enforce")
+        plans += filter(None, [why_plans_are_shown(pod, policy)])
     return plans
 
 
@@ -271,8 +270,9 @@ def _evictions(case: EvictionCase, pods: Sequence[Pod], findings: ServiceFinding
 
 
 def _eviction(case: EvictionCase, pod: Pod) -> Json:
-    verdict = judge_eviction(case, pod.uid)
+    verdict, policy = judge_eviction(as_judged_in(case, pod.namespace), pod.uid), case.context.policy
     return {
+        **({} if policy.enforce is None else {"observed": policy.only_observes(pod.namespace)}),
         "pod": str(pod),
         "node": pod.node,
         "verdict": _outcome(verdict),

@@ -8,6 +8,7 @@ from descheduler.consolidation.survey import ConsolidationInput, Survey
 from policies.eviction.context import EvictionContext
 from policies.eviction.verdict.intents import NO_DESTINATION
 from policies.plans.consolidation.immovable import goes_with_node
+from policies.plans.observed import for_consolidation
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Stay, StayReason
 from policies.values.formatting import format_count
@@ -48,7 +49,7 @@ def explain_emptying(inputs: Inputs, context: EvictionContext, name: str) -> Jso
 def _survey(context: EvictionContext, node: str) -> Survey:
     uids = {pod.uid for pod in context.view.pods_on.get(node, ())}
     closed = frozenset({node} if node in context.cluster.nodes and is_closed(context.cluster.nodes[node]) else ())
-    return Survey(ConsolidationInput(context=context, time_limit=0, must_empty=closed), moving=uids)
+    return Survey(ConsolidationInput(context=for_consolidation(context), time_limit=0, must_empty=closed), moving=uids)
 
 
 def _own_stay(survey: Survey, node: str) -> Stay | None:

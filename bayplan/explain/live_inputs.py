@@ -75,7 +75,7 @@ def eviction_context(
     tolerances: Tolerances = NO_TOLERANCES,
 ) -> EvictionContext:
     """Return the context in which the descheduler would judge this cluster."""
-    observing = policy.eviction.mode == "observe"
+    observing = not policy.moves_pods
     return preview_context(
         cluster,
         policy,

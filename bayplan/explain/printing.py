@@ -59,7 +59,8 @@ def _policy_line(answer: _Json) -> str:
     origin = " ".join(answer["judgedBy"][key] for key in ("origin", "name")).strip()
     policy, mode = f"policy {answer['policyHash']} ({origin})", str(answer["mode"])
     if answer["judgedBy"]["origin"] == "installed":
-        return f"{policy}, mode {mode}" + ": evictions are only recorded" * (mode == "observe")
+        recorded = ": evictions are only recorded" * (mode == "observe")
+        return policy if "enforce" in answer else f"{policy}, mode {mode}{recorded}"
     reported = answer.get("reportedMode")
     actual = f"the descheduler last ran in mode {reported}" if reported else "the cluster's mode is not known"
     return f"{policy} is only tried here; {actual}"
@@ -68,7 +69,7 @@ def _policy_line(answer: _Json) -> str:
 def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
     yield _headline(answer)
     if "mode" in answer:
-        yield _policy_line(answer)
+        yield from filter(None, (_policy_line(answer), answer.get("enforce", {}).get("message")))
     yield from _section("Why it is here", describe_moves(answer.get("moves", ())))
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if answer["kind"] == "node":
@@ -277,6 +278,11 @@ def _verdict_headline(answer: _Json, subject: str) -> str:
 
 
 def _verdict(eviction: _Json) -> str:
+    observed = eviction.get("observed", False) and eviction["verdict"] != "stays"
+    return _verdict_if_listed(eviction) + (" (only observed)" if observed else "")
+
+
+def _verdict_if_listed(eviction: _Json) -> str:
     if (eviction.get("surge") or {}).get("detachedUntil"):
         return "it is detached, and serves until its replacement is Ready"
     if eviction["verdict"] == "evictable" and (action := eviction["rules"][0].get("action")):

@@ -190,7 +190,8 @@ class SavedInputs:
         entries = () if computed.plan is None else computed.plan.entries
         if target := next((one.target for one in entries if one.uid == pod.uid and not one.disrupts), None):
             does = "place it" if pod.node is None else "let it grow"
-            return [f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would {does} on {target}"]
+            found = f"a plan with {sum(one.disrupts for one in entries)} disruption(s) would {does} on {target}"
+            return [", but ".join(filter(None, (found, runner.why_observed(computed))))]
         why = runner.explain(computed, stop) or computed.refusal or computed.why_none
         does = "places it" if pod.node is None else "lets it grow"
         return [f"no plan {does}: {why or 'the best plan found places other pods'}"]

@@ -77,6 +77,8 @@ class Period:
             yield f"Totals are kept for {KEPT_DAYS} days; the time before is not known."
         elif self.asked - self.start > (self.now - self.asked) / 10:  # enough to surprise
             yield "Totals are kept by whole UTC days, so this begins earlier than you asked."
+        if len(self.balances) > 1:
+            yield "Do not add up the two parts: a trouble can be observed first, and really ended later."
         first = day_of(self.start)
         if self.balances[-1].observed and any(row.observed and row.day < first for row in self.totals.rows):
             yield "An observed trouble counts on the day it was first seen; for older ones that last, try --since all."

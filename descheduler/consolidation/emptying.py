@@ -27,6 +27,7 @@ from policies.plans.consolidation.misses import pod_that_needs
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, own_moves, seconds_needed
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import unquiet_nodes
+from policies.plans.observed import for_consolidation
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.values.cluster import is_closed
 from policies.values.consolidation import Consolidation, Move
@@ -87,6 +88,7 @@ class Consolidator:
         question = inquiry.question(inquiry.loaded.policy.plan.time_limit, observing=False)
         if isinstance(question, PlanningResult):
             return question
+        question = replace(question, context=for_consolidation(question.context))
         held = self.keeper.held() & question.context.cluster.nodes.keys()
         names = (name for name in (*self._moves, *sorted(held)) if name in held)  # in the order of their closing
         self._moves = {name: outstanding(self._moves.get(name, ()), question.context) for name in names}

@@ -13,8 +13,10 @@ from descheduler.solver.solution import Proof, Solver, Stop, tally
 from policies.eviction.context import preview_context
 from policies.eviction.kept_room import KeptRoom, kept_room
 from policies.eviction.known_load import KnownLoad
+from policies.model.enforcing import enforcing_in
 from policies.model.policy import Policy
 from policies.plans.end_state import end_state
+from policies.plans.observed import as_if_listed, describe_unlisted, unlisted_in
 from policies.plans.purposes.registry import KEPT_ROOM, PENDING_PODS, UNHELD_PODS
 from policies.plans.room import moves_left, why_not_quiet
 from policies.values.plans import Plan
@@ -71,9 +73,26 @@ class DryRunner:
     seed: int = 1
 
     def attempt(self, stop: Stop, *, price: Price | None = None) -> ComputedPlan:
-        """Compute a plan at the given price, or by default at the policy's."""
+        """Compute a plan at the given price, or by default at the policy's.
+
+        If the namespaces in `enforce` allow none, it may be one for all namespaces; `why_observed` then says so.
+        """
+        first = self._attempt(stop, price, everywhere=self.policy.enforce == ())
+        if first.plan is not None or not self.policy.enforce:
+            return first
+        wider = self._attempt(stop, price, everywhere=True)
+        return first if wider.plan is None else wider
+
+    def why_observed(self, computed: ComputedPlan) -> str | None:
+        """Return why the list `enforce` would not have this plan carried out, or None."""
+        if computed.plan is None or not _is_everywhere(computed):
+            return None
+        names = unlisted_in(computed.plan, self.policy)
+        return describe_unlisted(names) if names else "that needs enrolment to be in force; see `bayplan doctor`"
+
+    def _attempt(self, stop: Stop, price: Price | None, *, everywhere: bool) -> ComputedPlan:
         policy = self.policy if price is None else _at_price(self.policy, price)
-        question = replace(self._question(policy), purpose=first_turn(PENDING_PODS, policy))
+        question = replace(self._question(policy, everywhere=everywhere), purpose=first_turn(PENDING_PODS, policy))
         first = self._solver.compute(question, replace(_TEMPLATE, hold=policy.plan.hold), stop)
         if first.plan is not None or not leaves_unheld_pods(question.purpose, first):
             return first
@@ -87,7 +106,8 @@ class DryRunner:
         """
         if not self.policy.plan.keep_room:
             return None
-        question = replace(self._question(self.policy), purpose=KEPT_ROOM, only_if_quiet=False)
+        question = self._question(self.policy, everywhere=self.policy.enforce == ())
+        question = replace(question, purpose=KEPT_ROOM, only_if_quiet=False)
         computed = self._solver.compute(question, replace(_TEMPLATE, trigger=KEPT_ROOM.name), stop)
         context, plan = question.context, computed.plan
         now = kept_room(context)
@@ -99,7 +119,7 @@ class DryRunner:
             waits=None if plan is None else why_not_quiet(context, now),
         )
 
-    def _question(self, policy: Policy) -> SolveInput:
+    def _question(self, policy: Policy, *, everywhere: bool) -> SolveInput:
         context = preview_context(
             self.snapshot.cluster,
             policy,
@@ -113,6 +133,8 @@ class DryRunner:
             ),
         )
         context = replace(context, autoscaler_waits=self.snapshot.autoscaler_waits)
+        if everywhere:
+            context = as_if_listed(replace(context, policy=enforcing_in(policy)))
         measured = LoadMeasurements(standings=self.snapshot.standings, use=self.snapshot.use)
         return SolveInput(context=context, time_limit=policy.plan.time_limit, measured=measured)
 
@@ -133,7 +155,11 @@ class DryRunner:
             if stop.is_set():
                 return
             known = price == self.policy.plan.price
-            yield price_point(first if known else self.attempt(stop, price=price), price)
+            yield price_point(first if known else self._attempt(stop, price, everywhere=_is_everywhere(first)), price)
+
+
+def _is_everywhere(computed: ComputedPlan) -> bool:
+    return computed.question is not None and computed.question.context.observing
 
 
 def price_point(computed: ComputedPlan, price: Price) -> PricePoint:

@@ -1,13 +1,14 @@
 """How a plan ends, and how it is reported in its status, in events and in the log."""
 
 import logging
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.store import closed
 from descheduler.reporting.events import Notice, about_pod
+from policies.plans.observed import describe_unlisted
 from policies.plans.progress import Progress
 from policies.values.plans import Plan, PlanAction, PlanCondition, PlanEntry, PlanPhase, Tie
 from policies.values.pods import Pod
@@ -162,16 +163,17 @@ def log_entries(plan: Plan) -> None:
         )
 
 
-def start_events(plan: Plan, namespace: str) -> Iterator[Notice]:
+def start_events(plan: Plan, namespace: str, *, unlisted: Sequence[str] = ()) -> Iterator[Notice]:
     """Yield the events for a plan that is installed or observed."""
     verb = "would " if plan.observing else ""
     grown = f"resize {plan.resizes}, " if plan.resizes else ""
     moves = sum(entry.action is PlanAction.MOVE for entry in plan.entries)
     evicts = sum(entry.action is PlanAction.EVICT for entry in plan.entries)
     words = f"{verb}{grown}place {plan.seats}, move {moves}, evict {evicts} pods (trigger {plan.cause})"
-    yield _about_plan(plan, namespace, "PlanObserved" if plan.observing else "PlanInstalled", words)
+    more = f"; {describe_unlisted(unlisted)}" if unlisted else ""
+    yield _about_plan(plan, namespace, "PlanObserved" if plan.observing else "PlanInstalled", words + more)
     for entry in plan.entries:
-        yield _about_pod(entry, plan, "WouldPlan" if plan.observing else "Planned", _describe_entry(entry, plan))
+        yield _about_pod(entry, plan, "WouldPlan" if plan.observing else "Planned", _describe_entry(entry, plan) + more)
 
 
 def report_repair(deps: PlanDependencies, before: Plan, after: Plan, *, cause: str) -> None:

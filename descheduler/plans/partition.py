@@ -19,7 +19,7 @@ from policies.feasibility.occupancy import (
 from policies.feasibility.replacement import Replacements
 from policies.plans.autoscalers import check_autoscaler
 from policies.plans.coming_room import left_to_coming_room
-from policies.plans.unheld import left_out_of_turn, why_out_of_reach
+from policies.plans.unheld import left_out_of_turn, scope_of_waiting, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate, Refusal, Victim
@@ -78,7 +78,7 @@ def partition_pods(
     `relief` has the UIDs of the pods that must leave their nodes. The rails take that for relief, unless `rule`
     names another purpose.
     """
-    scope = PodScope.of(context.policy.scope, context.own_namespace)
+    scope = scope_of_waiting(context)
     live = sorted((pod for pod in context.cluster.pods.values() if not pod.ended), key=str)
     bound = [pod for pod in live if pod.node is not None]
     waiting = [pod for pod in live if pod.node is None]

@@ -38,17 +38,18 @@ from descheduler.plans.solving import (
 )
 from descheduler.plans.store import closed
 from descheduler.plans.turns import first_turn, has_other_turn, leaves_unheld_pods
+from descheduler.plans.unlisted import UnlistedFindings
 from descheduler.plans.why_not import explain, left_out_among, waiting
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
-from policies.plans.observed import without_observed_plans
+from policies.plans.observed import unlisted_in, why_only_observed, without_observed_plans
 from policies.plans.purposes.registry import UNHELD_PODS
 from policies.values.evictions import SETTLES_AFTER, Refusal
 from policies.values.formatting import format_duration
-from policies.values.plans import RULE, Plan, PlanPhase
+from policies.values.plans import KEEP_ROOM, RULE, Plan, PlanPhase
 from policies.values.pods import Pod
 from policies.values.status import State
 from sources.kube import api
@@ -187,27 +188,31 @@ class PlanRun:
 
     def _observe(self, found: Plan, computed: ComputedPlan) -> PlanningResult:
         """Record a plan without executing it, by storing it as completed and its evictions as observed."""
-        deps = self.deps
-        paced = self.request.purpose.name == RULE and self.loaded.policy.paces_plans
-        if paced and self.memory.recovery.has_shown(found):
+        deps, policy = self.deps, self.loaded.policy
+        unlisted = unlisted_in(found, policy)
+        if self.request.observed and not unlisted:
+            return PlanningResult(outcome=UNWANTED, detail="a real plan can do the same", computed=computed)
+        if self.request.is_shown_once(policy) and self.memory.recovery.has_shown(found):
             return PlanningResult(outcome=SAME_STATE, detail="a plan for these pods has been shown", computed=computed)
-        plan = closed(found, PlanPhase.COMPLETED, "observed, not carried out", at=deps.reader.now())
+        plan = closed(found, PlanPhase.COMPLETED, why_only_observed(found, policy), at=deps.reader.now())
         if deps.leads():
             try:
                 plan = deps.store.create(plan)
                 self.memory.recovery.remember(plan, self.loaded)
-                deps.reporter.write_plan(plan, outcome=OBSERVED)
+                deps.reporter.write_plan(plan, outcome=OBSERVED, keep_no_plan=self.request.observed)
             except api.ApiError as error:
                 _LOG.warning("failed to write observed plan %s: %s", plan.name, error)
         seen = deps.reader.snapshot()
         evictions = PlanEvictions(deps, plan, self.loaded, guard=None, purpose=self.request.purpose)
         evictions.measure(seen)
         for step in plan.disruptions:
+            if self.request.observed and self.inquiry.queue.waits:
+                break
             stop_reason = evictions.evict(step, seen.pods.get(step.uid))
             if stop_reason is not None:
                 _LOG.info("observed plan %s: %s", plan.name, stop_reason.reason)
         outcome.log_entries(plan)
-        deps.events.tell(outcome.start_events(plan, deps.namespace))
+        deps.events.tell(outcome.start_events(plan, deps.namespace, unlisted=unlisted))
         deps.metrics.plans.labels(plan.trigger, OBSERVED).inc()
         return PlanningResult(outcome=OBSERVED, plan=plan, computed=computed)
 
@@ -324,6 +329,7 @@ class Planner:
     last_cycle: LastCycle | None = field(default=None, init=False)
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
+    _unlisted: UnlistedFindings = field(default_factory=UnlistedFindings, init=False)
     _unplanned: tuple[Pod, ...] = field(default=(), init=False)
 
     def __post_init__(self) -> None:
@@ -332,17 +338,26 @@ class Planner:
 
     def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Compute a plan, observe or execute it according to the policy, and return the result."""
+        result = self._take_turns(request, loaded, queue)
+        if request.trigger == KEEP_ROOM and not request.observed:
+            self._unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
+        elif request.observed and request.purpose.name == RULE and not queue.is_set():
+            self._tell_unlisted(self._unlisted.learn(result, loaded), request)
+        return result
+
+    def _take_turns(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         request = request.serving(first_turn(request.purpose, loaded.policy))
         result = self._take_turn(request, loaded, queue)
         if result.plan or result.outcome in _INTERRUPTED or not leaves_unheld_pods(request.purpose, result.computed):
             return result
         queue.resume()
         second = self._take_turn(queue.with_measurements(request.serving(UNHELD_PODS)), loaded, queue)
-        return result if second.plan is None and result.verdict is not None else second
+        says_more = result.verdict is not None or (request.observed and result.outcome == SAME_STATE)
+        return result if second.plan is None and says_more else second
 
     def _take_turn(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         result = self._too_late(request, loaded.policy) or self._attempt(request, loaded, queue)
-        return self._noted(self._explained(result, queue), request)
+        return self._noted(result if request.observed else self._explained(result, queue), request)
 
     def _explained(self, result: PlanningResult, queue: PlanRequestQueue) -> PlanningResult:
         """Add an explanation of why pods stay pending if no plan was found.
@@ -400,7 +415,7 @@ class Planner:
         observing = not request.is_enforced(loaded.policy)
         if isinstance(ledger, LedgerUnreadable):
             return PlanningResult(outcome=UNREADABLE, detail=str(ledger))
-        if purpose.name == RULE and loaded.policy.paces_plans:
+        if request.is_shown_once(loaded.policy):
             ledger = replace(ledger, records=without_observed_plans(ledger.records))
         unhurried = purpose.name == RULE and loaded.policy.paces_plans and not loaded.policy.plan.blocking
         inquiry = RequestSolver(
@@ -411,7 +426,7 @@ class Planner:
             loaded=loaded,
             ledger=ledger,
             queue=queue,
-            give_way=partial(self._give_way, queue) if unhurried else None,
+            give_way=partial(self._give_way, queue) if unhurried or request.observed else None,
         )
         if (serve := self.controllers.get(request.trigger)) is not None:
             return serve(inquiry)
@@ -478,7 +493,7 @@ class Planner:
         words = f": {result.detail}" if result.detail else ""
         told = result.plan is not None or result.verdict is not None
         _PLANNER_LOG.log(logging.INFO if told else logging.DEBUG, "plan attempt: %s%s", result.outcome, words)
-        if not request.purpose.background:
+        if not (request.purpose.background or request.observed):
             self._report_no_plan(result, request)
         return result
 
@@ -492,12 +507,21 @@ class Planner:
             self._withdraw_no_plan()
         if result.plan is not None:
             self.memory.why_none = ""
-        if result.verdict is None or result.computed is None:
-            return
-        self.memory.why_none, self._unplanned = result.detail, tuple(waiting(result.computed))
+        if result.verdict is not None and result.computed is not None:
+            self._tell_no_plan([*waiting(result.computed)], result.detail, request)
+
+    def _tell_unlisted(self, pods: Sequence[Pod], request: PlanRequest) -> None:
+        if why := self._unlisted.why_waiting(pods, self.deps.policy()):
+            self._tell_no_plan(pods, why, request)
+
+    def _tell_no_plan(self, pods: Sequence[Pod], why: str, request: PlanRequest) -> None:
+        deps = self.deps
+        unlisted = partial(self._unlisted.why_waiting, loaded=deps.policy())
+        self.memory.why_none, self._unplanned = unlisted(pods) or why, tuple(pods)
         if deps.leads():
-            deps.events.tell(outcome.no_plan_events(self._unplanned, result.detail))
-            deps.reporter.write_no_plan(result.detail, trigger=request.trigger, at=deps.reader.now())
+            hints = ((pod, unlisted([pod])) for pod in pods)
+            deps.events.tell(one for pod, hint in hints for one in outcome.no_plan_events([pod], hint or why, key=hint))
+            deps.reporter.write_no_plan(self.memory.why_none, trigger=request.trigger, at=deps.reader.now())
 
     def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
         """Say why these pods are not planned at all. The report says so too if no other pod waits."""

@@ -11,11 +11,12 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from descheduler.plans.pacing import SearchPace
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
+from policies.plans.observed import observes_beside
 from policies.plans.purposes.base import PlanPurpose, RelieveNodes
 from policies.plans.purposes.registry import PENDING_PODS, UNHELD_PODS, enabled_purposes, purpose_of
 from policies.plans.ties import tie_of
 from policies.values import cluster
-from policies.values.plans import RELIEF, UNHELD
+from policies.values.plans import RELIEF, RULE, UNHELD
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from sources.kube.informers import ObjectChange
@@ -63,6 +64,10 @@ class PlanRequest:
     def is_enforced(self, policy: Policy) -> bool:
         """Return whether its plan is carried out, rather than only shown."""
         return not self.observed and self.purpose.is_enforced(policy)
+
+    def is_shown_once(self, policy: Policy) -> bool:
+        """Return whether an observed plan is left out if an earlier one has seated the same pods."""
+        return self.purpose.name == RULE and (policy.paces_plans or self.observed)
 
     def serving(self, purpose: PlanPurpose) -> "PlanRequest":
         """Return the request as it is solved in one of its turns."""
@@ -261,6 +266,10 @@ def waiting_in_scope(pods: Mapping[str, Pod], policy: Policy) -> tuple[Pod, ...]
     return tuple(pod for pod in stuck if _waits(pod, policy) and (covers(pod.namespace) or tie_of(pod, policy)))
 
 
+def _is_served(pod: Pod, policy: Policy) -> bool:
+    return not observes_beside(policy) or policy.lists(pod.namespace) or tie_of(pod, policy) is not None
+
+
 def _holds_room(pod: Pod | None) -> bool:
     return pod is not None and pod.node is not None and not pod.ended
 
@@ -285,6 +294,7 @@ class Triggers:
     _searched_at: float | None = None
     _recurred_at: dict[str, float] = field(default_factory=dict)
     pace: SearchPace = field(default_factory=SearchPace, init=False)
+    observed_pace: SearchPace = field(default_factory=SearchPace, init=False)
 
     def run(self, stop: threading.Event) -> None:
         """Check the triggers until `stop` is set. Run this under `supervise()`."""
@@ -318,7 +328,8 @@ class Triggers:
         if pod.deferred is not None:
             self.pace.forget()  # another resize of a pod that was searched for is a new question
             self.queue.resize_at = self.clock.monotonic()
-        self.queue.cancel_background()
+        if _is_served(pod, self.policy().policy):
+            self.queue.cancel_background()
         self._failed.set()
         self.nudged.set()
 
@@ -393,11 +404,25 @@ class Triggers:
             self._ask(FAILURE)
 
     def _ask_at_pace(self, waiting: tuple[Pod, ...], now: float) -> None:
-        uids, self._asked_at = {pod.uid for pod in waiting}, now
+        served = tuple(pod for pod in waiting if _is_served(pod, self.policy().policy))
+        uids, self._asked_at = {pod.uid for pod in served}, now
         if uids and self.pace.is_due(uids, now=now):
-            self.queue.ask(PlanRequest(trigger=FAILURE, waiting=waiting, repeated=self.pace.has_tried(uids)))
+            self.queue.ask(PlanRequest(trigger=FAILURE, waiting=served, repeated=self.pace.has_tried(uids)))
         elif uids:
             self._failed_again.set()
+            if not self.pace.has_tried(uids):
+                return  # the listed namespaces may be enough
+        self._ask_observed(FAILURE, waiting)
+
+    def _ask_observed(self, trigger: str, waiting: tuple[Pod, ...]) -> None:
+        """Ask what the unlisted namespaces would add. These searches have a pace of their own."""
+        loaded = self.policy()
+        if not (waiting and observes_beside(loaded.policy)):
+            return
+        if self.observed_pace.policy_hash != loaded.hash:
+            self.observed_pace = SearchPace(loaded.hash)
+        if self.observed_pace.is_due({pod.uid for pod in waiting}, now=self.clock.monotonic()):
+            self.queue.ask(PlanRequest(trigger=trigger, waiting=waiting, observed=True))
 
     def _waiting_pods(self) -> Mapping[str, Pod]:
         """Return the unbound or growing pods that are eligible for a plan."""
@@ -417,3 +442,5 @@ class Triggers:
     def _ask(self, trigger: str) -> None:
         self._asked_at = self.clock.monotonic()
         self.queue.ask(PlanRequest(trigger=trigger))
+        if observes_beside(policy := self.policy().policy):
+            self._ask_observed(trigger, waiting_in_scope(self._waiting_pods(), policy))

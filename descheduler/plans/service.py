@@ -35,6 +35,7 @@ from descheduler.solver.solution import Solver
 from policies.eviction.rails.cluster import PAUSED, POLICY_REJECTED
 from policies.model.loading import LoadedPolicy
 from policies.model.plan import Plan
+from policies.plans.observed import observes_beside
 from policies.plans.purposes.registry import enabled_purposes
 from policies.values.plans import CONSOLIDATION, PlanPhase
 from policies.values.pods import Pod
@@ -76,6 +77,7 @@ class PlanLoop:
     awaits_cycle: Callable[[], bool] = lambda: False  # whether the nodes are about to be measured for the first time
     pace: Callable[[], SearchPace] = SearchPace
     between_attempts: Callable[[], None] = lambda: None
+    observed_pace: Callable[[], SearchPace] = SearchPace
 
     def run(self, stop: threading.Event) -> None:
         """Serve requests until `stop` is set. Run this under `supervise()`."""
@@ -130,7 +132,9 @@ class PlanLoop:
     def _attempt(self, request: PlanRequest) -> PlanningResult:
         if not request.waiting:
             return self.planner.attempt(request, self.policy(), self.queue)
-        pace, began, result = self.pace(), self.clock.monotonic(), None
+        pace, began, result = (self.observed_pace if request.observed else self.pace)(), self.clock.monotonic(), None
+        if request.observed and not pace.is_due({pod.uid for pod in request.waiting}, now=began):
+            return PlanningResult(outcome=RESTING)  # it was queued during the last search
         pace.begin({pod.uid for pod in request.waiting}, now=began)
         try:
             result = self.planner.attempt(request, self.policy(), self.queue)
@@ -237,6 +241,7 @@ class PlanService:
             clock=setting.clock,
             pods=setting.pods,
             pace=lambda: self.triggers.pace,
+            observed_pace=lambda: self.triggers.observed_pace,
             between_attempts=self._between_attempts,
         )
 
@@ -306,7 +311,9 @@ class PlanService:
         # An attempt would list the cluster again.
         if policy.plan.trigger != "off" and (seen is None or waiting_in_scope(seen.pods, policy)):
             self.queue.ask(PlanRequest(trigger=ONCE))
-        result = self._attempt_next()
+            if observes_beside(policy):
+                self.queue.ask(PlanRequest(trigger=ONCE, observed=True))
+        result = self._attempt_next() if self.queue.waits else None
         for purpose in enabled_purposes(policy):
             if self.queue.waits or (result is not None and result.plan is not None):
                 break
@@ -314,6 +321,9 @@ class PlanService:
                 self.queue.ask(PlanRequest(trigger=purpose.name))
                 later = self._attempt_next()
                 result = later if _says_more(later, result) else result
+        if not self.queue.waits and (result is None or result.plan is None):  # only observed requests can be left
+            later = self._attempt_next()
+            result = later if _says_more(later, result) else result
         return result
 
     def _attempt_next(self) -> PlanningResult | None:

@@ -410,7 +410,7 @@ class RequestSolver:
         return SolveInput(
             context=self._with_autoscalers(context),
             time_limit=limit,
-            policy_hash=self.loaded.hash,
+            policy_hash=self.loaded.hash + " observed" * self.request.observed,  # the same state is another question
             solved=self.memory.solved,
             relief=relief,
             measured=self.request.measured if self._fresh else NOTHING_MEASURED,

@@ -133,14 +133,15 @@ class Reporter:
         """Update only the state, when there is no run to report. Return False if the write failed."""
         return self._change(lambda status: status | encode_state(new, status, at=self._clock.now()))
 
-    def write_plan(self, plan: Plan, *, outcome: str) -> bool:
+    def write_plan(self, plan: Plan, *, outcome: str, keep_no_plan: bool = False) -> bool:
         """Replace the report's last plan and update the totals. Return False if the write failed (not fatal)."""
         key = f"plans/{plan.trigger}/{outcome}"
 
         def change(status: dict[str, Any]) -> dict[str, Any]:
             totals = _counts(status.get("totals") or {})
             totals = totals | {key: totals.get(key, 0) + 1}
-            return _without_no_plan(status) | {"lastPlan": last_plan(plan), "totals": totals}
+            kept = status if keep_no_plan else _without_no_plan(status)
+            return kept | {"lastPlan": last_plan(plan), "totals": totals}
 
         return self._change(change, counted=_adding(partial(count_plan, plan), now=plan.finished_at or plan.started_at))
 

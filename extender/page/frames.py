@@ -16,6 +16,8 @@ from extender.page.consolidation import describe_consolidation
 from extender.page.drains import HoldWatch
 from extender.page.services import ServiceDescriber
 from extender.page.timeline import Json, RefusalLog
+from policies.model.enforcing import describe_reach
+from policies.model.policy import Policy
 from policies.plans.ties import describe_growth
 from policies.scope import workload_of
 from policies.totals.wording import describe_usual_period
@@ -91,6 +93,7 @@ class FrameReader:
             "policy": {
                 "hash": compiled.digest,
                 "mode": mode,
+                "reach": _reach(policy, observing=mode == "observe"),
                 "steeredBy": policy.steering.by,
                 "filterBelow": policy.buoyancy.filter_below,
                 "descheduleBelow": policy.buoyancy.deschedule_below,
@@ -178,6 +181,13 @@ class FrameReader:
 
     def _each(self, items: Iterable[T]) -> Iterable[T]:
         return _with_pauses(items) if self._paced else items
+
+
+def _reach(policy: Policy, *, observing: bool) -> Json | None:
+    """Say where Bayplan acts, if a list decides that. The descheduler may be `observing` whatever the list says."""
+    if policy.enforce is None or (observing and policy.moves_pods):
+        return None
+    return {"text": describe_reach(policy), "moves": policy.moves_pods, "mixed": policy.observes_others}
 
 
 def describe_pod(pod: Pod) -> Json:

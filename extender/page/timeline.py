@@ -176,7 +176,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
     not carried out count in observe mode but not in enforce mode, as in the `limits` rail. `pods` is the cluster's
     size. A limit that cannot be sized counts as its `max`, and its entry has `orShare`.
     """
-    sections = [("eviction", policy.eviction.limits, policy.eviction.mode == "enforce")]
+    sections = [("eviction", policy.eviction.limits, policy.moves_pods)]
     if policy.plan.active:
         sections.append(("plan.eviction", policy.plan.eviction.limits, policy.carries_out_plans))
     if policy.consolidates:
@@ -193,7 +193,7 @@ def describe_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: 
 
 def describe_rule_budgets(policy: Policy, records: Sequence[EvictionRecord], *, now: float) -> Iterator[Json]:
     """Yield the remaining evictions under the limits of each enabled rule, which count only that rule's evictions."""
-    observing = policy.eviction.mode == "observe"
+    observing = not policy.moves_pods
     made = [one for one in records if one.happened or one.uses_limits or (observing and _observed_in_scope(one))]
     for name, rule in policy.rules.items():
         for limit in rule.limits if rule.enabled else ():

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Final
 
 from policies.model.fields import EVERYWHERE, Location, Remark
+from policies.values.formatting import name_some
 
 if TYPE_CHECKING:
     from policies.model.policy import Policy
@@ -70,3 +71,19 @@ def with_modes(policy: "Policy", *, held_back: Collection[str] = ()) -> "Policy"
 def enforcing_in(policy: "Policy", *namespaces: str) -> "Policy":
     """Return the policy with another list `enforce`, which no mode holds back."""
     return with_modes(policy.model_copy(update={"enforce": namespaces}))
+
+
+def describe_reach(policy: "Policy") -> str:
+    """Say where a policy with the list `enforce` acts, and where it observes."""
+    if not policy.moves_pods:
+        moves = f"Bayplan only observes moves: {policy.why_observing()}"
+    else:
+        moves = f"Bayplan acts in {_named(policy.enforce or ())}" + ", and observes the rest" * policy.observes_others
+    if not (policy.drains.enforce and policy.drains.enabled and policy.eviction.mode == "enforce"):
+        return moves
+    return f"{moves}; it {'also ' * policy.moves_pods}holds drains in {_named(policy.drains.enforce)}"
+
+
+def _named(names: tuple[str, ...]) -> str:
+    everywhere = ["every unprotected namespace in scope"] * (EVERYWHERE in names)
+    return name_some([*everywhere, *(name for name in names if name != EVERYWHERE)], most=8)

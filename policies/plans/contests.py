@@ -8,8 +8,8 @@ from policies.eviction.context import EvictionContext
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import why_infeasible
 from policies.plans.keepers import keepers_for
-from policies.plans.unheld import is_unheld
-from policies.scope import PodScope, is_unbound
+from policies.plans.unheld import is_unheld, scope_of_waiting
+from policies.scope import is_unbound
 from policies.values.evictions import Refusal, Scope
 from policies.values.indexer import select
 from policies.values.plans import Plan
@@ -50,7 +50,7 @@ def find_contests(plan: Plan, context: EvictionContext, *, before_keepers: bool 
     With `before_keepers`, the keepers that the plan will get count. Later, only those in the cluster do.
     """
     pods, policy = context.cluster.pods, context.policy
-    scope, occupancy = PodScope.of(policy.scope, context.own_namespace), context.new_occupancy()
+    scope, occupancy = scope_of_waiting(context), context.new_occupancy()
     waiting = sorted(filter(_is_queued, select(pods, is_unbound)), key=queue_order)
     keepers = [*keepers_for(plan, context.cluster)] if before_keepers and policy.plan.keeper else []
     for node in sorted({step.source or "" for step in plan.disruptions} & occupancy.rows.row.keys()):

@@ -1,8 +1,12 @@
 """Plans that are only observed. Their pods go on waiting, so every later search finds them again."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from itertools import filterfalse
 from typing import Final
 
+from policies.eviction.context import EvictionContext
+from policies.model.policy import Policy
 from policies.values.evictions import EvictionRecord, RecordState
 from policies.values.plans import RULE, Plan
 
@@ -23,3 +27,38 @@ def repeats_observed(plan: Plan, earlier: Iterable[Plan]) -> bool:
         for entry in one.entries
     }
     return all(entry.disrupts or entry.uid in shown for entry in plan.entries)
+
+
+def observes_beside(policy: Policy) -> bool:
+    """Return whether plans are carried out in some namespaces, so that observing the rest takes searches of its own."""
+    return policy.carries_out_plans and policy.observes_others
+
+
+def unlisted_in(plan: Plan, policy: Policy) -> list[str]:
+    """Return the namespaces that `enforce` lacks for a plan. A tied pod is not touched, so its own is not needed."""
+    names = {entry.namespace for entry in plan.entries if not entry.tie and policy.enforce is not None}
+    return sorted(filterfalse(policy.lists, names))
+
+
+def describe_unlisted(names: Sequence[str]) -> str:
+    """Say which namespaces to add, all of them."""
+    return f"that needs {', '.join(names)} in the list enforce"
+
+
+def why_only_observed(plan: Plan, policy: Policy) -> str:
+    """Return the reason that is stored with an observed plan."""
+    names = unlisted_in(plan, policy)
+    return "observed, not carried out" + (f": {describe_unlisted(names)}" if names else "")
+
+
+def as_if_listed(context: EvictionContext) -> EvictionContext:
+    """Return the context in which every namespace counts as listed, and no observed move uses up a limit."""
+    records = tuple(one for one in context.records if one.state is not RecordState.OBSERVED)
+    return replace(context, observing=True, records=records)
+
+
+def for_consolidation(context: EvictionContext) -> EvictionContext:
+    """Let unlisted pods pin their nodes, unless `enforce` is empty and all is observed."""
+    if context.policy.enforce is None:
+        return context
+    return replace(context, observing=False) if context.policy.enforce else as_if_listed(context)

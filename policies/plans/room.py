@@ -8,7 +8,7 @@ from policies.eviction.kept_room import KeptRoom, placeholder, suits
 from policies.feasibility.preferences import nodes_that_could_help
 from policies.model.fields import duration_text
 from policies.model.plan import DAY
-from policies.scope import PodScope
+from policies.plans.unheld import scope_of_waiting
 from policies.values.cluster import WorkloadRef
 from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM
@@ -25,7 +25,7 @@ def newly_unschedulable(
 
     With `near`, the pod must be able to use one of those nodes.
     """
-    scope, cluster = PodScope.of(context.policy.scope, context.own_namespace), context.cluster
+    scope, cluster = scope_of_waiting(context), context.cluster
     occupancy = context.new_occupancy()
     nodes = None if near is None else occupancy.rows.named(near)
     for pod in cluster.pods.values():

@@ -10,6 +10,8 @@ from policies.eviction.rails.order import FAILED_PLAN, WorkloadOnNode
 from policies.eviction.steering import why_plans_would_miss
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
+from policies.model.document import path_text
+from policies.model.enforcing import barring_setting
 from policies.model.policy import Policy
 from policies.plans.ties import tie_of, why_tie_is_ignored
 from policies.scope import PodScope
@@ -25,6 +27,11 @@ _HAS_ROOM: Final = "has-room"
 _STUCK_AFTER: Final = 60.0  # seconds after the grace period; arbitrary
 
 
+def scope_of_waiting(context: EvictionContext) -> PodScope:
+    """Return the scope for pods that wait. They have their scheduler already, whatever enrolment would do."""
+    return PodScope.under(context.policy, context.own_namespace, observing=context.observing)
+
+
 def is_unheld(pod: Pod, policy: Policy, scope: PodScope) -> bool:
     """Return whether a pending pod is placed without the extender, and so are the pods that may take its room."""
     # kube-scheduler itself holds the room of a resize.
@@ -35,6 +42,8 @@ def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
     """Return why no plan is made for a pending pod, going by the scope and the pod's scheduler."""
     if (why := why_tie_is_ignored(pod, policy)) or tie_of(pod, policy):
         return why or (None if pod.node else _why_unknown_scheduler(pod, policy))
+    if policy.enforce is not None and (barred := barring_setting(policy, pod.namespace)):
+        return f"{pod.namespace} {barred[1]} {path_text(barred[0])}"
     if "other-schedulers" in policy.plan.also_for:
         return scope.explained(pod, any_scheduler=True) or _why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
@@ -59,7 +68,7 @@ def left_out_of_turn(
     pending: Iterable[Pod], context: EvictionContext, resting: Mapping[WorkloadOnNode, float]
 ) -> Iterator[tuple[str, Refusal]]:
     """Yield by UID why pods that plans serve are not in this one. Held and unheld pods never share a plan."""
-    policy, scope = context.policy, PodScope.of(context.policy.scope, context.own_namespace)
+    policy, scope = context.policy, scope_of_waiting(context)
     soon = _without_terminating(context) if context.unheld else None
     for pod in pending:
         if is_unheld(pod, policy, scope) != context.unheld:

@@ -48,7 +48,10 @@ class Comparison:
         self._shift = defaultdict[tuple[str, str], float](float)  # what the moves add, by node and resource
         self._unsettled: set[str] = set()
         under_way_since = readings.cluster.now - readings.policy.eviction.landing_timeout
-        for move in (one for one in moves if one.observed == observed):
+        moves = [*moves]
+        # Until the signals show a real move, its gain would pass for one that is still to be had.
+        relieved = {one.source for one in moves if observed and not (one.observed or one.pod)}
+        for move in (one for one in moves if one.observed == observed and one.source not in relieved):
             if readings.running(move.pod) and {move.source, move.destination} <= readings.cluster.nodes.keys():
                 if not (observed and self._is_needless(move)):
                     self._add(move)

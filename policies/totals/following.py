@@ -54,14 +54,22 @@ class Readings:
 
 def recent_moves(records: Iterable[EvictionRecord], policy: Policy, *, now: float) -> list[EvictionRecord]:
     """Return the newest moves for load that were made, or that enforcing would have made; oldest first."""
-    observing = policy.eviction.mode == "observe"
-    recent = (one for one in records if now - one.effective_at < 2 * OBSERVE_FOR and was_proposed_for_load(one))
-    moves = (
+    recent = [one for one in records if now - one.effective_at < 2 * OBSERVE_FOR and was_proposed_for_load(one)]
+    observed = [one for one in recent if one.state is RecordState.OBSERVED and not one.hypothetical]
+    # A listed pod's step is not followed, and half of a swap would gain too much.
+    halves = (one for one in observed if _has_partner(one) and not policy.only_observes(one.namespace))
+    halved = {node for one in halves for node in (one.node, one.destination)}
+    moves = [one for one in recent if one.counts] + [
         one
-        for one in recent
-        if one.counts or (observing and one.state is RecordState.OBSERVED and not one.hypothetical)
-    )
-    return sorted(moves, key=lambda one: (one.at, one.name))[-MOST_FOLLOWED:]
+        for one in observed
+        if policy.only_observes(one.namespace) and not (_has_partner(one) and halved & {one.node, one.destination})
+    ]
+    kept = sorted(moves, key=lambda one: (one.counts, one.at, one.name))[-MOST_FOLLOWED:]  # no real one is displaced
+    return sorted(kept, key=lambda one: (one.at, one.name))
+
+
+def _has_partner(record: EvictionRecord) -> bool:
+    return record.is_swap or record.rule == RELIEF
 
 
 def follow_moves(known: Mapping[str, FollowedMove], readings: Readings) -> dict[str, FollowedMove]:
@@ -71,7 +79,8 @@ def follow_moves(known: Mapping[str, FollowedMove], readings: Readings) -> dict[
     for record in readings.records:
         move = known.get(record.name) or _begin(record, readings, earlier.get(record.pod_uid))
         moves[record.name] = move if move.pod else _settle(move, record, readings)
-    newest = sorted(moves, key=lambda name: (moves[name].at, name))[-MOST_FOLLOWED:]
+    kept = sorted(moves, key=lambda name: (not moves[name].observed, moves[name].at, name))[-MOST_FOLLOWED:]
+    newest = sorted(kept, key=lambda name: (moves[name].at, name))
     return {name: _measure(moves[name], readings) for name in newest}
 
 
@@ -81,9 +90,10 @@ def present_use(use: PodUse, node: float) -> float:
 
 
 def _can_be_told(move: FollowedMove, readings: Readings) -> bool:
-    if move.observed and readings.policy.eviction.mode != "observe":
+    pod = readings.running(move.pod)
+    if pod is None or (move.observed and not readings.policy.only_observes(pod.namespace)):
         return False
-    return readings.running(move.pod) is not None and readings.cluster.now - move.measured_at < FOLLOW_FOR
+    return readings.cluster.now - move.measured_at < FOLLOW_FOR
 
 
 def _begin(record: EvictionRecord, readings: Readings, earlier: FollowedMove | None) -> FollowedMove:
@@ -126,7 +136,7 @@ def _settle(move: FollowedMove, record: EvictionRecord, readings: Readings) -> F
     """Begin to count a move once the signals show it. That makes up for their showing a trouble's end late."""
     now, seen = readings.cluster.now, record.verification
     settled = replace(move, settled_at=now, measured_at=now)
-    steps = 2 if record.is_swap or record.rule == RELIEF else 1  # one pod makes room, and then the other moves
+    steps = 2 if _has_partner(record) else 1  # one pod makes room, and then the other moves
     if move.observed and record.destination and now - record.at >= steps * readings.settling_time:
         loads = _loads_at(record)
         use = {

@@ -97,7 +97,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
   const { policy, cycle } = frame;
   return html`<${View.Provider} value=${{ ...frame, ...source, nodes, decisions, open, installed }}>
     <${Header} onSearch=${(text) => open("search", text)}>
-      ${installed && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
+      ${installed && !policy.reach && html`<${Badge} tone=${policy.mode === "enforce" ? "accent" : "neutral"}>Mode: ${policy.mode}<//>`}
       ${installed && byWebhook(policy) && html`<${Badge} tone="neutral">Steering: webhook<//>`}
       ${installed && isHalted(cycle) && html`<${Badge} tone=${["paused", "resting", "starting"].includes(stateOf(cycle)) ? "warn" : "bad"}>
         ${cycle.state === "paused" ? "Evictions paused" : `Descheduler: ${stateOf(cycle)}`}
@@ -106,6 +106,7 @@ function Dashboard({ frame, source, tools, notes = [], installed = true, outdate
     <//>
     <main class=${outdated && "outdated"}>
       ${children}
+      ${installed && policy.reach && html`<p class="reach">${policy.reach.text}.</p>`}
       <${PauseNotice} />
       <${Warnings} />
       <${Balances} />

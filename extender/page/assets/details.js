@@ -137,7 +137,7 @@ function DecisionDetails({ id }) {
   if (!one) return html`<${Empty}>This decision is no longer kept.<//>`;
   const { before = {}, after = {}, ...outcome } = (["moved", "evicted", "surging"].includes(one.kind) && one.outcome) || {};
   const facts = {
-    Kind: html`<${Badge} tone=${KINDS[one.kind].tone}>${kindLabel(one)}<//>`,
+    Kind: html`<${Badge} tone=${kindTone(one)}>${kindLabel(one)}<//>`,
     Time: time(one.at) + (one.until > one.at ? `, repeated until ${time(one.until)}` : ""),
     Plan: one.steps && `${one.id}: ${one.phase}, ${planProgress(one)}`,
     Trigger: one.trigger,

@@ -37,7 +37,7 @@ function Trend({ field }) {
 
 function KeyFigures() {
   const { summary, other, nodes, policy, workloads, benefits, objectives, recorded } = useContext(View);
-  const observing = policy.mode === "observe";
+  const observing = policy.reach ? !policy.reach.moves : policy.mode === "observe";
   const measured = nodes.filter((node) => node.loads.length);
   const overloaded = measured.filter((node) => node.overloaded).length;
   const missed = new Set(workloads.filter((workload) => workload.below).map((workload) => workload.name)).size;
@@ -67,7 +67,8 @@ function KeyFigures() {
     card(worst?.seconds ? "Worst latency" : "Worst objective", "slack", measuredIn, missed > 0,
       worst && `${objectiveText(worst)}; ${plural(missed, "workload")} in trouble`)}
     ${card(pending, "pending", count, summary.pending > 0, `of ${plural(summary.pending + summary.pods, "pod")} in all`)}
-    ${card(label, field, count, false, observing ? "observe mode evicts nothing" : verdicts)}
+    ${card(label, field, count, false, observing ? "only observed; no pod was moved" : verdicts)}
+    ${policy.reach?.mixed && card("Would move", "observed", count, false, "with more namespaces in enforce")}
   </section>`;
 }
 
@@ -130,12 +131,14 @@ const KINDS = {
   event: { label: "Event", tone: "neutral" },
 };
 
-const kindLabel = (one) => (one.kind === "observed" && one.surge ? "Would move" : KINDS[one.kind].label);
+const kindLabel = (one) =>
+  one.observing ? "Observed plan" : one.kind === "observed" && one.surge ? "Would move" : KINDS[one.kind].label;
+const kindTone = (one) => (one.observing || one.kind === "observed" ? "observed" : KINDS[one.kind].tone);
 
 /** The headline and the reason of an entry in the timeline. */
 function decisionText(one) {
   if (one.kind === "event") return [null, one.reason];
-  if (one.kind === "plan") return [planProgress(one), [one.phase, one.reason].filter(Boolean).join(": ")];
+  if (one.kind === "plan") return [planProgress(one), [!one.observing && one.phase, one.reason].filter(Boolean).join(": ")];
   const subject = (one.pod ?? one.workload ?? one.node ?? one.trouble ?? "") + (one.more ? ` and ${one.more} more` : "");
   if (one.kind === "surging" || one.kind === "undone") return [subject, one.surge];
   if (one.kind !== "refused") return [subject, `${one.rule}: ${one.reason}`];
@@ -153,7 +156,7 @@ function DecisionList({ decisions, step = 6 }) {
         <span class="muted">${time(one.at)}</span>
         <span>
           <span class="headline">
-            <${Badge} tone=${KINDS[one.kind].tone}>${kindLabel(one)}<//>
+            <${Badge} tone=${kindTone(one)}>${kindLabel(one)}<//>
             <b>${headline}</b>
             <span class="muted">${one.pod && hostName(one.node ?? "")}${target && ` → ${hostName(target)}`}</span>
           </span>
@@ -276,11 +279,11 @@ function PlanPanel() {
   const plan = plans.find((one) => one.active) ?? plans.at(-1);
   const why = noPlan && html`<p class="notice">No plan for the waiting pods: ${noPlan}</p>`;
   if (!plan) return why && html`<${Panel} title="Plan">${why}<//>`;
-  const tone = plan.active || plan.observing ? "plan" : plan.phase === "Completed" ? "good" : "warn";
+  const tone = plan.observing ? "observed" : plan.active ? "plan" : plan.phase === "Completed" ? "good" : "warn";
   return html`<${Panel} title=${plan.active ? "Active plan" : "Last plan"}
     hint="${time(plan.at)} · ${plan.trigger} · ${planProgress(plan)}"
     tools=${html`<${Badge} tone=${tone}>${plan.observing ? "Observed" : plan.phase}<//>`}>
     ${why}<${PlanMoves} key=${plan.id} plan=${plan} />
-    ${tone === "warn" && html`<p class="muted">${plan.reason}</p>`}
+    ${(tone === "warn" || plan.observing) && html`<p class="muted">${plan.reason}</p>`}
   <//>`;
 }

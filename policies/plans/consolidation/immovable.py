@@ -33,7 +33,7 @@ class ImmovablePods:
         self._context = preview_context(Cluster(now=_FAR_FUTURE), policy, observing=False, own_namespace=own_namespace)
         self._ignored = IGNORED_BY_DRAINS if policy.plan.consolidation.last_pods == "leave" else frozenset()
         self._checks = [one.check for one in PLAN_RAILS if one.reads is Reads.POD and one.name not in self._ignored]
-        self._scope = PodScope.of(policy.scope, own_namespace)
+        self._scope = PodScope.under(policy, own_namespace)
         self._reads_owner_kind = any(one.owner_kinds for one in policy.eviction.discard_empty_dirs.matching)
 
     def rail_of(self, pod: Pod) -> str | None:

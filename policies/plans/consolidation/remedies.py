@@ -1,6 +1,7 @@
 """Says what an operator would have to change so that a pod no longer pins its node."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import partial
 from typing import Final
 
@@ -71,8 +72,8 @@ class Remedies:
         if (ref := self._context.cluster.workload_of.get(pod.uid)) is None:
             return []
         match pin.rail:
-            case pod_rails.SCOPE if self._lacks_label(pod):
-                return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"]
+            case pod_rails.SCOPE:
+                return self._for_scope(pod)
             case rail if rail in LIFTED_BY_OPT_IN and (command := opt_in_command(pod, self._context.cluster)):
                 return [f"{command}  # {condition_to_move(pod)}"]
             case storage.LOCAL_STORAGE:
@@ -82,6 +83,15 @@ class Remedies:
                 vetoes = pod_rails.find_vetoes(as_candidate(pod), self._context, pod_as="its pod template")
                 return [f"if {ref} can do without it, remove the {one.message}" for one in vetoes]
         return self._for_surge(pod, ref) if _is_lifted_by_surge(pin) else []
+
+    def _for_scope(self, pod: Pod) -> list[str | None]:
+        if self._context.policy.enforce is not None:
+            return [f"add {pod.namespace} to the list enforce"] if self._is_only_unlisted(pod) else []
+        return [f"kubectl label namespace {pod.namespace} {ENROLL}=true"] if self._lacks_label(pod) else []
+
+    def _is_only_unlisted(self, pod: Pod) -> bool:
+        context = self._context
+        return not context.policy.lists(pod.namespace) and not replace(context.scope, as_if_listed=True).exemption(pod)
 
     def _lacks_label(self, pod: Pod) -> bool:
         policy, cluster = self._context.policy, self._context.cluster

@@ -52,7 +52,7 @@ class SwapPods(PlanPurpose):
 
     def is_enforced(self, policy: Policy) -> bool:
         """Return whether single evictions are enforced, whatever `plan.mode` is."""
-        return policy.eviction.mode == "enforce"
+        return policy.moves_pods
 
     def with_limits(self, context: EvictionContext) -> EvictionContext:
         """Keep the limits of single moves, since `plan.eviction` does not apply."""

@@ -1,0 +1,53 @@
+"""What the list `enforce` means for the subject of a question."""
+
+from dataclasses import replace
+from typing import Any
+
+from policies.eviction.obstacles import EvictionCase
+from policies.model.document import path_text
+from policies.model.enforcing import barring_setting, describe_reach
+from policies.model.policy import Policy
+from policies.plans.ties import tie_of
+from policies.values.pods import Pod
+
+
+def as_judged_in(case: EvictionCase, namespace: str) -> EvictionCase:
+    """Return the case for a namespace's pods: those that are observed are judged as if they were listed."""
+    if case.context.observing or not case.context.policy.only_observes(namespace):
+        return case
+    return replace(case, context=replace(case.context, observing=True))
+
+
+def explain_listing(policy: Policy, namespace: str | None, *, own_namespace: str) -> dict[str, Any]:
+    """Return the key `enforce` of an answer about a namespace's object or about a node. Nothing without that list."""
+    if policy.enforce is None:
+        return {}
+    acts = None if namespace is None else namespace != own_namespace and policy.acts_in(namespace)
+    message = describe_reach(policy) if namespace is None else _describe(policy, namespace, own_namespace)
+    return {"enforce": {"namespaces": [*policy.enforce], "acts": acts, "message": message}}
+
+
+def _describe(policy: Policy, namespace: str, own_namespace: str) -> str:
+    if namespace == own_namespace:
+        return f"Bayplan moves no pod in {namespace}, which is its own namespace"
+    if policy.acts_in(namespace):
+        return f"Bayplan acts in {namespace}"
+    drains = "; it holds drains there" * policy.holds_drains_in(namespace)
+    if barred := barring_setting(policy, namespace):
+        return f"Bayplan moves no pod in {namespace}, which {barred[1]} {path_text(barred[0])}{drains}"
+    if policy.lists(namespace):
+        return f"Bayplan only observes {namespace}: eviction.mode is observe, which overrides the list enforce"
+    return f"Bayplan only observes moves in {namespace}: add it to the list enforce to have them made{drains}"
+
+
+def why_plans_are_shown(pod: Pod, policy: Policy) -> str | None:
+    """Return the setting by which a plan for a waiting pod would not be carried out, or None."""
+    if policy.enforce is not None and not (policy.lists(pod.namespace) or tie_of(pod, policy)):
+        return f"plans for it are only shown while {policy.why_observing(pod.namespace)}"
+    if policy.carries_out_plans:
+        return None
+    if policy.plan.mode == "enforce":
+        return f"plans are only shown while {policy.why_observing()}"
+    if policy.enforce is not None:
+        return "plans are only shown: plan.mode is observe, which overrides the list enforce"
+    return "plans are carried out only if plan.mode and eviction.mode are both enforce"
