@@ -18,7 +18,7 @@ from policies.values.cluster import Node, WorkloadRef
 from policies.values.evictions import EvictionRecord
 from policies.values.handover import ConsolidationReport
 from policies.values.pods import Pod
-from policies.values.status import STALE, CauseKind, State
+from policies.values.status import STALE, is_starting
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.totals import Totals
 from sources.kube.consolidation_report import decode_consolidation
@@ -259,8 +259,7 @@ class ReportStatus:
     def is_starting(self, now: float) -> bool:
         """Return whether the descheduler is blind only because it has just started."""
         young = self.blind_since is not None and now - self.blind_since < _LONGEST_START
-        passing = self.cause_kind == CauseKind.LISTING or (self.cause_kind == CauseKind.NO_HISTORY and young)
-        return passing and self.state_at(now) == State.BLIND
+        return is_starting(self.state_at(now), self.cause_kind, builds_history=lambda: young)
 
     def state_at(self, now: float) -> str | None:
         """Return the descheduler's reported state, or None if there is none. An overdue report gives `stale`."""

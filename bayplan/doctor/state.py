@@ -7,7 +7,7 @@ from bayplan.doctor.findings import Finding, note, warning
 from bayplan.doctor.installation import NEW_POLICY, InstallationReader, Raw
 from bayplan.installations import cause_kind
 from descheduler.reporting import reporter
-from policies.values.status import CauseKind, State
+from policies.values.status import CauseKind, State, is_starting
 from sources.kube import leases
 from sources.kube.custom_resources import reports_path
 
@@ -29,10 +29,12 @@ def check_pause(reader: InstallationReader) -> Iterator[Finding]:
 
 def why_starting(reader: InstallationReader, status: Raw) -> str | None:
     """Return what a descheduler is doing that is blind only because it has just started, or None."""
-    kind = cause_kind(status) if status.get("state") == State.BLIND else None
-    if kind is CauseKind.NO_HISTORY and reader.runs_as_loop:  # a single run never builds one up
+    kind = cause_kind(status)
+    if not is_starting(status.get("state"), kind, builds_history=lambda: reader.runs_as_loop):
+        return None
+    if kind is CauseKind.NO_HISTORY:
         return f"is still collecting samples for moves by load; {status.get('cause', '').removeprefix(f'{kind}: ')}"
-    return "has just started and is still listing the cluster" if kind is CauseKind.LISTING else None
+    return "has just started and is still listing the cluster"
 
 
 def check_state(reader: InstallationReader) -> Iterator[Finding]:

@@ -1,6 +1,6 @@
 """The descheduler's state, as shown in its report, its metrics and the web page."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import Final
@@ -67,3 +67,8 @@ class Status:
 
     def __str__(self) -> str:
         return f"{self.state}: {self.cause}"
+
+
+def is_starting(state: str | None, kind: str | None, *, builds_history: Callable[[], bool]) -> bool:
+    """Return whether a descheduler is blind only because it has just started. Single runs never build a history."""
+    return state == State.BLIND and (kind == CauseKind.LISTING or (kind == CauseKind.NO_HISTORY and builds_history()))

@@ -469,3 +469,23 @@ def test_with_the_webhook_no_node_is_shown_as_closed_to_new_pods(page):
         button(panel(page, "Nodes"), "hot").click()
         expect(page.get_by_role("dialog")).to_contain_text("other new pods may land here")
         expect(page.locator("body")).not_to_contain_text(re.compile("extender|filterBelow"), use_inner_text=True)
+
+
+@pytest.mark.parametrize(
+    ("listed", "words"),
+    [
+        (["search"], "Bayplan acts in search, and observes the rest."),
+        ([], "Bayplan only observes moves: enforce is empty."),
+    ],
+)
+def test_live_page_says_where_bayplan_acts_and_marks_what_it_observes(page, listed, words):
+    with closing(hot_cluster()) as cluster:
+        cluster.install(f"{POLICY}\nenforce: {listed}", page=True)
+        cluster.run(200)
+        with served(live_app(cluster.extender.service.memory, cluster.clock)) as url:
+            page.goto(url)
+
+            expect(page.locator(".reach")).to_have_text(words)
+            expect(page.locator(".badge.observed").first).to_contain_text("Would")
+            expect(page.locator(".key-figure", has_text="Would move")).to_have_count(1)
+            expect(page.locator(".key-figure", has_text="Recent moves")).to_have_count(len(listed))

@@ -427,3 +427,15 @@ def test_plans_are_not_checked_against_stale_scores():
     queue.tell(LoadMeasurements(standings=standings), at=100)
 
     assert (queue.standings(100), queue.standings(101), queue.measured_nodes()) == (standings, {}, standings)
+
+
+def test_an_observed_request_neither_replaces_nor_holds_up_a_real_one() -> None:
+    queue, real = PlanRequestQueue(), PlanRequest(trigger="periodic")
+    observed = PlanRequest(trigger="periodic", observed=True)
+    queue.ask(real)
+    queue.ask(observed)
+
+    assert [queue.take(0, stop=STOP), queue.take(0, stop=STOP)] == [real, observed]
+    assert not (queue.busy or queue.is_set())
+    queue.ask(PlanRequest(trigger="consolidation"))
+    assert queue.is_set()

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.benefit import MeasuredUse
+from policies.model.enforcing import enforcing_in
 from policies.totals.following import MOST_FOLLOWED, Readings, recent_moves
 from policies.totals.gains import count_gains
 from policies.values.evictions import Benefit, Landing, RecordState
@@ -58,7 +59,7 @@ class _Meter:
         )
         followed, rows = count_gains(self.followed, readings)
         self.followed, self.measured = decode_followed(json.loads(json.dumps(encode_followed(followed)))), {}
-        assert {row.observed for row in rows} <= {self.policy.eviction.mode == "observe"}
+        assert {row.observed for row in rows} <= {self.policy.only_observes("default")}
         return {name: one for name, one in next(iter(rows.values()), Counter()).items() if one}
 
 
@@ -289,3 +290,32 @@ def test_more_cures_than_can_be_remembered_count_once():
     meter.slack, busy = dict.fromkeys(services, 0.5), dict.fromkeys(meter.loads, 0.7)
 
     assert [meter.sample(**busy).get(RESTORED) for _ in range(3)] == [480, None, None]
+
+
+def _mixed():
+    """Observe a move off n1 while another namespace is listed."""
+    meter = _Meter().observe()
+    meter.policy = enforcing_in(meter.policy, "shop")
+    return meter
+
+
+def test_an_observed_move_gains_beside_real_ones_until_its_namespace_is_listed():
+    meter = _mixed()
+    assert [meter.sample(), meter.sample()] == [{ENDED: 1}, {OVERLOAD: 60}]
+
+    meter.policy = enforcing_in(meter.policy, "shop", "default")
+
+    assert meter.sample() == {}
+
+
+def test_an_overload_that_a_real_move_is_ending_is_no_gain_of_an_observed_one():
+    assert _mixed().move("b", to="n3", benefit=None).sample() == {}
+
+
+def test_observed_moves_displace_no_real_one():
+    meter = _mixed().move("real")
+    meter.now += 1
+    for number in range(MOST_FOLLOWED):
+        meter.observe(f"pod-{number}")
+
+    assert any(one.counts for one in recent_moves(meter.records, meter.policy, now=meter.now))
