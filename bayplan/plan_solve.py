@@ -213,7 +213,7 @@ def _plan(snapshot: Snapshot, policy: Policy, *, namespace: str, seed: int, curv
         echo_document(json.dumps(whole, indent=2))
     else:
         if policy.enforce is not None:
-            echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".\n")
+            echo(describe_reach(policy) + (f". This plan would not be carried out: {why}" if why else "") + ".", "")
         print_tables(computed, points, console(), verdict)
         if room is not None:
             print_room(room, console())

@@ -203,8 +203,9 @@ def test_a_swap_needs_both_namespaces(teams, listed, observing):
 @pytest.mark.parametrize(("listed", "missing"), [((), ["search", "shop"]), (("shop",), ["search"])])
 def test_commands_name_the_list_and_neither_label_nor_mode(teams, tmp_path, listed, missing):
     teams.scatter()
-    teams.add("shop/large", None, cpu=7)
     RecommendedShop.wait(teams, 630)
+    teams.add("shop/large", None, cpu=7)
+    teams.run(5)
     teams.write(*listed)
     kinds = ("nodes", "namespaces", "pods", "deployments", "replicasets")
     (tmp_path / "dump").write_text(json.dumps(raw_dump([one for kind in kinds for one in teams.server.all(kind)])))
@@ -213,7 +214,6 @@ def test_commands_name_the_list_and_neither_label_nor_mode(teams, tmp_path, list
         result = CliRunner().invoke(main, f"{words} {tmp_path / 'dump'} --policy {teams.path}")
         assert result.exit_code == 0, result.output
         assert not [one for one in ("bayplan.dev/enroll", "eviction.mode", "plan.mode") if one in result.output]
-        print("$", words, result.stdout[:2200] * ("json" not in words))
         return result.stdout
 
     needs = f"that needs {', '.join(missing)} in the list enforce"

@@ -436,6 +436,6 @@ def test_an_observed_request_neither_replaces_nor_holds_up_a_real_one() -> None:
     queue.ask(observed)
 
     assert [queue.take(0, stop=STOP), queue.take(0, stop=STOP)] == [real, observed]
-    assert not (queue.busy or queue.is_set())
+    assert (queue.busy, queue.is_set()) == (False, False)
     queue.ask(PlanRequest(trigger="consolidation"))
     assert queue.is_set()
