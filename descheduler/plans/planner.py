@@ -2,7 +2,7 @@
 
 import logging
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
@@ -15,8 +15,9 @@ from descheduler.plans.context import PlanDependencies
 from descheduler.plans.execution import PlanExecutor
 from descheduler.plans.guard import AbortWatcher, BlockingSolveStop, PlanEvictions, PlanGuard
 from descheduler.plans.measurements import LastCycle
+from descheduler.plans.no_plan import NoPlanReporter
 from descheduler.plans.outcome import ExecutionResult, StopReason, aborted
-from descheduler.plans.posing import NOTHING_PENDING, SAME_STATE, ComputedPlan
+from descheduler.plans.posing import SAME_STATE, ComputedPlan
 from descheduler.plans.recovery import UnwrittenResult
 from descheduler.plans.requests import PlanRequest, PlanRequestQueue, StopOnRequest
 from descheduler.plans.rivals import RivalSearch
@@ -37,9 +38,8 @@ from descheduler.plans.solving import (
     good_until,
 )
 from descheduler.plans.store import closed
-from descheduler.plans.turns import first_turn, has_other_turn, leaves_unheld_pods
-from descheduler.plans.unlisted import UnlistedFindings
-from descheduler.plans.why_not import explain, left_out_among, waiting
+from descheduler.plans.turns import first_turn, leaves_unheld_pods
+from descheduler.plans.why_not import explain
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
@@ -47,7 +47,7 @@ from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.observed import unlisted_in, why_only_observed, without_observed_plans
 from policies.plans.purposes.registry import UNHELD_PODS
-from policies.values.evictions import SETTLES_AFTER, Refusal
+from policies.values.evictions import SETTLES_AFTER
 from policies.values.formatting import format_duration
 from policies.values.plans import KEEP_ROOM, RULE, Plan, PlanPhase
 from policies.values.pods import Pod
@@ -329,20 +329,20 @@ class Planner:
     last_cycle: LastCycle | None = field(default=None, init=False)
     memory: PlannerState = field(init=False)
     _explains_from: float = field(default=-math.inf, init=False)
-    _unlisted: UnlistedFindings = field(default_factory=UnlistedFindings, init=False)
-    _unplanned: tuple[Pod, ...] = field(default=(), init=False)
+    _no_plan: NoPlanReporter = field(init=False)
 
     def __post_init__(self) -> None:
         """Start with empty state."""
         self.memory = PlannerState(self.deps)
+        self._no_plan = NoPlanReporter(self.memory)
 
     def attempt(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
         """Compute a plan, observe or execute it according to the policy, and return the result."""
         result = self._take_turns(request, loaded, queue)
         if request.trigger == KEEP_ROOM and not request.observed:
-            self._unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
+            self._no_plan.unlisted.ask_about_room(result, loaded, queue, self.deps.clock.monotonic())
         elif request.observed and request.purpose.name == RULE and not queue.is_set():
-            self._tell_unlisted(self._unlisted.learn(result, loaded), request)
+            self._no_plan.report_unlisted(result, request, loaded)
         return result
 
     def _take_turns(self, request: PlanRequest, loaded: LoadedPolicy, queue: PlanRequestQueue) -> PlanningResult:
@@ -403,7 +403,7 @@ class Planner:
             if self.memory.why_none != why and deps.leads():
                 _PLANNER_LOG.warning("%s", why)
                 deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
-            self.memory.why_none, self._unplanned = why, request.waiting
+            self.memory.why_none, self._no_plan.unplanned = why, request.waiting
             return PlanningResult(outcome=REFUSED, detail=why)
         with cycle.demand(loaded) as measured:
             if not measured:
@@ -494,57 +494,9 @@ class Planner:
         told = result.plan is not None or result.verdict is not None
         _PLANNER_LOG.log(logging.INFO if told else logging.DEBUG, "plan attempt: %s%s", result.outcome, words)
         if not (request.purpose.background or request.observed):
-            self._report_no_plan(result, request)
+            self._no_plan.report(result, request)
         return result
 
-    def _report_no_plan(self, result: PlanningResult, request: PlanRequest) -> None:
-        """Explain in events and in the report why there is no plan, or clear an outdated explanation."""
-        deps = self.deps
-        left_out = [*left_out_among(request.waiting, result.computed)] if result.plan is None else []
-        if left_out and deps.policy().policy.paces_plans:  # other policies try too often to tell each time
-            self._report_left_out(left_out, request, alone=result.outcome == NOTHING_PENDING)
-        elif result.outcome == NOTHING_PENDING and not has_other_turn(result.computed):
-            self._withdraw_no_plan()
-        if result.plan is not None:
-            self.memory.why_none = ""
-        if result.verdict is not None and result.computed is not None:
-            self._tell_no_plan([*waiting(result.computed)], result.detail, request)
-
-    def _tell_unlisted(self, pods: Sequence[Pod], request: PlanRequest) -> None:
-        if why := self._unlisted.why_waiting(pods, self.deps.policy()):
-            self._tell_no_plan(pods, why, request)
-
-    def _tell_no_plan(self, pods: Sequence[Pod], why: str, request: PlanRequest) -> None:
-        deps = self.deps
-        unlisted = partial(self._unlisted.why_waiting, loaded=deps.policy())
-        self.memory.why_none, self._unplanned = unlisted(pods) or why, tuple(pods)
-        if deps.leads():
-            hints = ((pod, unlisted([pod])) for pod in pods)
-            deps.events.tell(one for pod, hint in hints for one in outcome.no_plan_events([pod], hint or why, key=hint))
-            deps.reporter.write_no_plan(self.memory.why_none, trigger=request.trigger, at=deps.reader.now())
-
-    def _report_left_out(self, pods: Sequence[tuple[Pod, Refusal]], request: PlanRequest, *, alone: bool) -> None:
-        """Say why these pods are not planned at all. The report says so too if no other pod waits."""
-        deps, why = self.deps, pods[0][1].message
-        if deps.leads():
-            deps.events.tell(
-                event for pod, one in pods for event in outcome.no_plan_events([pod], one.message, key=one.rail)
-            )
-            if alone and why != self.memory.why_none:
-                deps.reporter.write_no_plan(why, trigger=request.trigger, at=deps.reader.now())
-        if alone:
-            self.memory.why_none, self._unplanned = why, tuple(pod for pod, _ in pods)
-
     def expire_no_plan(self, pods: Mapping[str, Pod]) -> None:
-        """Clear the reported reason for having no plan once the affected pods are bound or gone.
-
-        No planning attempt would clear the reason, because those pods no longer trigger one.
-        """
-        live = ((pod, now) for pod in self._unplanned if (now := pods.get(pod.uid)) and not now.ended)
-        if not any((now.node, now.deferred) == (pod.node, pod.deferred) for pod, now in live):
-            self._withdraw_no_plan()
-
-    def _withdraw_no_plan(self) -> None:
-        if self.memory.why_none and self.deps.leads():
-            self.deps.reporter.withdraw_no_plan()
-        self.memory.why_none = ""
+        """Clear the reported reason for having no plan once the affected pods are bound or gone."""
+        self._no_plan.expire(pods)
