@@ -187,7 +187,9 @@ def test_room_that_only_unlisted_pods_can_free_is_observed(tmp_path):
         assert teams.places("index") == {"n1": 1}
 
 
-@pytest.mark.parametrize(("listed", "observing"), [((), True), (("shop",), True), (("shop", "search"), False)])
+@pytest.mark.parametrize(
+    ("listed", "observing"), [((), [True]), (("search",), [True]), (("shop",), []), (("shop", "search"), [False])]
+)
 def test_a_swap_needs_both_namespaces(teams, listed, observing):
     teams.add("shop/hog", "n1", cpu=4, uses=5.8, annotations=PINNED)
     teams.add("shop/base", "n2", cpu=4, uses=4, annotations=PINNED)
@@ -196,8 +198,8 @@ def test_a_swap_needs_both_namespaces(teams, listed, observing):
     teams.start(*listed)
     teams.run(150)
 
-    assert [(plan.trigger, plan.observing) for plan in teams.plans()] == [("swap", observing)]
-    assert sorted(teams.evicted()) == ([] if observing else ["big", "small"])
+    assert [(plan.trigger, plan.observing) for plan in teams.plans()] == [("swap", one) for one in observing]
+    assert sorted(teams.evicted()) == ([] if all(observing) else ["big", "small"])
 
 
 @pytest.mark.parametrize(("listed", "missing"), [((), ["search", "shop"]), (("shop",), ["search"])])
