@@ -160,7 +160,8 @@ _MOVES = {
     "delete an add-on": Row(NOBODY, "DELETE", f"{SYSTEM}/pods/web"),
     "give back": _patch(_GIVERS, f"{SHOP}/pods/detached", metadata=_BACK),
     f"lift {GATE}": _patch(f"{_GIVERS}, steering gates", f"{SHOP}/pods/gated", spec={"schedulingGates": []}),
-    "rescue an enrolled pod": Row("descheduler enrolment", "DELETE", f"{SHOP}/pods/waiting"),
+    # Drains bring the extended fence, which admits this with or without enrolment.
+    "rescue an enrolled pod": Row("descheduler enrolment, descheduler drains", "DELETE", f"{SHOP}/pods/waiting"),
     "delete a pod": Row(NOBODY, "DELETE", f"{SHOP}/pods/web"),
     "label a pod": _patch(NOBODY, f"{SHOP}/pods/web", metadata=_LABELLED),
     "change a pod's image": _patch(NOBODY, f"{SHOP}/pods/web", spec=_IMAGE),
