@@ -161,7 +161,7 @@ def solve(  # noqa: PLR0913  # one parameter an option, all by keyword
     if needed.
 
     With --consolidate, prints the nodes that could go, the moves that empty them, and why the other nodes stay.
-    The answer is that of `bayplan assess`, so the preset recommended takes the place of the built-in defaults.
+    The answer is that of `bayplan assess`, so the preset recommended-v2 replaces the built-in defaults.
     """
     if (snapshot is None) == (not live):
         given = "both" if live else "neither"

@@ -44,6 +44,9 @@ jobs:
         sed -i -E -e "s|(!\[[^]]*\])\(([^):]+)\)|\1($home/raw/$GITHUB_REF_NAME/\2)|g" \
           -e "s|\]\(([^):#][^):]*)\)|]($home/blob/$GITHUB_REF_NAME/\1)|g" README.md
         printf '\n[project.urls]\nSource = "%s"\n' "$home" >>pyproject.toml
+    - name: Let the command name the published chart
+      if: github.ref_type == 'tag'
+      run: echo "oci://$HOST/${GITHUB_REPOSITORY_OWNER,,}/charts/bayplan --version ${GITHUB_REF_NAME#v}" >bayplan/published-chart.txt
     - run: make dist
     - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
       with: {name: dist, path: build/dist, if-no-files-found: error}

@@ -5,7 +5,6 @@ import shlex
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from itertools import count
 from pathlib import Path
 from typing import Final
 
@@ -14,25 +13,37 @@ from bayplan.assess.fitting.distribution import minor_of
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
+from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.metrics_server import KEEPING_PRESET
 from policies.model.signals import Prometheus
 from policies.values.formatting import printable
 
-_MOST_NAMESPACES: Final = 5
+_MOST_NAMESPACES: Final = 3
 _PRESSURE_SINCE: Final = 34
 _OF_THE_PLATFORM: Final = ("kube-", "openshift-", "gke-", "gmp-", "cattle-")
-_WIDTH: Final = 114  # of a line of Helm's flags, so that it fits the screen
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Invocation:
-    """How the user ran the command, so that the next commands read the same input and reach the same cluster."""
+    """How the user ran the command, so that the next commands read the same input and reach the same cluster.
+
+    `values` is the chart's values file, and `wrote_values` is whether this run has written it.
+    """
 
     arguments: Sequence[str] = ()
     kubeconfig: Path | None = None
     context: str | None = None
+    namespace: str = DEFAULT_NAMESPACE
+    registry: str | None = None
+    values: Path = Path(VALUES_FILE)
+    wrote_values: bool = False
+
+    @property
+    def lacks_registry(self) -> bool:
+        """Whether nothing says where the images are."""
+        return self.registry is None and not is_published()
 
     def cluster_options(self, *, context_flag: str = "--context") -> str:
         """Return the options that select the cluster, each after a space."""
@@ -50,20 +61,17 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     if layout.signals.metrics_server or assessment.waiting:  # it also makes room
         preset = KEEPING_PRESET
     yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
-    yield from _layout_lines(layout)
-    yield from (
-        _lines_without_prometheus(layout)
-        if layout.signals.url is None
-        else _prometheus_lines(layout.signals, prometheus)
-    )
-
-
-def _layout_lines(layout: LayoutChoice) -> Iterator[str]:
-    """Leave out what the chart derives, which would contradict a later change of its values."""
     yield "# The chart adds the layout's settings. For Kustomize, copy them from the overlay's policy.yaml."
+    yield from scope_lines(layout)
+    source = _lines_without_prometheus(layout) if layout.signals.url is None else ()
+    yield from nested("signals", [*source, *prometheus_lines(layout.signals, prometheus)])
+
+
+def scope_lines(layout: LayoutChoice) -> Iterator[str]:
+    """Yield the policy's `scope`, without what the chart derives, which would contradict a change of its values."""
     extra = [name for name in layout.served if name not in STEERED_BY_DEFAULT]
     if layout.name is Layout.WEBHOOK and extra:
-        yield f"scope: {{schedulerNames: {{add: {json.dumps(extra)}}}}}  # only for the layout webhook"
+        yield f"scope: {{schedulerNames: {{add: {json.dumps(extra)}}}}}  # so that the webhook steers their pods"
 
 
 def gains_from_drains(assessment: Assessment) -> bool:
@@ -78,80 +86,77 @@ def gains_from_drains(assessment: Assessment) -> bool:
 def _lines_without_prometheus(layout: LayoutChoice) -> Iterator[str]:
     if layout.signals.metrics_server:
         yield f"# {printable(layout.signals.why_kubelets)}, so load is read from metrics-server."
-        yield "signals: {source: metrics-server}"
+        yield "source: metrics-server"
         return
     yield f"# {printable(layout.signals.why_kubelets)}, so load is read from the kubelets."
     if layout.signals.certificates.signed is None:
         yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."
     if (minor_of(layout.version) or 0) < _PRESSURE_SINCE:
         yield f"# With Kustomize on Kubernetes before 1.{_PRESSURE_SINCE}, add estimatePressure: true."
-    yield "signals: {source: kubelet}"
+    yield "source: kubelet"
 
 
-def _prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
-    note = "  # change this to its address within the cluster" if is_local(str(signals.url)) else ""
-    settings = [f"url: {json.dumps(signals.url)}{note}"]
+def prometheus_lines(signals: SignalsChoice, given: Prometheus | None) -> list[str]:
+    """Return the lines under `signals` for the Prometheus that gives load and latencies, or only latencies."""
+    if (url := signals.url or signals.latency_url) is None:
+        return []
+    purpose = "gives the load, and latencies for objectives" if signals.url else "only for objectives' latencies"
+    note = "change this to its address within the cluster" if is_local(url) else purpose
+    settings = [f"url: {json.dumps(url)}  # {note}"]
     if signals.selector:
         settings.append(f"selector: {json.dumps(signals.selector)}  # it also holds other clusters' series")
     if given is not None and given.cloud_auth is not None:
         settings.append(f"cloudAuth: {given.cloud_auth}  # the pods need a cloud identity: see deploy/recipes")
     resources = [*resource_lines(signals.missing, load_preset(PRESET).policy)]
-    return nested("signals", [*nested("prometheus", settings), *nested("resources", resources)])
+    return [*nested("prometheus", settings), *nested("resources", resources)]
 
 
 def next_commands(assessment: Assessment, written: Path | None, given: Invocation) -> list[str]:
-    """Return the commands that install Bayplan to observe, beginning with the policy unless it has been written."""
+    """Return the commands that write the values, install Bayplan, and let it act. `written` is a policy file."""
     if obstacle := assessment.layout.obstacle:
         instead = assessment.layout.instead
         remedy = f"assess it again with --layout {instead}" if instead else "upgrade the cluster, then assess it again"
         return [f"# {obstacle}", f"# {remedy}"]
-    file = shlex.quote(str(written or _unused_file()))
-    again = shlex.join(["bayplan", "assess", *given.arguments])
-    commands = [] if written else [f"{again}{given.cluster_options()} --write-policy {file}"]
-    commands += _preparing(assessment.layout, given)
-    return [*commands, *_helm_lines(assessment, file, given), *_opting_in(assessment, given)]
+    layout, chosen, namespace = assessment.layout, assessment.judged_by, given.namespace
+    flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
+    flags += [shlex.join(["--set-file", f"policyText={written}"])] * bool(written)
+    verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
+    examples = f", such as {','.join(names)}" if (names := _namespaces(assessment)) else ""
+    return [
+        *_writing_values(given),
+        *_preparing(layout, given),
+        helm_command(verb, *flags, namespace=namespace),
+        *_scheduler_step(layout, given),
+        f"# it now observes; when `bayplan status` looks right, name where it may act{examples}",
+        helm_command("upgrade", *flags, ENFORCE_FLAG, namespace=namespace),
+    ]
+
+
+def _writing_values(given: Invocation) -> Iterator[str]:
+    file = shlex.quote(str(given.values))
+    if not given.wrote_values:
+        registry = "REGISTRY" if given.lacks_registry else given.registry
+        images = "" if registry is None else f" --registry {shlex.quote(registry)}"
+        again = shlex.join(["bayplan", "assess", *given.arguments])
+        yield f"{again}{given.cluster_options()} --write-values {file}{images}"
+    elif given.lacks_registry:
+        yield f"# FIRST fill in image.registry in {printable(file)}, or no pod of Bayplan can start"
 
 
 def _preparing(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
     yield from (f"# {line}" for line in layout.platform.first)
     if layout.name is Layout.HOST and layout.platform.enforces_pod_security:  # which refuses the host's network
-        kubectl, namespace = f"kubectl{given.cluster_options()}", f"namespace {DEFAULT_NAMESPACE}"
+        kubectl, namespace = f"kubectl{given.cluster_options()}", f"namespace {given.namespace}"
         yield f"{kubectl} get {namespace} 2>/dev/null || {kubectl} create {namespace}"
         yield f"{kubectl} label --overwrite {namespace} pod-security.kubernetes.io/enforce=privileged"
 
 
-def _helm_lines(assessment: Assessment, file: str, given: Invocation) -> list[str]:
-    layout, cluster = assessment.layout, given.cluster_options(context_flag="--kube-context")
-    drains = " --set drains.enabled=true" if gains_from_drains(assessment) else ""
-    # A label that came before the second scheduler runs would leave new pods Pending.
-    wait = " --wait" if layout.name is Layout.BASE else ""
-    lines = [
-        f"helm upgrade --install bayplan deploy/chart -n {DEFAULT_NAMESPACE} --create-namespace{cluster}{wait}",
-        f"  --set image.registry=REGISTRY --set layout={layout.name}{drains} --set-file policyText={file}",
-    ]
-    for at, flag in enumerate(map(shlex.join, layout.values)):
-        if at and len(lines[-1]) + len(flag) < _WIDTH:
-            lines[-1] += f" {flag}"
-        else:
-            lines.append(f"  {flag}")
-    return [*(f"{line} \\" for line in lines[:-1]), lines[-1]]
-
-
-def _opting_in(assessment: Assessment, given: Invocation) -> Iterator[str]:
-    layout = assessment.layout
-    if layout.by_label and (names := _namespaces(assessment)):
-        yield f"kubectl{given.cluster_options()} label namespace {shlex.join(names)} bayplan.dev/enroll=true"
-    elif layout.by_label:
-        yield "# then give your workloads' namespaces the label bayplan.dev/enroll=true"
-    elif layout.name is Layout.HOST:
-        yield "# then let kube-scheduler call the extender: docs/reference/deployment.md#the-clusters-own-scheduler"
-    elif layout.name is Layout.BASE:
+def _scheduler_step(layout: LayoutChoice, given: Invocation) -> Iterator[str]:
+    if layout.name is Layout.HOST:
+        lines = "the configuration above" if given.wrote_values else "the configuration that the first command prints"
+        yield f"# then let kube-scheduler call the extender, with {lines}"
+    elif layout.name is Layout.BASE and not layout.by_label:
         yield "# then set `schedulerName: bayplan-scheduler` in the pod templates"
-
-
-def _unused_file() -> Path:
-    files = (Path("policy.yaml" if number == 1 else f"policy-{number}.yaml") for number in count(1))
-    return next(file for file in files if not file.exists())
 
 
 def _namespaces(assessment: Assessment) -> list[str]:
@@ -169,10 +174,8 @@ def _namespaces(assessment: Assessment) -> list[str]:
 
 def _enrollable(names: Iterable[str], layout: LayoutChoice) -> set[str]:
     signals, reserved = layout.signals, (*_OF_THE_PLATFORM, *layout.platform.own_namespaces)
-    scope, protected = (
-        load_preset(PRESET).policy.scope.namespaces,
-        signals.url and Prometheus(url=signals.url).namespace,
-    )
+    scope, url = load_preset(PRESET).policy.scope.namespaces, signals.url or signals.latency_url
+    protected = url and Prometheus(url=url).namespace
     return {name for name in names if scope.cover(name) and name != protected and not name.startswith(reserved)}
 
 

@@ -39,7 +39,7 @@ from sources.prometheus.responses import QueryError
 from sources.runtime import COLLECTOR
 from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
-PRESET: Final = "recommended"
+PRESET: Final = "recommended-v2"
 _ALONE_PRESET: Final = "standalone"
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
 
@@ -50,9 +50,9 @@ def default_choice() -> ChosenPolicy:
 
 
 def preset_to_write(chosen: ChosenPolicy) -> str:
-    """Return the preset of the advised policy: the user's own if it builds on the default, so that nothing is lost."""
+    """Return the preset of the advised policy: the user's own if it is a recommended one, else the default."""
     name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
-    return name if name and builds_on(name, PRESET) else PRESET
+    return name if name and builds_on(name, "recommended") else PRESET
 
 
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for

@@ -3,12 +3,14 @@
 import json
 import logging
 import os
+import re
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import replace
+from itertools import combinations, count
 from pathlib import Path
-from typing import Final, Literal
+from typing import Final, Literal, TypedDict
 
 import click
 from click.core import ParameterSource
@@ -25,7 +27,9 @@ from bayplan.assess.policy_text import write_policy_text
 from bayplan.assess.reading import read_cluster, read_files
 from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
+from bayplan.assess.values_text import is_unedited, write_values_text
 from bayplan.exits import Exit
+from bayplan.helm import VALUES_FILE
 from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.options import (
     DEFAULT_NAMESPACE,
@@ -50,10 +54,23 @@ from sources.prometheus.responses import QueryError
 
 _LONGEST_PAST: Final = 90 * 86400.0
 _STANDARD_INPUT: Final = Path("/dev/stdin")
+_REGISTRY: Final = re.compile(r"([a-zA-Z0-9][\w.-]*|\[[0-9a-fA-F:]+\])(:\d+)?(/[a-z0-9][a-z0-9._-]*)*/?", re.ASCII)
+
+
+class _Advice(TypedDict):
+    policy: str
+    commands: list[str]
+    values: str | None
 
 
 class _NoPrometheus(click.ClickException):
     exit_code = Exit.NO_SIGNALS
+
+
+def _registry(_context: click.Context, _option: click.Parameter, value: str | None) -> str | None:
+    if value and (value == "REGISTRY" or not _REGISTRY.fullmatch(value)):
+        raise click.BadParameter(f"expected where you pushed the images, such as registry.example/team, got {value!r}")
+    return value
 
 
 @click.command()
@@ -73,10 +90,22 @@ class _NoPrometheus(click.ClickException):
     help="Sign queries to --prometheus-url with your login for this cloud.",
 )
 @click.option(
+    "--write-values",
+    type=click.Path(dir_okay=False, path_type=Path),
+    callback=in_writable_folder,
+    help="Write the chart's values for this cluster. A file with your edits is never replaced.",
+)
+@click.option(
+    "--registry",
+    metavar="HOST/PATH",
+    callback=_registry,
+    help="Where you pushed Bayplan's images, for the values. Pass '' if the nodes have them.",
+)
+@click.option(
     "--write-policy",
     type=click.Path(dir_okay=False, path_type=Path),
     callback=in_writable_folder,
-    help="Write a policy for this cluster to a new file.",
+    help="Write a policy for this cluster to a new file, for tuning or Kustomize.",
 )
 @click.option(
     "--policy",
@@ -115,6 +144,8 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
     layout: str | None = None,
     namespace: str = DEFAULT_NAMESPACE,
     whole: bool = False,
+    write_values: Path | None = None,
+    registry: str | None = None,
 ) -> None:
     """Show what Bayplan would do for a cluster, without installing or changing anything.
 
@@ -131,16 +162,10 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         raise click.UsageError(
             f"expected a --past of at most {duration_text(_LONGEST_PAST)}, got {duration_text(past)}"
         )
-    if cloud_auth is not None and prometheus_url is None:
-        raise click.UsageError("--cloud-auth needs --prometheus-url")
     check_whole(whole=whole, live=not files)
-    _check_policy_file(write_policy, html)
+    _check_files(write_values, write_policy, html)
     refuse_overwriting(html, inputs=(*files, kubeconfig, policy_name))
-    prometheus = None
-    if prometheus_url is not None:
-        prometheus = Prometheus(url=checked_prometheus_url(prometheus_url)).model_copy(
-            update={"cloud_auth": cloud_auth}
-        )
+    prometheus = _given_prometheus(prometheus_url, cloud_auth)
     logging.getLogger().addHandler(logging.NullHandler())  # the assessment says what could not be read
     given = None if policy_name is None else given_policy(policy_name)
     with ExitStack() as stack:
@@ -148,39 +173,94 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         inputs, chosen = _read(files, whence, stack, prometheus=prometheus, given=given, whole=whole)
         asked = None if layout is None else Layout(layout)
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
-    policy = write_policy_text(assessment, prometheus)
-    invocation = _invocation(files, kubeconfig, prometheus, past=past, layout=layout)
-    if (preset := preset_to_write(chosen)) != PRESET:
-        invocation = replace(invocation, arguments=[*invocation.arguments, "--policy", preset])
-    looking = _looking_commands(assessment, chosen, invocation, namespace)
-    commands = looking or next_commands(assessment, write_policy, invocation)
-    if (write_policy or not looking) and chosen.name != preset:
-        echo(f"warning: this assessment is for {chosen}, but --write-policy writes another policy", err=True)
+    invocation = replace(
+        _invocation(files, kubeconfig, prometheus, past=past, layout=layout, namespace=namespace),
+        registry=registry,
+        values=write_values or _free_values_file(),
+        wrote_values=write_values is not None and not assessment.layout.obstacle,
+    )
+    _answer(assessment, invocation, prometheus, output=output, write_policy=write_policy, html=html)
+    if write_values is not None and assessment.layout.obstacle:
+        raise click.UsageError(f"{write_values} was not written: {assessment.layout.obstacle}")
+
+
+def _given_prometheus(url: str | None, cloud_auth: str | None) -> Prometheus | None:
+    if url is not None:
+        return Prometheus(url=checked_prometheus_url(url)).model_copy(update={"cloud_auth": cloud_auth})
+    if cloud_auth is not None:
+        raise click.UsageError("--cloud-auth needs --prometheus-url")
+    return None
+
+
+def _check_files(values: Path | None, policy: Path | None, html: Path | None) -> None:
+    for file in (policy, None if values and values.is_file() and is_unedited(values) else values):
+        if file is not None and file.is_file():
+            raise click.UsageError(f"{file} exists and may hold your changes; remove it or choose another file")
+    named = {"--write-values": values, "--write-policy": policy, "--html": html}
+    for (first, one), (second, other) in combinations(named.items(), 2):
+        if one is not None and other is not None and one.resolve() == other.resolve():
+            raise click.UsageError(f"expected different files for {first} and {second}, got {one} for both")
+
+
+def _free_values_file() -> Path:
+    files = (Path(VALUES_FILE if number == 1 else f"values-{number}.yaml") for number in count(1))
+    return next(file for file in files if not file.exists())
+
+
+def _answer(
+    assessment: Assessment,
+    given: Invocation,
+    prometheus: Prometheus | None,
+    *,
+    output: str,
+    write_policy: Path | None,
+    html: Path | None,
+) -> None:
+    """Write the files, and print the assessment."""
+    looking = _looking_commands(assessment, given)
+    values = write_values_text(assessment, prometheus, registry=given.registry)
+    advice = _Advice(
+        policy=write_policy_text(assessment, prometheus),
+        commands=looking or next_commands(assessment, write_policy, given),
+        values=None if looking or assessment.layout.obstacle else values,
+    )
     try:  # files first, so that a closed pipe does not lose them
+        if given.wrote_values:
+            _check_files(given.values, None, None)  # it may have been edited while the cluster was read
+            write_whole(values.encode(), given.values)
         if write_policy is not None:
-            write_whole(policy.encode(), write_policy)
+            write_whole(advice["policy"].encode(), write_policy)
         if html is not None:
-            write_whole(render_report(assessment, policy=policy, commands=commands).encode(), html)
+            write_whole(render_report(assessment, **advice).encode(), html)
     finally:
-        _print(assessment, output, policy=policy, commands=commands)
+        _print(assessment, output, advice, wrote_values=given.wrote_values)
+    for warning in _warnings(assessment.judged_by, given, wrote_policy=write_policy is not None, installs=not looking):
+        echo(f"warning: {warning}", err=True)
 
 
-def _check_policy_file(file: Path | None, html: Path | None) -> None:
-    if file is not None and file.is_file():
-        raise click.UsageError(f"{file} exists and may hold your changes; remove it or choose another file")
-    if file is not None and html is not None and file.resolve() == html.resolve():
-        raise click.UsageError(f"expected different files for --write-policy and --html, got {file} for both")
+def _warnings(chosen: ChosenPolicy, given: Invocation, *, wrote_policy: bool, installs: bool) -> Iterator[str]:
+    if wrote_policy and chosen.name != preset_to_write(chosen):
+        yield f"this assessment is for {chosen}, but --write-policy writes another policy"
+    elif installs and not wrote_policy and chosen.name != PRESET:
+        yield f"this assessment is for {chosen}, but --write-values writes the preset {PRESET}"
+    if given.wrote_values and (chosen.installed or chosen.installations):
+        yield f"{given.values} has none of the installation's own settings: copy those you need from `helm get values`"
+    if given.wrote_values and given.lacks_registry:
+        yield (
+            f"{given.values} lacks image.registry, and no images are published. Push them from Bayplan's repository "
+            "with `make push REGISTRY=HOST/PATH`, then run this again with --registry HOST/PATH"
+        )
 
 
-def _print(assessment: Assessment, output: str, *, policy: str, commands: list[str]) -> None:
+def _print(assessment: Assessment, output: str, advice: _Advice, *, wrote_values: bool) -> None:
     if output == "json":
-        echo_document(json.dumps(as_json(assessment, policy=policy, commands=commands), indent=2))
+        echo_document(json.dumps(as_json(assessment, **advice), indent=2))
     elif output == "csv":
         for caveat in filter(None, (assessment.partial, *assessment.unknown)):
             echo(f"warning: {caveat}", err=True)
         echo_document(as_csv(assessment.workloads))
     else:
-        echo(*screen_lines(assessment, commands))
+        echo(*screen_lines(assessment, advice["commands"], wrote_values=wrote_values))
 
 
 def _read(
@@ -205,26 +285,38 @@ def _read(
     return with_installation(inputs, api, chosen, namespace=namespace) if chosen.installed else inputs, chosen
 
 
-def _looking_commands(assessment: Assessment, chosen: ChosenPolicy, given: Invocation, namespace: str) -> list[str]:
+def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
     """Return the next commands if the cluster has Bayplan, where installing it anew would replace its policy."""
+    chosen, namespace = assessment.judged_by, given.namespace
     if not chosen.installed and namespace not in chosen.installations:
         return [f"bayplan assess{given.cluster_options()} -n {one}" for one in chosen.installations]
+    if given.wrote_values:
+        return []
     options = given.cluster_options() + (f" -n {namespace}" if namespace != DEFAULT_NAMESPACE else "")
     nodes = [shlex.quote(one.node) for one in assessment.hot_now or assessment.overloads][:1]
     return [f"bayplan status{options}", *(f"bayplan explain node {node}{options}" for node in nodes)]
 
 
 def _invocation(
-    files: Sequence[Path], kubeconfig: Path | None, prometheus: Prometheus | None, *, past: float, layout: str | None
+    files: Sequence[Path],
+    kubeconfig: Path | None,
+    prometheus: Prometheus | None,
+    *,
+    past: float,
+    layout: str | None,
+    namespace: str,
 ) -> Invocation:
     def typed(name: str) -> bool:
         return click.get_current_context().get_parameter_source(name) is ParameterSource.COMMANDLINE
 
     arguments = [*map(str, files), *(("--past", duration_text(past)) if typed("past") else ())]
     arguments += ["--layout", layout] if layout else []
+    arguments += ["-n", namespace] if namespace != DEFAULT_NAMESPACE else []
     arguments += ["--whole"] if typed("whole") else []
     if prometheus is not None:
         arguments += ["--prometheus-url", prometheus.url]
         arguments += ["--cloud-auth", prometheus.cloud_auth] if prometheus.cloud_auth else []
     ours_alone = typed("kubeconfig") or os.environ.get("BAYPLAN_KUBECONFIG")  # helm and kubectl find the others
-    return Invocation(arguments=arguments, kubeconfig=kubeconfig if ours_alone else None, context=kube_context())
+    return Invocation(
+        arguments=arguments, kubeconfig=kubeconfig if ours_alone else None, context=kube_context(), namespace=namespace
+    )

@@ -14,8 +14,10 @@ from bayplan.assess.assessment import Assessment
 from bayplan.assess.drains import DrainOutlook
 from bayplan.assess.gain import Gain
 from bayplan.assess.health import Health
+from bayplan.assess.layout import Layout
 from bayplan.assess.mobility import Mobility
 from bayplan.assess.overload import Overload
+from bayplan.assess.own_scheduler import CONFIGURATION
 from bayplan.assess.pods import PodTrouble
 from bayplan.assess.summary import summarise
 from bayplan.assess.workloads import WorkloadRow
@@ -66,7 +68,7 @@ def _as_text(cell: _Cell) -> _Cell:
     return _NOT_TEXT.sub("'", printable(cell)) if isinstance(cell, str) else cell
 
 
-def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict[str, Any]:
+def as_json(assessment: Assessment, *, policy: str, commands: list[str], values: str | None = None) -> dict[str, Any]:
     """Return an assessment as a JSON object. Amounts are in cores, bytes or node-seconds unless their key says."""
     gain = assessment.gain
     return {
@@ -99,6 +101,8 @@ def as_json(assessment: Assessment, *, policy: str, commands: list[str]) -> dict
         "layout": assessment.layout.as_json(),
         "unknown": assessment.unknown,
         "policy": policy,
+        "values": values,
+        "schedulerConfiguration": CONFIGURATION if values and assessment.layout.name is Layout.HOST else None,
         "next": commands,
     }
 

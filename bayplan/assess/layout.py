@@ -55,7 +55,7 @@ _PARTS: Final = {Layout.WEBHOOK: Part.WEBHOOK, Layout.BASE: Part.SECOND_SCHEDULE
 class LayoutChoice:
     """A layout, why it was chosen, and what speaks against it.
 
-    `served` names the schedulers whose pods it would move for load. `by_label` is whether a label opts namespaces in.
+    `served` names the schedulers whose pods it would move for load. `by_label` is whether namespaces can be enrolled.
     `pods` are those that it would serve. `values` are further flags of Helm, and `obstacle` is why Helm would refuse.
     `instead` is a layout without that obstacle, if there is one.
     """
@@ -92,11 +92,13 @@ def choose_layout(inputs: AssessInputs, *, pods_wait: bool, asked: Layout | None
     signals = choose_signals(inputs, api, preset)
     platform, pods = find_platform(api, cluster, version), _pods_to_serve(cluster)
     moving = find_schedulers(cluster, pods)
-    advised, why = _first_that_suits(platform, _rank(inputs, moving, signals, pods_wait=pods_wait))
+    advised, why = _first_that_suits(platform, _rank(inputs, moving, signals))
     name, why = (asked, "you asked for it") if asked else (advised, why)
     obstacle = too_old or (platform.refused.get(_PARTS[name]) if name in _PARTS else None)
     fixed = {Layout.BASE: [DEFAULT_SCHEDULER, SECOND_SCHEDULER], Layout.HOST: [DEFAULT_SCHEDULER]}
     served = fixed.get(name) or [*dict.fromkeys((*STEERED_BY_DEFAULT, *(one.name for one in moving)))]
+    autoscalers = advise_on_autoscalers(inputs, api, preset)
+    settings = [*platform.settings, *["drains.enabled=false"] * bool(autoscalers.against_drains)]
     choice = LayoutChoice(
         name=name,
         why=why,
@@ -106,14 +108,17 @@ def choose_layout(inputs: AssessInputs, *, pods_wait: bool, asked: Layout | None
         served=served,
         by_label=name is Layout.WEBHOOK or (name is Layout.BASE and _can_enrol(version) is not False),
         signals=signals,
-        autoscalers=advise_on_autoscalers(inputs, api, preset),
+        autoscalers=autoscalers,
         pods=[str(pod) for pod in pods if pod.scheduler_name in served],
-        values=[*_values(name, inputs, signals), *(("--set", one) for one in platform.settings)],
+        values=[*_values(name, inputs, signals), *(("--set", one) for one in settings)],
         obstacle=obstacle,
         instead=advised if obstacle and not too_old else None,
         platform=platform,
     )
     warnings = [obstacle] if obstacle else [*_warnings(choice, inputs, moving), *_surrounding_warnings(choice)]
+    if name is Layout.WEBHOOK and not obstacle:
+        whom = "the pods that wait now" if pods_wait else "waiting pods"
+        warnings.insert(0, f"the extender would also keep new pods off overloaded nodes, and reserve room for {whom}")
     return replace(choice, warnings=warnings)
 
 
@@ -129,7 +134,6 @@ def _values(name: Layout, inputs: AssessInputs, signals: SignalsChoice) -> Itera
     ports = [(OPENSHIFT_DNS_PORT, "UDP"), (OPENSHIFT_DNS_PORT, "TCP")] if is_openshift(inputs.cluster) else []
     if name is not Layout.ALONE:
         ports += [(port, "TCP") for port in signals.ports]
-        yield "--set", "surge.fence=extended"
         if signals.url is None and not signals.metrics_server:
             yield "--set", f"kubelets={'unverified' if signals.certificates.signed is False else 'verified'}"
     yield from chart_values(inputs.cluster, inputs.server_version, on_hosts=name is Layout.HOST)
@@ -148,15 +152,12 @@ def _first_that_suits(platform: Platform, ranked: Sequence[tuple[Layout, str]]) 
     return Layout.ALONE, passed_over
 
 
-def _rank(
-    inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: SignalsChoice, *, pods_wait: bool
-) -> list[tuple[Layout, str]]:
-    """Prefer the extender where it needs no second scheduler, or where only it helps."""
+def _rank(inputs: AssessInputs, moving: Sequence[FoundScheduler], signals: SignalsChoice) -> list[tuple[Layout, str]]:
+    """Prefer the extender where it needs no second scheduler."""
     busiest, provider = (
         moving[0].name if moving else DEFAULT_SCHEDULER,
         find_provider(inputs.cluster, inputs.server_version),
     )
-    evaded = any(one.at_admission for one in moving)
     choices = (
         (
             _lacks_signals(inputs, signals),
@@ -170,11 +171,6 @@ def _rank(
             runs_own_scheduler(inputs.cluster),
             Layout.HOST,
             "kube-scheduler is a static pod, which can call the extender",
-        ),
-        (
-            pods_wait and _can_enrol(inputs.server_version) and not evaded,
-            Layout.BASE,
-            "some pods wait for room, and only the extender holds it for them",
         ),
     )
     otherwise = Layout.WEBHOOK, "no kube-scheduler was found that you could give the extender"
@@ -211,8 +207,6 @@ def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:
     yield from choice.platform.warnings
     if (minor_of(choice.version) or 0) > SUPPORTED[-1]:
         yield f"Bayplan is tested only up to Kubernetes 1.{SUPPORTED[-1]}"
-    if choice.name is Layout.HOST:
-        yield "observing evicts nothing, but the extender does take part in placing new pods"
     if choice.name is Layout.WEBHOOK:
         yield from autoscalers.against_steering
     yield from autoscalers.against_drains
@@ -225,10 +219,10 @@ def _surrounding_warnings(choice: LayoutChoice) -> Iterator[str]:
 
 def _base_warnings(version: str) -> Iterator[str]:
     if (can_enrol := _can_enrol(version)) is None:
-        yield f"the version is unknown: the label needs Kubernetes 1.36, or else workloads must name {SECOND_SCHEDULER}"
+        yield f"the version is unknown: enrolment needs Kubernetes 1.36, or else workloads must name {SECOND_SCHEDULER}"
     elif not can_enrol:
-        yield f"enrolling by a label needs Kubernetes 1.36, so workloads must name {SECOND_SCHEDULER}"
-    yield "even when observing, two schedulers can give away the same room, and a kubelet then fails the surplus pods"
+        yield f"enrolment needs Kubernetes 1.36, so workloads must name {SECOND_SCHEDULER}"
+    yield "two schedulers can give away the same room, and a kubelet then fails the surplus pods"
 
 
 def _lacks_signals(inputs: AssessInputs, signals: SignalsChoice) -> bool:

@@ -1,10 +1,9 @@
 """Arranges an assessment's sections for the terminal and the report, with what an installation adds to them."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from bayplan.assess.assessment import PRESET, Assessment
-from bayplan.assess.layout import Layout
 from bayplan.assess.wording import NEXT_STEPS, Detail, Section, sections
 from bayplan.policy_choice import Origin
 from bayplan.schedulers import describe_admission
@@ -43,17 +42,16 @@ def _layout(assessment: Assessment) -> Iterator[Section]:
         )
         return
     yield Section(f"Kubernetes {layout.version}. {schedulers}" if layout.version else schedulers)
-    remarks = [*layout.warnings]
-    if layout.name is Layout.WEBHOOK:
-        plans = ", and holds no room for waiting pods" * bool(assessment.waiting)
-        remarks.insert(0, f"it steers only the pods that it moves: it keeps no new pod off overloaded nodes{plans}")
-    yield Section(f"Layout {layout.name}: {layout.why}", [Detail("", one) for one in remarks], is_whole=True)
+    yield Section(f"Layout {layout.name}: {layout.why}", [Detail("", one) for one in layout.warnings], is_whole=True)
 
 
-def steps_title(assessment: Assessment) -> str:
+def steps_title(assessment: Assessment, commands: Sequence[str] = ()) -> str:
     """Return the words above the next commands."""
     if assessment.judged_by.installed or assessment.judged_by.installations:
-        return "To see what Bayplan is doing"
+        switches = any(one.startswith("helm ") for one in commands)
+        return "To switch to these values" if switches else "To see what Bayplan is doing"
+    if any(one.endswith(" REGISTRY") for one in commands):
+        return f"{NEXT_STEPS}, once `make push REGISTRY=HOST/PATH` in its repository has pushed the images"
     if assessment.layout.instead:
         return "This layout cannot be installed here"
     return "Bayplan cannot be installed here yet" if assessment.layout.obstacle else NEXT_STEPS

@@ -21,6 +21,7 @@ def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> 
 
 def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     yield from setup_lines(assessment, prometheus)
+    yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
     if assessment.layout.name is not Layout.ALONE:
         if apart := sum(one.kind == "affinity" for one in assessment.misplaced):
             yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
@@ -28,7 +29,9 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
             yield from ("plan:", *plan)
     if assessment.drains is not None and gains_from_drains(assessment):
         pods = format_count(assessment.drains.saved, "pod")
-        yield f"drains: {{enabled: true}}  # spares {pods} a gap or a hang; install with drains.enabled=true"
+        yield f"drains: {{enabled: true}}  # spares {pods} a gap or a hang; needs the drains' webhook"
+    elif assessment.layout.autoscalers.against_drains:
+        yield "drains: {enabled: false}  # this version of Karpenter would buy nodes for held drains"
     yield from _eviction_lines(assessment.proposals)
 
 
@@ -43,15 +46,15 @@ def _plan_lines(assessment: Assessment) -> Iterator[str]:
 def _eviction_lines(proposals: Proposals) -> Iterator[str]:
     """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
     movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
-    yield f"eviction:  # the preset lets {movable} move" if proposals.pods else "eviction:"
-    yield "  mode: observe  # review the records, then set enforce"
-    if proposals.settings:
-        yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
+    if not proposals.settings:
+        yield from [f"# The preset lets {movable} move."] * bool(proposals.pods)
+        return
+    yield f"eviction:  # the preset lets {movable} move"
+    yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
     for one in proposals.settings:
         if one.setting == WITHOUT_PROBE:
             yield f"  # surge: {{withoutProbe: true}}  # {_gain(one)}, but a new pod counts as Ready once it runs"
-    if releases := [one for one in proposals.settings if one.setting != WITHOUT_PROBE]:
-        yield from _release_lines(releases)
+    yield from _release_lines([one for one in proposals.settings if one.setting != WITHOUT_PROBE])
 
 
 def _release_lines(proposals: Sequence[Proposal]) -> Iterator[str]:

@@ -10,7 +10,9 @@ from bayplan.assess.html.document import render_cards, render_file
 from bayplan.assess.html.markup import bar, prose, text
 from bayplan.assess.html.node_map import render_node_map
 from bayplan.assess.html.workload_table import render_workload_table
+from bayplan.assess.layout import Layout
 from bayplan.assess.outline import outline, steps_title
+from bayplan.assess.own_scheduler import CONFIGURATION, HOW_TO_LOAD, WHERE_TO_SAVE
 from bayplan.assess.summary import summarise
 from bayplan.assess.wording import Detail, Section, alerts, describe_source
 from policies.totals.wording import in_node_hours
@@ -19,16 +21,22 @@ _MOST_DETAILS: Final = 200
 _OPEN_DETAILS: Final = 4
 
 
-def render_report(assessment: Assessment, *, policy: str, commands: list[str]) -> str:
+def render_report(assessment: Assessment, *, policy: str, commands: list[str], values: str | None = None) -> str:
     """Return the whole document."""
     steps = "\n".join(map(text, commands))
-    advised = "" if assessment.judged_by.installed else f"<p>The policy:</p><pre>{escape(policy)}</pre>"
+    advised = f"<p>The values:</p><pre>{escape(values)}</pre>" if values else ""
+    if not assessment.judged_by.installed:
+        advised += f"<details><summary>A policy to tune later</summary><pre>{escape(policy)}</pre></details>"
+    scheduler = ""
+    if values and assessment.layout.name is Layout.HOST:
+        scheduler = f"<p>{WHERE_TO_SAVE}</p><pre>{escape(CONFIGURATION)}</pre><p>{text(' '.join(HOW_TO_LOAD))}</p>"
     cards = render_cards((topic, one.gist, one.sentence, "") for topic, one in summarise(assessment).items())
     body = (
         f'{_panel("alerts", "Read this first", alerts(assessment), gain=None)}<div id="summary">{cards}</div>'
         f"{render_node_map(assessment)}{render_workload_table(assessment)}"
         f"{_panel('findings', 'Findings', outline(assessment), gain=assessment.gain)}"
-        f"<section><h2>Next steps</h2><p>{steps_title(assessment)}:</p><pre>{steps}</pre>{advised}</section>"
+        f"<section><h2>Next steps</h2>{scheduler}<p>{prose(steps_title(assessment, commands))}:</p>"
+        f"<pre>{steps}</pre>{advised}</section>"
     )
     return render_file("Bayplan assessment", body, at=assessment.at, intro=f"{describe_source(assessment)}.")
 
@@ -64,6 +72,6 @@ def _gain_bars(gain: Gain) -> str:
     )
     return (
         f'<div class="gain">{bars}</div><small>A model played the measured CPU use with and without Bayplan. It '
-        "assumes that every namespace is enrolled, that moves cost nothing, and that pods wanted no more than they "
+        "assumes that Bayplan acts everywhere, that moves cost nothing, and that pods wanted no more than they "
         "got. Expect less from real moves.</small>"
     )

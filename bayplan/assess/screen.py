@@ -5,7 +5,9 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from bayplan.assess.assessment import Assessment
+from bayplan.assess.layout import Layout
 from bayplan.assess.outline import outline, steps_title
+from bayplan.assess.own_scheduler import CONFIGURATION, HOW_TO_LOAD, WHERE_TO_SAVE
 from bayplan.assess.summary import summarise
 from bayplan.assess.wording import Detail, Section, alerts, describe_source
 
@@ -15,18 +17,20 @@ _TABLE: Final = "--html FILE and -o csv have a row for each workload"
 _CUT_SHORT: Final = f"Lists are cut short; -o json has all. {_TABLE}"
 
 
-def screen_lines(assessment: Assessment, commands: Sequence[str]) -> Iterator[str]:
+def screen_lines(assessment: Assessment, commands: Sequence[str], *, wrote_values: bool = False) -> Iterator[str]:
     """Yield the alerts, the summary, every headline, as many details as fit on a screen, and the next commands."""
     blank, first = Section(""), alerts(assessment)
     summary = [Section(one.sentence) for one in summarise(assessment).values()]
     found = [Section(describe_source(assessment)), blank, *first, *[blank] * bool(first), *summary, blank]
     found += outline(assessment)
-    tail = ("", f"{steps_title(assessment)}:", *(f"  {one}" for one in commands))
+    tail = ("", f"{steps_title(assessment, commands)}:", *(f"  {one}" for one in commands))
     counts = _share_rows(found, _ROWS - _rows((*(one.headline for one in found), _CUT_SHORT, *tail)))
     for section, count in zip(found, counts, strict=True):
         yield section.headline
         yield from (line for one in section.details[:count] for line in _lines(one))
     yield _TABLE if counts == [len(one.details) for one in found] else _CUT_SHORT
+    if wrote_values and assessment.layout.name is Layout.HOST:
+        yield from ("", WHERE_TO_SAVE, *(f"  {line}" for line in CONFIGURATION.splitlines()), *HOW_TO_LOAD)
     yield from tail
 
 

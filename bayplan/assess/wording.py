@@ -40,7 +40,7 @@ _STATES: Final = {
     NOT_READY: ("is not Ready", "are not Ready"),
 }
 
-NEXT_STEPS: Final = "To observe with Bayplan, from its repository and with its images in REGISTRY"
+NEXT_STEPS: Final = "To install Bayplan"
 
 
 @dataclass(frozen=True, slots=True)
@@ -239,7 +239,7 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
     elif outlook.why_off is None:
         title = f"{on}; without Bayplan, {off}"
     else:
-        title = f"{off}; with {'held evictions' if outlook.enabled else 'drains.enabled'}, {on}"
+        title = f"{off}; with held evictions, {on}"
     verbs = {Outcome.HANGS: "hangs", Outcome.GAP: "has a gap", Outcome.UNKNOWN: "is not known"}
     details = [
         Detail(one.pod, f" {verbs[one.with_drains.outcome]}: {one.with_drains.message}")
@@ -249,6 +249,7 @@ def _drains(outlook: DrainOutlook, assessment: Assessment) -> Section:
     if outlook.saved and outlook.why_off is not None:
         example = next(one.pod for one in outlook.pods if one.with_drains.outcome is Outcome.SURGES)
         step = f"but {outlook.why_off}" if outlook.enabled else "with the chart value drains.enabled=true"
+        step = step if assessment.judged_by.installed else "once `enforce` lists their namespaces"
         details.insert(0, Detail(f"{outlook.saved} would be replaced first", f", such as {example}, {step}"))
     assumed = [
         *["there is no PDB"] * (not assessment.knows_budgets),

@@ -145,14 +145,25 @@ def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):
 
 @pytest.mark.slow
 def test_the_next_commands_read_the_same_input_and_reach_the_same_cluster(assess):
-    Path("policy.yaml").touch()
+    Path("values.yaml").touch()
 
-    again, helm, *_ = assess(HEALTHY, "-ojson", "--past=2d", "--context=my prod", "--kubeconfig=other")["next"]
+    again, helm, *_ = assess(
+        HEALTHY, "-ojson", "--past=2d", "--context=my prod", "--kubeconfig=other", "--registry=r.example"
+    )["next"]
 
     cluster = ["--kubeconfig", "other", "--context", "my prod"]
-    assert shlex.split(again)[2:] == ["saved.json", "--past", "2d", *cluster, "--write-policy", "policy-2.yaml"]
+    assert shlex.split(again)[2:] == [
+        "saved.json",
+        "--past",
+        "2d",
+        *cluster,
+        "--write-values",
+        "values-2.yaml",
+        "--registry",
+        "r.example",
+    ]
     assert "--kubeconfig other --kube-context 'my prod'" in helm
-    assert "policyText=policy-2.yaml" in assess(HEALTHY, *shlex.split(again)[3:])
+    assert "-f values-2.yaml" in assess(HEALTHY, *shlex.split(again)[3:])
 
 
 def test_a_saved_snapshot_is_assessed_with_its_use(tmp_path):
@@ -175,11 +186,11 @@ def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(asses
 
 
 def test_the_next_command_writes_the_preset_that_was_assessed(assess):
-    again, *_ = assess(HEALTHY, "-ojson", "--policy=recommended-v2")["next"]
+    again, *_ = assess(HEALTHY, "-ojson", "--registry=r.example")["next"]
 
     text = assess(HEALTHY, *shlex.split(again)[3:])
 
-    assert load(Path("policy.yaml").read_text(), file="policy.yaml").preset == "recommended-v2"
+    assert "\npreset: recommended-v2 " in Path("values.yaml").read_text()
     assert "another policy" not in text
 
 
@@ -376,7 +387,7 @@ def test_a_live_cluster_without_a_usable_prometheus_falls_back_and_only_reads(ki
     assert found["source"]["kind"] == kind
     assert [one["node"] for one in found["overloaded"]] == (["n2"] if kind == "metrics-server" else [])
     assert "http://prom-server.m.svc:80 was passed over: the Service is gone" in found["unknown"]
-    assert found["next"][1].startswith("helm upgrade --install")
+    assert found["next"][1].startswith("helm install")
     assert {one.method for one in server.asked} == {"GET"}
 
 
@@ -391,7 +402,7 @@ def test_metrics_server_is_advised_where_the_kubelets_are_too_many(tmp_path, mon
         for path, items in lists.items():
             server.script(path, Reply(body={"metadata": {}, "items": items}))
         options = [f"--write-policy={tmp_path / 'policy.yaml'}", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
-        commands = " ".join(json.loads(CliRunner().invoke(main, ["assess", "-ojson", *options]).stdout)["next"])
+        values = json.loads(CliRunner().invoke(main, ["assess", "-ojson", *options]).stdout)["values"]
 
     assert load((tmp_path / "policy.yaml").read_text(), file="-").policy.signals.keeps_usage
-    assert ("layout=webhook" in commands, "kubelets=" in commands) == (True, False)
+    assert ("layout: webhook" in values, "kubelets:" in values) == (True, False)

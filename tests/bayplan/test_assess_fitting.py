@@ -85,31 +85,31 @@ def test_files_have_the_version_of_their_newest_kubelet(assess, newest, installs
 @pytest.mark.parametrize(
     ("objects", "flag"),
     [
-        (nodes("v1.35.1-gke.1"), "criticalPodsQuota=true"),
-        (nodes(labels={"node.openshift.io/os_id": "rhcos"}), "fixedUser=false"),
-        (nodes(labels={"node-role.kubernetes.io/control-plane": "true"}), r"kubernetes\.io/control-plane=true'"),
-        (nodes(), "kubelets=verified"),
-        ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "kubelets=unverified"),
-        ([*nodes(), config_map("kubelet-config", kubelet="serverTLSBootstrap: true")], "kubelets=verified"),
-        ([*nodes(), config_map("kubelet-config", kubelet=None)], "kubelets=verified"),
-        ([*nodes(), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets=unverified"),
-        ([*nodes("v1.35.1-eks-1"), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets=verified"),
-        (nodes(labels={"kubernetes.azure.com/role": "agent"}), "kubelets=unverified"),
-        (nodes(labels={"kubernetes.azure.com/kubelet-serving-ca": "cluster"}), "kubelets=verified"),
+        (nodes("v1.35.1-gke.1"), "criticalPodsQuota: true"),
+        (nodes(labels={"node.openshift.io/os_id": "rhcos"}), "fixedUser: false"),
+        (nodes(labels={"node-role.kubernetes.io/control-plane": "true"}), "kubernetes.io/control-plane: 'true'"),
+        (nodes(), "kubelets: verified"),
+        ([*nodes(), config_map("kubelet-config", kubelet="port: 10250")], "kubelets: unverified"),
+        ([*nodes(), config_map("kubelet-config", kubelet="serverTLSBootstrap: true")], "kubelets: verified"),
+        ([*nodes(), config_map("kubelet-config", kubelet=None)], "kubelets: verified"),
+        ([*nodes(), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets: unverified"),
+        ([*nodes("v1.35.1-eks-1"), deployment("metrics-server", "--kubelet-insecure-tls")], "kubelets: verified"),
+        (nodes(labels={"kubernetes.azure.com/role": "agent"}), "kubelets: unverified"),
+        (nodes(labels={"kubernetes.azure.com/kubelet-serving-ca": "cluster"}), "kubelets: verified"),
     ],
 )
 def test_helms_values_suit_the_distribution(assess, objects, flag):
     found = assess(objects, "--layout=control-plane-host")
 
-    assert flag in found["next"]
+    assert flag in found["values"]
     assert ("can falsify its load" in found["warnings"]) == ("unverified" in flag)
 
 
 @pytest.mark.parametrize(("target", "opened"), [(9090, None), (80, None), (8080, 8080), ("web", 10902)])
 def test_the_port_of_prometheus_pods_is_opened(assess, target, opened):
-    commands = assess([*nodes(), *prometheus(target)], f"--prometheus-url={URL}")["next"]
+    values = assess([*nodes(), *prometheus(target)], f"--prometheus-url={URL}")["values"]
 
-    assert f'extraEgressPorts=[{{"port":{opened},' in commands if opened else "extraEgressPorts" not in commands
+    assert f"extraEgressPorts: [{{port: {opened}," in values if opened else "extraEgressPorts" not in values
 
 
 @pytest.mark.parametrize(
@@ -175,11 +175,11 @@ def test_drains_are_not_advised_beside_a_karpenter_that_would_buy_nodes_for_them
 
     found = assess([*nodes(), *single_replica(), deployment("karpenter", labels=labels)])
 
-    assert ("drains.enabled=true" in found["next"]) == advised
+    assert ("drains: {enabled: false}" not in found["values"]) == advised
     assert load(found["policy"], file="p").policy.drains.enabled == advised
 
 
-def test_the_label_goes_to_namespaces_whose_pods_may_move(assess):
+def test_the_examples_are_namespaces_whose_pods_may_move(assess):
     def workload(namespace, **fields):
         return raw_workload(
             namespace, namespace=namespace, nodes=NAMES * 2, scheduler_name="default-scheduler", **fields
@@ -187,5 +187,5 @@ def test_the_label_goes_to_namespaces_whose_pods_may_move(assess):
 
     others = [*workload("shop"), *workload("db", local_storage=("data",)), *workload("gke-managed"), *workload("m")]
 
-    assert "namespace shop default bayplan.dev" in assess([*nodes(), *WEB, *others], f"--prometheus-url={URL}")["next"]
+    assert "such as shop,default\n" in assess([*nodes(), *WEB, *others], f"--prometheus-url={URL}")["next"]
     assert "kubectl" not in assess(nodes())["next"]

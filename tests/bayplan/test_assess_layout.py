@@ -62,8 +62,8 @@ def assess_file(tmp_path, monkeypatch):
         ("v1.33.4", [*WEB, AKS], "webhook", "AKS manages the scheduler"),
         ("v1.32.3-eks-1", [*WEB, *WAITING, STATIC], "control-plane-host", "static pod"),
         ("v1.36.0", [*workload(scheduler="packer"), STATIC], "webhook", "most pods use packer"),
-        ("v1.36.0+k3s1", [*WEB, *WAITING], "base", "some pods wait"),
-        ("v1.35.0+k3s1", [*WEB, *WAITING], "webhook", "no kube-scheduler was found"),
+        ("v1.36.0+k3s1", [*WEB, *WAITING], "webhook", "no kube-scheduler was found"),
+        ("v1.36.0", workload(scheduler="bayplan-scheduler"), "base", "already use"),
         ("v1.36.0", [*WEB, *WAITING, *workload("other", "packer")], "webhook", "no kube-scheduler was found"),
     ],
 )
@@ -73,9 +73,9 @@ def test_policy_and_commands_match_the_chosen_layout(assess, version, objects, l
     policy, commands = load(found["policy"], file="p").policy, "\n".join(found["next"])
     assert (found["layout"]["name"], found["layout"]["kubernetes"]) == (layout, version)
     assert why in found["layout"]["why"]
-    assert f"--set layout={layout} " in commands
-    assert ("label namespace" in commands) == (layout != "control-plane-host")
-    assert (policy.plan.trigger != "off") == (policy.plan.mode == "enforce") == (WAITING[0] in objects)
+    assert yaml.safe_load(found["values"])["layout"] == layout
+    assert ("call the extender" in commands) == bool(found["schedulerConfiguration"]) == ("host" in layout)
+    assert policy.plan.trigger != "off"
     written, has_packer = yaml.safe_load(found["policy"]), "packer" in str(found["schedulers"])
     assert "steering" not in written
     assert written.get("scope") == ({"schedulerNames": {"add": ["packer"]}} if has_packer else None)
@@ -85,7 +85,7 @@ def test_the_screen_names_gkes_scheduler_and_what_the_webhook_does_not_do(assess
     text = assess("v1.35.1-gke.100", [*workload(scheduler=GKE_SCHEDULER, cpu=2000), *WAITING])
 
     assert f"Kubernetes v1.35.1-gke.100. Schedulers: {GKE_SCHEDULER} (3 pods), default-scheduler (1 pod)\n" in text
-    assert "keeps no new pod off overloaded nodes, and holds no room for waiting pods" in text
+    assert "would also keep new pods off overloaded nodes, and reserve room for the pods that wait now" in text
     assert f"GKE gave 3 pods the scheduler {GKE_SCHEDULER}, which defeats enrolment in the layout base" in text
 
 
@@ -101,7 +101,7 @@ def test_gates_are_only_mentioned_where_the_scheduler_samples_nodes(assess_file,
     found = assess_file([raw_node(f"n{at}") for at in range(nodes)])
 
     assert "gates" not in found["policy"]
-    assert "steering.gates" not in " ".join(found["next"])
+    assert "gates" not in found["values"]
     assert ("--set steering.gates=true" in " ".join(found["layout"]["warnings"])) == gates
 
 

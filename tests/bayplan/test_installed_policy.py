@@ -182,7 +182,7 @@ def test_assess_never_advises_installing_over_an_installation(site, line, reply)
 
 @pytest.mark.usefixtures("site")
 def test_assess_warns_if_it_proposes_another_policy_than_it_judged_by():
-    assert "is for the preset cautious, but --write-policy writes" in bayplan("assess --policy cautious").stderr
+    assert "is for the preset cautious, but --write-values writes" in bayplan("assess --policy cautious").stderr
 
 
 def test_assess_looks_for_an_installation_silently_and_by_reading_alone(site):

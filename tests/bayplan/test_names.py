@@ -25,7 +25,7 @@ def normal(name: str) -> str:
 
 
 PROJECT = toml("pyproject.toml")
-PACKAGES = frozenset(PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["packages"])
+PACKAGES = frozenset(PROJECT["tool"]["hatch"]["build"]["targets"]["wheel"]["only-include"]) - {"deploy/chart"}
 OURS = PACKAGES | {path.parent.name for root in (ROOT, ROOT / "tools") for path in root.glob("*/__init__.py")}
 LOCKED = frozenset(normal(package["name"]) for package in toml("uv.lock")["package"]) - {OWN}
 

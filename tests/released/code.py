@@ -19,7 +19,8 @@ ROOT = Path(__file__).parents[2]
 def shipped():
     """Return the names of the packages in the wheel."""
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
-    return project["tool"]["hatch"]["build"]["targets"]["wheel"]["packages"]
+    wheel = project["tool"]["hatch"]["build"]["targets"]["wheel"]
+    return wheel.get("packages") or [one for one in wheel["only-include"] if one not in wheel["sources"]]
 
 
 def importable():

@@ -62,7 +62,7 @@ def advise_on_autoscalers(inputs: AssessInputs, api: KubeApi, preset: Policy) ->
         settings += pools or ["Karpenter's NodePools were not read: compare them with docs/autoscalers.md"]
     drains, steering = [], []
     with suppress(*UNREADABLE):
-        drains = [f"drains.enabled is left out: {one.seen}" for one in karpenter.check_for_drains(planned)]
+        drains = [f"drains are turned off: {one.seen}" for one in karpenter.check_for_drains(planned)]
         steering = [f"{one.seen}: {one.fix}" for one in karpenter.check_for_steering(planned)]
     return AutoscalerAdvice(settings=[*dict.fromkeys(settings)], against_drains=drains, against_steering=steering)
 

@@ -40,6 +40,7 @@ class SignalsChoice:
     """The Prometheus at `url`, or else the kubelets or `metrics_server`, for the reason in `why_kubelets`.
 
     `ports` are those of Prometheus' pods that the chart's NetworkPolicy would not open by itself.
+    `latency_url` is a Prometheus that does not give the load, but is kept for objectives.
     """
 
     url: str | None = None
@@ -50,24 +51,36 @@ class SignalsChoice:
     certificates: KubeletCertificates = field(default_factory=KubeletCertificates)
     warnings: Sequence[str] = ()
     metrics_server: bool = False
+    latency_url: str | None = None
 
 
 def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy) -> SignalsChoice:
     """Choose the Prometheus that was read if it measures pods, else the kubelets, or metrics-server for many."""
     url, use = inputs.prometheus_url, inputs.source
     if url is None or not isinstance(use, PrometheusUse):
-        return _kubelets(inputs, api, _why_no_prometheus(api, live=inputs.surroundings.live is not None))
+        url, why = _find_unused_prometheus(api, live=inputs.surroundings.live is not None)
+        return _keep_for_objectives(_kubelets(inputs, api, why), api, url)
     try:
         missing = find_missing(use, inputs.cluster, preset)
         warnings = [*describe_missing(missing)]
     except QueryError as error:
         missing, warnings = frozenset(), [f"the policy's series were not checked: {error}"]
     if Needed.POD_CPU in missing:
-        return _kubelets(inputs, api, f"The Prometheus at {url} lacks cAdvisor's series of this cluster's pods")
+        why = f"The Prometheus at {url} lacks cAdvisor's series of this cluster's pods"
+        return _keep_for_objectives(replace(_kubelets(inputs, api, why), selector=use.selector), api, url)
     if is_local(url):
         url, warning = _within_cluster(api, url)
         warnings.append(warning)
     return _with_network(SignalsChoice(url=url, selector=use.selector, missing=missing, warnings=warnings), api, url)
+
+
+def _keep_for_objectives(choice: SignalsChoice, api: KubeApi, url: str | None) -> SignalsChoice:
+    if url is None:
+        return choice
+    if is_local(url):
+        url, warning = _within_cluster(api, url)
+        choice = replace(choice, warnings=[*choice.warnings, warning])
+    return _with_network(replace(choice, latency_url=url), api, url)
 
 
 def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
@@ -79,6 +92,8 @@ def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
         unanswered = ["metrics-server did not answer: check `kubectl top nodes` before you install"] * silent
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[*unanswered, _LOST, _OPENSHIFT_CA])
     found = find_kubelet_certificates(api, inputs.cluster, inputs.server_version)
+    if has_metrics and found.signed is None:  # it is known to work, whereas the kubelets might be refused
+        return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
     risk = (
         f"going by {found.evidence}, the kubelets' certificates are self-signed; "
         "with kubelets=unverified, whoever impersonates a kubelet can falsify its load"
@@ -90,14 +105,15 @@ def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
     return SignalsChoice(why_kubelets=why, certificates=found, warnings=warnings)
 
 
-def _why_no_prometheus(api: KubeApi, *, live: bool) -> str:
+def _find_unused_prometheus(api: KubeApi, *, live: bool) -> tuple[str | None, str]:
+    """Return the likeliest Prometheus, if there is one, and why none gives the load."""
     try:
-        urls = find_prometheus_urls(api)
+        urls = [Prometheus(url=one).url for one in find_prometheus_urls(api)[:1]]
     except UNREADABLE:
-        return "The Services could not be searched for a Prometheus"
+        return None, "The Services could not be searched for a Prometheus"
     if urls:
-        return f"The Prometheus at {urls[0]} {'could not be used' if live else 'was not queried'}"
-    return "No Prometheus was found" if live else "No Prometheus was queried"
+        return urls[0], f"The Prometheus at {urls[0]} {'could not be used' if live else 'was not queried'}"
+    return None, "No Prometheus was found" if live else "No Prometheus was queried"
 
 
 def _split(url: str) -> SplitResult:

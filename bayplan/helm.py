@@ -1,0 +1,38 @@
+"""Where this command's chart is, and the Helm commands that messages print."""
+
+import shlex
+from contextlib import suppress
+from pathlib import Path
+from typing import Final
+
+from bayplan.options import DEFAULT_NAMESPACE
+
+VALUES_FILE: Final = "values.yaml"
+# No namespace can have this name, so pasting a whole block of commands never starts evictions.
+ENFORCE_FLAG: Final = "--set 'enforce={NAMESPACE}'"
+_PACKAGE: Final = Path(__file__).parent
+_STAMP: Final = "published-chart.txt"  # a release's build writes `oci://... --version X` into it
+
+
+def is_published() -> bool:
+    """Return whether the chart is a published one, which knows where its images are."""
+    return (_PACKAGE / _STAMP).is_file()
+
+
+def _chart() -> str:
+    """Return the shell words for the chart: its published address, the wheel's copy, or the checkout's."""
+    if is_published():
+        return (_PACKAGE / _STAMP).read_text("utf-8").strip()
+    for folder in (_PACKAGE / "chart", _PACKAGE.parent / "deploy/chart"):
+        if (folder / "Chart.yaml").is_file():
+            with suppress(ValueError, OSError):
+                return shlex.quote(str(folder.relative_to(Path.cwd())))
+            return shlex.quote(str(folder))
+    return "CHART"  # the images carry none
+
+
+def helm_command(verb: str, *flags: str, namespace: str = DEFAULT_NAMESPACE, release: str = "bayplan") -> str:
+    """Return a command that installs or upgrades the chart. The flags are already quoted."""
+    creating = "--create-namespace" if "install" in verb else ""
+    words = ("helm", verb, shlex.quote(release), _chart(), "-n", shlex.quote(namespace), creating, *flags)
+    return " ".join(filter(None, map(str.strip, words)))
