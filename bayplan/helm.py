@@ -1,11 +1,15 @@
 """Where this command's chart is, and the Helm commands that messages print."""
 
+import os
 import shlex
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from bayplan.options import DEFAULT_NAMESPACE
+import click
+from click.core import ParameterSource
+
+from bayplan.options import DEFAULT_NAMESPACE, kube_context
 
 VALUES_FILE: Final = "values.yaml"
 # No namespace can have this name, so pasting a whole block of commands never starts evictions.
@@ -29,6 +33,20 @@ def _chart() -> str:
                 return shlex.quote(str(folder.relative_to(Path.cwd())))
             return shlex.quote(str(folder))
     return "CHART"  # the images carry none
+
+
+def own_kubeconfig() -> Path | None:
+    """Return the running command's kubeconfig, unless Helm and kubectl would find it by themselves."""
+    if (context := click.get_current_context(silent=True)) is None:
+        return None
+    typed = context.get_parameter_source("kubeconfig") is ParameterSource.COMMANDLINE
+    return context.params.get("kubeconfig") if typed or os.environ.get("BAYPLAN_KUBECONFIG") else None
+
+
+def cluster_flags() -> str:
+    """Return the flags that make Helm reach the running command's cluster."""
+    flags = (("--kubeconfig", own_kubeconfig()), ("--kube-context", kube_context()))
+    return " ".join(f"{flag} {shlex.quote(str(value))}" for flag, value in flags if value is not None)
 
 
 def helm_command(verb: str, *flags: str, namespace: str = DEFAULT_NAMESPACE, release: str = "bayplan") -> str:

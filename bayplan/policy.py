@@ -21,7 +21,7 @@ from bayplan.options import (
     output_option,
     policy_file,
 )
-from bayplan.powers import describe_powers, powers_of
+from bayplan.powers import describe_lists, describe_powers, lists_of, powers_of
 from bayplan.tables import console
 from bayplan.terminal import echo, echo_document
 from policies.eviction.rules.registry import rules_for
@@ -297,10 +297,11 @@ def _objectives(policy_: Policy) -> str:
 
 
 def _overview(policy_: Policy) -> Table:
-    signals, eviction = policy_.signals, policy_.eviction
+    signals, eviction, lists = policy_.signals, policy_.eviction, lists_of(policy_)
     table = Table("setting", "value", title="Summary")
     rows = {
-        "mode": eviction.mode + (", paused" if eviction.paused else ""),
+        "acts" if lists else "mode": (describe_lists(lists) if lists else eviction.mode)
+        + (", paused" if eviction.paused else ""),
         "source": f"{signals.source}, every {duration_text(signals.step)}",
         "resources": ", ".join(signals.resources) or "none",
         "objectives": _objectives(policy_),

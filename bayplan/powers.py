@@ -1,7 +1,4 @@
-"""Says what a policy lets act, where, and with which rights. It reads nothing but the policy.
-
-The chart's NOTES.txt prints the same lines.
-"""
+"""Says what a policy lets act, where, and with which rights. It reads nothing but the policy."""
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -9,6 +6,7 @@ from typing import Any, Final
 
 from policies.eviction.rules import soft_slo
 from policies.eviction.rules.registry import Rule, rules_for
+from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy, swapping_rules
 from policies.model.rules.objectives import ObjectivesRule
 from policies.values.enrolment import SECOND_SCHEDULER
@@ -68,16 +66,49 @@ def powers_of(policy: Policy) -> dict[str, Any]:
             "exclude": [*namespaces.exclude],
             "protected": [*policy.eviction.protected_namespaces],
         },
+        "lists": lists_of(policy),
         "paused": policy.eviction.paused,
         "powers": [*_powers(policy)],
-        "rightsNeeded": [right.as_json(namespaces.include) for right in _needed(policy)],
+        "rightsNeeded": [right.as_json(_needed_in(right, policy)) for right in _needed(policy)],
     }
 
 
+def lists_of(policy: Policy) -> dict[str, Any] | None:
+    """Return the lists that say where a policy acts, and whether a mode overrides them. None if it has none."""
+    if policy.enforce is None:
+        return None
+    drains = [*(policy.drains.enforce or ())] if policy.drains.enabled else []
+    overridden = bool(policy.enforce or drains) and policy.eviction.mode == "observe"
+    return {"enforce": [*policy.enforce], "drains": drains, "overridden": overridden}
+
+
+def describe_lists(lists: Mapping[str, Any]) -> str:
+    """Say where Bayplan acts by `lists_of`, and what it observes."""
+    moves, drains = (
+        ", ".join(lists[key]).replace(EVERYWHERE, "every namespace in scope that is not protected")
+        for key in ("enforce", "drains")
+    )
+    if lists["overridden"] or not (moves or drains):
+        why = "eviction.mode: observe overrides the list" if lists["overridden"] else "enforce is empty"
+        return f"nowhere ({why}); all namespaces in scope are observed"
+    where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))
+    return where + "; all else in scope is observed" * (EVERYWHERE not in lists["enforce"])
+
+
+def _needed_in(right: Right, policy: Policy) -> Sequence[str]:
+    """Return where a right is needed, or nothing for everywhere. Those that also undo are needed in the whole scope."""
+    included, listed = policy.scope.namespaces.include, policy.enforce or ()
+    if right in {_EVICT, _NOMINATE} and listed and EVERYWHERE not in listed:
+        return listed
+    drained = (one for one in policy.drains.enforce or () if one != EVERYWHERE)
+    return [*dict.fromkeys((*included, *drained))] if included and right is _DETACH else included
+
+
 def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
-    mode, plan, scope = policy.eviction.mode, policy.plan, policy.scope
-    placed = f"pods of {', '.join(scope.scheduler_names)}" + " and of enrolled namespaces" * policy.enrols
-    placed += " in labelled namespaces" * policy.steers_by_webhook
+    mode, plan, by_label = _mode(enforced=policy.moves_pods), policy.plan, policy.enforce is None
+    placed = f"pods of {', '.join(policy.scope.scheduler_names)}" + " and of enrolled namespaces" * policy.enrols
+    placed += " in labelled namespaces" * (policy.steers_by_webhook and by_label)
+    any_pod = _ANY_POD if by_label else "pods of any scheduler"
     rules = [rule for rule in rules_for(policy) if _has_signals(rule, policy)]
     for_load = {rule.name for rule in rules if rule.needs_signals}
     clean_ups = {rule.name for rule in rules if rule.action is not Action.MOVE}
@@ -91,15 +122,15 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     switches = " and ".join(f"rules.{name}.swaps: false" for name in swaps)
 
     yield _power("moves for load", mode, for_load, placed)
-    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, _ANY_POD)
-    yield _power("clean-ups", mode, clean_ups, _ANY_POD)
+    yield _power("repairs", mode, {rule.name for rule in rules} - for_load - clean_ups, any_pod)
+    yield _power("clean-ups", mode, clean_ups, any_pod)
     yield _power(
         "surges",
         mode,
         ["eviction.surge"] * policy.eviction.surge.enabled,
         "two copies of a Deployment's pod run while it moves",
     )
-    yield _power("swaps", mode, swaps, f"by eviction.mode, not plan.mode; stop them with {switches}")
+    yield _power("swaps", mode, swaps, "by eviction.mode, not plan.mode; " * by_label + f"stop them with {switches}")
     yield _power(
         "plans", _mode(enforced=policy.carries_out_plans), [f"plan.{key}" for key, on in asked.items() if on], placed
     )
@@ -112,20 +143,20 @@ def _powers(policy: Policy) -> Iterator[dict[str, Any]]:
     yield _at_admission(policy)
     yield _power(
         "drains",
-        mode,
+        policy.eviction.mode,
         ["drains.enabled"] * policy.drains.enabled,
         "other callers' evictions wait while a second copy of the pod starts",
     )
 
 
 def _at_admission(policy: Policy) -> dict[str, Any]:
-    """Describe what is done to the new pods of labelled namespaces."""
+    """Describe what is done to the new pods of labelled or listed namespaces."""
     if not policy.steers_by_webhook:
-        detail = f"new pods of labelled namespaces get {SECOND_SCHEDULER}"
+        detail = f"new pods of {'labelled' if policy.enforce is None else 'listed'} namespaces get {SECOND_SCHEDULER}"
         return _power("enrolment", "always", ["scope.enrolment"] * policy.enrols, detail)
     gates = policy.steering.gates
     detail = "a replacement gets a preferred node" + ", and a gate that the webhook lifts by patching it" * gates
-    return _power("steering", policy.eviction.mode, ["steering.by", *["steering.gates"] * gates], detail)
+    return _power("steering", _mode(enforced=policy.moves_pods), ["steering.by", *["steering.gates"] * gates], detail)
 
 
 def _has_signals(rule: Rule, policy: Policy) -> bool:
@@ -149,10 +180,10 @@ def _power(name: str, mode: str, by: Iterable[str], detail: str) -> dict[str, An
 
 def _needed(policy: Policy) -> list[Right]:
     needs = {
-        _EVICT: policy.eviction.mode == "enforce",
+        _EVICT: policy.moves_pods,
         _DETACH: policy.eviction.surge.enabled or policy.drains.enabled,  # also while observing, to give pods back
         _UNSTRAND: policy.enrols,
-        _NOMINATE: policy.plan.nominate,
+        _NOMINATE: policy.plan.nominate and policy.enforce != (),
         _CLOSE: policy.consolidates,
         _KEEP: policy.plan.keeper,
         **dict.fromkeys(_FOR_GATES, policy.steering.gates),
@@ -162,9 +193,10 @@ def _needed(policy: Policy) -> list[Right]:
 
 def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     """Return the lines for `powers_of`, to which a cluster may add `rightsGranted`, `onlyUndoing` and `enrolled`."""
-    lines = [
-        f"What may act, {_describe_namespaces(powers['namespaces'])}" + " (evictions are paused)" * powers["paused"]
-    ]
+    where = describe_lists(powers["lists"]) if powers.get("lists") else _describe_namespaces(powers["namespaces"])
+    lines = [f"What may act, {where}" + " (evictions are paused)" * powers["paused"]]
+    if absent := powers.get("absent"):
+        lines.append(f"  {'not found':<14}  listed, but there is no such namespace: {', '.join(absent)}")
     for one in powers["powers"]:
         if one["mode"] != _OFF:
             now = powers.get("enrolled") if one["name"] in {"enrolment", "steering"} else None
@@ -189,6 +221,7 @@ def _fence(powers: Mapping[str, Any]) -> list[str]:
         return [f"  {'fenced':<14}  {summary}", *(f"  {'fence differs':<14}  {one}" for one in lists["disagreements"])]
     granted, needed, fenced = powers.get("rightsGranted"), powers["rightsNeeded"], powers.get("onlyUndoing")
     observes = all(one["right"] != _EVICT.words for one in needed)
+    observes &= all(one["mode"] != "enforce" for one in powers["powers"])  # drains need no right to evict
     if not (needed if granted is None else granted) or not (fenced or observes):
         return []
     return [f"  {'fenced':<14}  {_FENCED[fenced]}"]
@@ -204,7 +237,7 @@ def _describe_namespaces(namespaces: Mapping[str, Sequence[str]]) -> str:
 
 def _covers(granted: Mapping[str, Any], needed: Mapping[str, Any]) -> bool:
     same = all(granted.get(key) == needed.get(key) for key in ("right", "forGates"))
-    return same and granted["namespaces"] in ([], needed["namespaces"])
+    return same and (not granted["namespaces"] or set() < {*needed["namespaces"]} <= {*granted["namespaces"]})
 
 
 def _describe_rights(rights: Iterable[Mapping[str, Any]]) -> str:

@@ -120,6 +120,9 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     layout, chosen, namespace = assessment.layout, assessment.judged_by, given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
     flags += [shlex.join(["--set-file", f"policyText={written}"])] * bool(written)
+    if written and (layout.name is Layout.ALONE or preset_to_write(chosen) != PRESET):  # older presets bring neither
+        flags += ["--set surge.fence=extended"] * (layout.name is not Layout.ALONE)
+        flags += ["--set drains.enabled=true"] * gains_from_drains(assessment)
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
     examples = f", such as {','.join(names)}" if (names := _namespaces(assessment)) else ""
     return [

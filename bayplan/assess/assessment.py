@@ -26,7 +26,7 @@ from bayplan.terminal import Task, progress
 from policies.eviction.rules.registry import rules_for
 from policies.feasibility.occupancy import Occupancy
 from policies.model.loading import load_preset
-from policies.model.policy import Policy
+from policies.model.policy import Policy, with_prometheus
 from policies.model.presets import builds_on
 from policies.model.rules.expected_overload import ExpectedOverloadRule
 from policies.values.cluster import PDBS, WorkloadRef
@@ -143,12 +143,17 @@ class _Assessor:
 
     def __init__(self, inputs: AssessInputs, chosen: ChosenPolicy, *, namespace: str, asked: Layout | None) -> None:
         self._inputs, self._cluster, self._chosen, self._namespace = inputs, inputs.cluster, chosen, namespace
-        self._policy, self._unknown = policy_of(chosen, inputs), [*inputs.unknown]
         self._knows_room = inputs.has_nodes and not inputs.partial and not inputs.missing_nodes
         self._occupancy, self._workloads = Occupancy(ClusterIndex(self._cluster, ())), Workloads(self._cluster)
         self._waiting = [*find_waiting(self._cluster, self._occupancy)] if self._knows_room else []
         self._layout = choose_layout(inputs, pods_wait=bool(self._waiting), asked=asked)
+        self._policy, self._unknown = self._policy_of(chosen), [*inputs.unknown]
         self._verdicts = self._judge_pods(chosen)
+
+    def _policy_of(self, chosen: ChosenPolicy) -> Policy:
+        """A Prometheus that is kept for objectives protects its namespace too."""
+        policy, url = policy_of(chosen, self._inputs), self._layout.signals.latency_url
+        return with_prometheus(policy, url=url) if url and chosen.origin is Origin.PRESET else policy
 
     def assess(self, past: float) -> Assessment:
         """Run all steps."""
@@ -222,7 +227,7 @@ class _Assessor:
         layout, served = self._layout, None
         if layout.name.has_extender and not self._chosen.installed:
             served = {*layout.served, *self._policy.scope.scheduler_names}
-        policy, enrolled = policy_of(chosen, self._inputs), not chosen.installed
+        policy, enrolled = self._policy_of(chosen), not chosen.installed
         cluster = with_missing_nodes(self._cluster) if self._inputs.missing_nodes else self._cluster
         return PodVerdicts(cluster, policy, namespace=self._namespace, enrolled=enrolled, served=served)
 

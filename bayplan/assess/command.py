@@ -2,7 +2,6 @@
 
 import json
 import logging
-import os
 import re
 import shlex
 from collections.abc import Iterator, Sequence
@@ -29,7 +28,7 @@ from bayplan.assess.report import render_report
 from bayplan.assess.screen import screen_lines
 from bayplan.assess.values_text import is_unedited, write_values_text
 from bayplan.exits import Exit
-from bayplan.helm import VALUES_FILE
+from bayplan.helm import VALUES_FILE, own_kubeconfig
 from bayplan.live import ClusterAccess, cluster_connection
 from bayplan.options import (
     DEFAULT_NAMESPACE,
@@ -174,7 +173,7 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         asked = None if layout is None else Layout(layout)
         assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
     invocation = replace(
-        _invocation(files, kubeconfig, prometheus, past=past, layout=layout, namespace=namespace),
+        _invocation(files, prometheus, past=past, layout=layout, namespace=namespace),
         registry=registry,
         values=write_values or _free_values_file(),
         wrote_values=write_values is not None and not assessment.layout.obstacle,
@@ -298,13 +297,7 @@ def _looking_commands(assessment: Assessment, given: Invocation) -> list[str]:
 
 
 def _invocation(
-    files: Sequence[Path],
-    kubeconfig: Path | None,
-    prometheus: Prometheus | None,
-    *,
-    past: float,
-    layout: str | None,
-    namespace: str,
+    files: Sequence[Path], prometheus: Prometheus | None, *, past: float, layout: str | None, namespace: str
 ) -> Invocation:
     def typed(name: str) -> bool:
         return click.get_current_context().get_parameter_source(name) is ParameterSource.COMMANDLINE
@@ -316,7 +309,4 @@ def _invocation(
     if prometheus is not None:
         arguments += ["--prometheus-url", prometheus.url]
         arguments += ["--cloud-auth", prometheus.cloud_auth] if prometheus.cloud_auth else []
-    ours_alone = typed("kubeconfig") or os.environ.get("BAYPLAN_KUBECONFIG")  # helm and kubectl find the others
-    return Invocation(
-        arguments=arguments, kubeconfig=kubeconfig if ours_alone else None, context=kube_context(), namespace=namespace
-    )
+    return Invocation(arguments=arguments, kubeconfig=own_kubeconfig(), context=kube_context(), namespace=namespace)

@@ -70,7 +70,7 @@ def policy_of(chosen: ChosenPolicy, inputs: AssessInputs) -> Policy:
         return with_prometheus(chosen.policy, url=inputs.prometheus_url)
     if chosen.origin is Origin.PRESET and chosen.policy.signals.source == "prometheus":  # its address is an example
         signals = chosen.policy.signals.model_copy(update={"source": "kubelet"})
-        return chosen.policy.model_copy(update={"signals": signals})
+        return with_prometheus(chosen.policy.model_copy(update={"signals": signals}), url="http://localhost")
     return chosen.policy
 
 

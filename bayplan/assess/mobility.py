@@ -18,7 +18,7 @@ from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
 from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
 from policies.model.policy import Policy
-from policies.scope import PodScope, is_fargate, opts_out, why_not_opted_in
+from policies.scope import is_fargate, opts_out, why_not_opted_in
 from policies.values.cluster import Cluster
 from policies.values.enrolment import ENROLL
 from policies.values.evictions import ObstacleKind, Refusal, SurgeObstacle
@@ -144,10 +144,10 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return "a data store's local volumes" if pod.data_store else "host paths", None
     if rail == SCOPE:
         scope = context.policy.scope
-        if PodScope.under(context.policy, context.own_namespace, context.cluster).only_scheduler_differs(pod):
+        if context.scope.only_scheduler_differs(pod):
             if context.policy.steers_by_webhook or opts_out(pod, context.cluster):
-                return _describe_unsteered(pod, context.cluster)
-            enrols = scope.enrolment and not traits_of(pod.owner).finishes
+                return _describe_unsteered(pod, context.cluster, context.policy)
+            enrols = scope.enrolment and context.policy.enforce is None and not traits_of(pod.owner).finishes
             how = "enrol their namespace" if enrols else f"set schedulerName: {scope.scheduler_names[0]}"
             return "another scheduler", how
     if rail == JOB and context.policy.plan.wait_for_jobs:
@@ -174,10 +174,10 @@ def _keeps_host_path(pod: Pod, context: EvictionContext) -> bool:
     return not context.policy.eviction.evict_pods_with_host_paths and any(one.host_path for one in pod.node_volumes)
 
 
-def _describe_unsteered(pod: Pod, cluster: Cluster) -> tuple[str, str | None]:
+def _describe_unsteered(pod: Pod, cluster: Cluster, policy: Policy) -> tuple[str, str | None]:
     if opts_out(pod, cluster):
         return f"the label {ENROLL}=false", None
-    if why_not_opted_in(pod, cluster):
+    if policy.enforce is None and why_not_opted_in(pod, cluster):
         return "a namespace without the label", f"label it with {ENROLL}=true"
     return "another scheduler", "add it to scope.schedulerNames"
 

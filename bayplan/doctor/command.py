@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeAlias
+from typing import Any, Final, TypeAlias
 
 import click
 
@@ -43,11 +43,13 @@ from bayplan.doctor import (
 )
 from bayplan.doctor.autoscalers import cluster_autoscaler, node_pools
 from bayplan.doctor.findings import CannotCheckError, DoctorResult, Finding, unchecked
+from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import DESCHEDULER, EXTENDER, PAGE, SCHEDULER, STEERING, WEBHOOK, InstallationReader
 from bayplan.doctor.query_load import QueryLoad
 from bayplan.live import cluster_connection
 from bayplan.options import kubeconfig_option, namespace_option, output_option
 from bayplan.policy import checked_prometheus_url
+from bayplan.powers import describe_lists, lists_of
 from bayplan.schedulers import FoundScheduler, find_schedulers
 from bayplan.terminal import echo, echo_document
 from policies.values.cluster import PODS
@@ -174,6 +176,13 @@ def _schedulers(installation: InstallationReader) -> list[FoundScheduler] | None
         return None
 
 
+def _lists(installation: InstallationReader) -> dict[str, Any] | None:
+    try:
+        return lists_of(installation.policy)
+    except (CannotCheckError, ApiError):  # the checks report these
+        return None
+
+
 def _run(step: Step, installation: InstallationReader) -> Iterator[Finding]:
     try:
         yield from step(installation)
@@ -228,9 +237,13 @@ def doctor(
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         diagnosis = replace(diagnose(installation, skip=skip), schedulers=_schedulers(installation))
         load = None if "signals" in skip else QueryLoad.of(installation)
+        idle, lists = find_idle(installation), _lists(installation)
+        steps = [] if idle else [*next_steps(installation)]
     if output == "json":
-        echo_document(json.dumps(diagnosis.as_json() | {"prometheus": load.as_json() if load else None}, indent=2))
+        more = {"prometheus": load.as_json() if load else None, "idle": idle, "lists": lists, "next": steps}
+        echo_document(json.dumps(diagnosis.as_json() | more, indent=2))
     else:
-        lines = diagnosis.lines(load.lines() if load else ())
+        acts = [f"acts {describe_lists(lists)}"] if lists else []
+        lines = diagnosis.lines([*acts, *steps, *(load.lines() if load else ())], idle=idle["message"] if idle else "")
         echo(*"\n".join(lines).split("\n"))  # a finding's further lines are indented
     raise click.exceptions.Exit(diagnosis.exit_code)

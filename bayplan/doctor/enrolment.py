@@ -1,4 +1,4 @@
-"""Checks that the label `bayplan.dev/enroll` takes effect."""
+"""Checks that enrolment takes effect, by the list `enforce` or by the label `bayplan.dev/enroll`."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -7,7 +7,8 @@ from typing import Final
 from bayplan.doctor.findings import Finding, error, note, warning
 from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.versions import lacks_enrolment
-from policies.scope import excluded_namespaces, labelled_namespaces, opts_out
+from policies.model.policy import Policy
+from policies.scope import excluded_namespaces, labelled_namespaces, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS, SECOND_SCHEDULER, Enrolment
 from policies.values.messages import EnrolmentCause, cause_of
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
@@ -24,6 +25,9 @@ _SETTING: Final = "set `scope.enrolment: true` in the policy"
 def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
     """Report enrolment labels that have no effect, and anything that keeps a labelled namespace from being enrolled."""
     cluster, policy = installation.cluster(), installation.policy
+    if policy.enforce is not None:
+        yield from _check_listed(installation)
+        return
     for name, labels in sorted(cluster.namespace_labels.items()):
         if labels.get(ENROLL, "true") not in {"true", "false"}:
             yield warning(f"{ENROLL} on {name}: expected true, got {labels[ENROLL]!r}", f"{_label([name])} --overwrite")
@@ -46,12 +50,22 @@ def check_enrolment(installation: InstallationReader) -> Iterator[Finding]:
             yield replace(one, seen=f"{first_and_count(wanted)} has the label {ENROLL}, but {one.seen}")
 
 
+def _check_listed(installation: InstallationReader) -> Iterator[Finding]:
+    cluster, policy = installation.cluster(), installation.policy
+    if ignored := [name for name in labelled_namespaces(cluster) if not policy.lists(name)]:
+        seen = f"{ENROLL} has no effect on {first_and_count(ignored)}: only `enforce` says where Bayplan acts"
+        yield note(seen, f"to act there, {opt_in_step(policy, ignored)}")
+    if policy.enrols and (listed := opted_in_namespaces(cluster, policy)):
+        for one in _obstacles(installation):
+            yield replace(one, seen=f"{first_and_count(listed)} is in enforce, but {one.seen}")
+
+
 def _obstacles(installation: InstallationReader) -> Iterator[Finding]:
     """Yield each reason why enrolment is not active."""
     scope = installation.policy.scope
     if SECOND_SCHEDULER not in scope.scheduler_names:
         if DEFAULT_SCHEDULER not in scope.scheduler_names:  # otherwise those pods are in scope without the label
-            yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or remove the label")
+            yield error(f"scope.schedulerNames lacks {SECOND_SCHEDULER}", "add that scheduler, or turn enrolment off")
         return
     if installation.find(_POLICIES) is None:
         yield error(
@@ -111,12 +125,18 @@ def can_be_enrolled(installation: InstallationReader, pod: Pod) -> bool:
 
 def enrolment_step(installation: InstallationReader, pods: Sequence[Pod]) -> str:
     """Return the instruction for enrolling the namespaces of these pods."""
-    unlabelled = sorted({pod.namespace for pod in pods} - set(labelled_namespaces(installation.cluster())))
+    policy = installation.policy
+    unlabelled = sorted({pod.namespace for pod in pods} - set(opted_in_namespaces(installation.cluster(), policy)))
     if not unlabelled:
         return "fix enrolment first: see the check `scope`"
     if not installation.policy.scope.enrolment:
-        return f"turn enrolment on (docs/enrolment.md), then: {_label(unlabelled)}"
-    return _label(unlabelled)
+        return f"turn enrolment on (docs/enrolment.md), then: {opt_in_step(policy, unlabelled)}"
+    return opt_in_step(policy, unlabelled)
+
+
+def opt_in_step(policy: Policy, namespaces: Sequence[str]) -> str:
+    """Return the instruction that opts namespaces in: by the policy's list if it has one, else by the label."""
+    return _label(namespaces) if policy.enforce is None else f"add {', '.join(namespaces)} to `enforce`"
 
 
 def _label(namespaces: Sequence[str]) -> str:

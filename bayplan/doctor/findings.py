@@ -95,10 +95,11 @@ class DoctorResult:
         schedulers = None if self.schedulers is None else [one.as_json() for one in self.schedulers]
         return {"ok": self.exit_code is Exit.OK, "checks": self.states, "findings": findings, "schedulers": schedulers}
 
-    def lines(self, information: Iterable[str] = ()) -> Iterator[str]:
+    def lines(self, information: Iterable[str] = (), *, idle: str = "") -> Iterator[str]:
         """Yield the numbered findings and a summary. Lines are not wrapped, so that commands can be copied."""
+        yield from (idle, "") if idle else ()
         yield from self._numbered()
-        if all(one.severity is Severity.NOTE for _, one in self.findings):
+        if not idle and all(one.severity is Severity.NOTE for _, one in self.findings):
             yield "No problems found."
         if self.schedulers:
             yield f"schedulers: {', '.join(map(str, self.schedulers))}"

@@ -76,10 +76,11 @@ def check_refusals(installation: InstallationReader) -> Iterator[Finding]:
             if its:
                 untested[namespace] = plain
         elif isinstance(refusal := _admit(installation, namespace, _steered(installation, plain)), str):
+            unlabel = f"run: kubectl label namespace {namespace} {ENROLL}-"
             yield warning(
                 f"admission in {namespace} refuses a steered pod, so replacements there are not steered: {refusal}",
-                f"let that policy admit what the webhook adds (docs/steering.md#what-a-replacement-gets), or run: "
-                f"kubectl label namespace {namespace} {ENROLL}-",
+                "let that policy admit what the webhook adds (docs/steering.md#what-a-replacement-gets), or "
+                + (unlabel if installation.policy.enforce is None else f"take {namespace} out of `enforce`"),
             )
     if untested:
         why = untested[min(untested)]

@@ -7,7 +7,7 @@ from typing import Final
 from bayplan.doctor.findings import Finding, warning
 from bayplan.doctor.installation import SCHEDULER, InstallationReader
 from bayplan.schedulers import describe_admission, find_schedulers
-from policies.scope import PodScope, labelled_namespaces, opts_out
+from policies.scope import PodScope, opted_in_namespaces, opts_out
 from policies.values.cluster import PODS
 from policies.values.enrolment import ENROLL, ENROLLED_KINDS
 from policies.values.formatting import format_count
@@ -47,7 +47,11 @@ def check_chosen_at_admission(installation: InstallationReader) -> Iterator[Find
     policy, cluster = installation.policy, installation.cluster(PODS)
     if not policy.enrols:
         return
-    scope, labelled = PodScope.of(policy.scope, installation.namespace, cluster), {*labelled_namespaces(cluster)}
+    scope, labelled = (
+        PodScope.of(policy.scope, installation.namespace, cluster),
+        {*opted_in_namespaces(cluster, policy)},
+    )
+    switch = f"the label {ENROLL}" if policy.enforce is None else "`enforce`"
     passed_over = [
         pod
         for pod in cluster.pods.values()
@@ -57,6 +61,6 @@ def check_chosen_at_admission(installation: InstallationReader) -> Iterator[Find
     for one in find_schedulers(cluster, passed_over):
         if one.at_admission:
             yield warning(
-                f"{describe_admission(one)}, which defeats enrolment: the label {ENROLL} does not bring them in scope",
+                f"{describe_admission(one)}, which defeats enrolment: {switch} does not bring them in scope",
                 f'{_ONE_SCHEDULER}\nor leave them out: label their pod templates with {ENROLL}: "false"',
             )

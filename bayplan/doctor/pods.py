@@ -67,7 +67,7 @@ def check_placed(installation: InstallationReader) -> Iterator[Finding]:
             f"start the kube-scheduler with the profile {names}, or read its log",
         )
     # Under the default scope, pods opt in by their scheduler name, so other schedulers' pods are expected.
-    explicit = wanted.namespaces.include or scope.selector.requirements
+    explicit = installation.policy.enforce or wanted.namespaces.include or scope.selector.requirements
     if installation.steers_by_webhook:
         return  # the check `steering` says who is left out
     if explicit and (others := [pod for pod in live if scope.only_scheduler_differs(pod)]):
@@ -88,7 +88,7 @@ def check_reservations(installation: InstallationReader) -> Iterator[Finding]:
         for pod in _live(installation)
         if next_scheduler(pod, installation.cluster()) == _DEFAULT_SCHEDULER and can_be_in_scope(pod, scope)
     ]:
-        finding = warning if installation.policy.eviction.mode == "enforce" else note  # observing reserves nothing
+        finding = warning if policy.moves_pods else note  # observing reserves nothing
         yield finding(
             f"pods of {_DEFAULT_SCHEDULER} ({_named(others)}) may take the room that a plan reserves, "
             "which would end the plan",
@@ -130,8 +130,9 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
     if policy.drains.enabled and not policy.needs_steering and not policy.unsteered_rules:
         return  # only others evict
     cluster = ScaleReader(installation.api, installation.clock).add_to(installation.cluster(NODES, PODS), policy)
-    context = preview_context(cluster, policy, observing=False, own_namespace=installation.namespace)
-    pods = [pod for pod in _live(installation) if pod.node is not None]
+    # While the list is empty, pods are judged as if they were on it. After that, only those on it matter.
+    context = preview_context(cluster, policy, observing=policy.enforce == (), own_namespace=installation.namespace)
+    pods = [pod for pod in _live(installation) if pod.node and (not policy.enforce or policy.lists(pod.namespace))]
     # With steering, the rails are asked about moves for load. Other rules may still evict any scheduler's pods.
     others = ", ".join(policy.unsteered_rules) if policy.needs_steering else ""
     found = [_none_evictable(installation, pods, context, "evicted for load" if others else "evicted")]
@@ -160,7 +161,8 @@ def check_evictable(installation: InstallationReader) -> Iterator[Finding]:
 def _awaits_label(pods: Sequence[Pod], context: EvictionContext) -> bool:
     """Return whether no pod is in scope for load, and the label that would bring some in is on no namespace."""
     policy = context.policy
-    if not (policy.enrols or policy.steers_by_webhook) or labelled_namespaces(context.cluster):
+    by_label = policy.enforce is None and (policy.enrols or policy.steers_by_webhook)
+    if not by_label or labelled_namespaces(context.cluster):
         return False
     scope = PodScope.under(policy, context.own_namespace, context.cluster)
     return all(map(scope.exemption, pods)) and any(map(scope.only_scheduler_differs, pods))
@@ -175,10 +177,12 @@ def _fix(installation: InstallationReader, pods: Sequence[Pod], context: Evictio
 
     All steps are listed at once, so that applying one fix does not just reveal the next refusal.
     """
-    scope = PodScope.under(installation.policy, installation.namespace, context.cluster)
+    scope = context.scope
     eligible = (pod for pod in pods if can_be_in_scope(pod, scope))
     by_workload = {workload_of(pod): pod for pod in sorted(eligible, key=str, reverse=True)}
     tried = sorted(by_workload.values(), key=lambda pod: scope.exemption(pod) is not None)[:_WORKLOADS_TRIED]
+    if not tried and installation.policy.enforce is not None:
+        return "run a workload in a namespace that `enforce` names"
     if not tried and installation.steers_by_webhook:
         return "run a workload in a labelled namespace that `scope.namespaces` covers"
     if not tried:

@@ -147,6 +147,11 @@ def _entries(installation: InstallationReader, configuration: KubeSchedulerConfi
     return [one for one, url in urls if url.endswith(ends) or ("bayplan" in url and url.endswith("/v1"))]
 
 
+def lacks_entry(installation: InstallationReader) -> bool:
+    """Return whether no kube-scheduler is configured to call the extender."""
+    return not any(_entries(installation, one) for one in configurations(installation))
+
+
 def check_entries(installation: InstallationReader) -> Iterator[Finding]:
     """Find a missing or wrong entry for the extender."""
     for configuration in configurations(installation):

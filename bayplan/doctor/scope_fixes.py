@@ -6,10 +6,10 @@ They suggest adding a scheduler to the scope only if that scheduler calls the ex
 from collections.abc import Iterator, Sequence
 
 from bayplan.doctor import scheduler
-from bayplan.doctor.enrolment import can_be_enrolled, enrolment_step
+from bayplan.doctor.enrolment import can_be_enrolled, enrolment_step, opt_in_step
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import InstallationReader
-from policies.scope import PodScope, labelled_namespaces, next_scheduler, opts_out
+from policies.scope import PodScope, next_scheduler, opted_in_namespaces, opts_out
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.pods import Pod
 from sources.kube.api import ApiError
@@ -54,8 +54,8 @@ def scheduler_steps(installation: InstallationReader, pods: Sequence[Pod]) -> It
 def webhook_steps(installation: InstallationReader, pods: Sequence[Pod]) -> Iterator[str]:
     """Yield the steps that let the webhook steer the replacements of these pods."""
     cluster, names = installation.cluster(), installation.policy.scope.scheduler_names
-    if unlabelled := sorted({pod.namespace for pod in pods}.difference(labelled_namespaces(cluster))):
-        yield f"kubectl label namespace {' '.join(unlabelled)} {ENROLL}=true"
+    if left_out := sorted({pod.namespace for pod in pods} - {*opted_in_namespaces(cluster, installation.policy)}):
+        yield opt_in_step(installation.policy, left_out)
     if pods and all(opts_out(pod, cluster) for pod in pods):
         yield f"remove the label {ENROLL} from the pod template of {pods[0]}"
     for name in sorted({next_scheduler(pod, cluster) for pod in pods}.difference(names)):

@@ -28,7 +28,7 @@ def check_scope(installation: InstallationReader) -> Iterator[Finding]:
     cluster, policy = installation.cluster(PODS), installation.policy
     scope = PodScope.under(policy, installation.namespace, cluster)
     included = cluster.namespace_labels.keys() & policy.scope.namespaces.include
-    if unlabelled := sorted(included.difference(labelled_namespaces(cluster))):
+    if policy.enforce is None and (unlabelled := sorted(included.difference(labelled_namespaces(cluster)))):
         yield note(
             f"{first_and_count(unlabelled)} is included but lacks the label {ENROLL}=true: no pod there moves for load",
             f"kubectl label namespace {' '.join(unlabelled)} {ENROLL}=true",
@@ -36,11 +36,12 @@ def check_scope(installation: InstallationReader) -> Iterator[Finding]:
     if others := [
         pod
         for pod in live_pods(cluster.pods.values())
-        if scope.only_scheduler_differs(pod) and why_not_opted_in(pod, cluster) is None
+        if scope.only_scheduler_differs(pod) and why_not_opted_in(pod, cluster, policy) is None
         if pod.owner and not traits_of(pod.owner).finishes and pod.scheduler_name != SECOND_SCHEDULER
     ]:
         yield warning(
-            f"labelled namespaces use {', '.join(map(str, find_schedulers(cluster, others)))}, "
+            f"{'labelled' if policy.enforce is None else 'listed'} namespaces use "
+            f"{', '.join(map(str, find_schedulers(cluster, others)))}, "
             "which scope.schedulerNames lacks: those pods do not move for load",
             "\n".join(webhook_steps(installation, others)),
         )

@@ -102,13 +102,18 @@ def check_calls(installation: InstallationReader) -> Iterator[Finding]:
     served = served_namespaces(installation, labels)
     selector = label_selector(entry.get("namespaceSelector") or {})
     selected = [name for name in served if selector is not None and selector.matches(labels[name])]
+    how = "labelled" if installation.policy.enforce is None else "listed"
     if missed := sorted({*served} - {*selected}):
         yield error(
-            f"the webhook's namespaceSelector leaves out labelled namespaces: {first_and_count(missed)}",
+            f"the webhook's namespaceSelector leaves out {how} namespaces: {first_and_count(missed)}",
             "change the policy through Helm, or patch the selector with Kustomize",
         )
     if selected:
         yield from _check_probe(installation, entry, selected)
+    elif not served and installation.policy.enforce is not None:
+        yield note(
+            "no namespace is in enforce, so the webhook is neither used nor tested", "run this again once one is"
+        )
     elif not served:
         yield note(
             f"no namespace in scope has the label {ENROLL}=true, so the webhook is neither used nor tested",
@@ -124,6 +129,8 @@ def is_called_for_pods(entry: Raw) -> bool:
 def served_namespaces(installation: InstallationReader, labels: Mapping[str, Mapping[str, str]]) -> list[str]:
     """Return the namespaces in which replacements should be steered, given the labels of each."""
     policy = installation.policy
+    if policy.enforce is not None:
+        return sorted(name for name in labels if policy.lists(name) and name != installation.namespace)
     labelled = {
         name for name, its in labels.items() if its.get(ENROLL) == "true" and policy.scope.namespaces.cover(name)
     }

@@ -6,6 +6,7 @@ from typing import Final
 import click
 
 from bayplan.exits import Exit
+from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command
 from bayplan.importing.finding import FoundPolicy, find_policies
 from bayplan.importing.settings import CannotImportError, Outcome
 from bayplan.importing.translation import Translation, translate
@@ -15,7 +16,7 @@ from policies.model.loading import load, yaml_text
 from policies.model.policy import Policy
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
-_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
+_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until `enforce` names a namespace.\n"
 _FOR_CONSOLIDATION: Final = (
     "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment,surge.enabled=true",
     "Consolidation needs its replacements steered: --set layout=control-plane-host, service or webhook.",
@@ -67,7 +68,13 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
         return [*lines, *_FOR_CONSOLIDATION]
     if not policy.rules:
         return [*lines, "warning: no plugin became a rule, so this policy does nothing"]
-    lines.append("Install it with the chart: --set layout=descheduler --set-file policyText=FILE")
+    flags = f"-f {VALUES_FILE} --set-file policyText=FILE"
+    lines += [
+        "Install it, observe, and then name where it may act:",
+        f"  bayplan assess --layout descheduler --write-values {VALUES_FILE}",
+        f"  {helm_command('install', flags)}",
+        f"  {helm_command('upgrade', flags, ENFORCE_FLAG)}",
+    ]
     if policy.needs_extender:
         settings = "descheduler.kind=Deployment and surge.enabled=true"
         lines.append(f"The rule buoyancy needs more: a layout with the extender or the webhook, {settings}.")

@@ -68,11 +68,11 @@ def fenced_lists(installation: InstallationReader, policy: Policy) -> dict[str, 
     }
 
 
-def enrolled_namespaces(installation: InstallationReader) -> list[str] | None:
+def enrolled_namespaces(installation: InstallationReader, policy: Policy | None = None) -> list[str] | None:
     """Return the namespaces whose new pods get the second scheduler now, or None if that cannot be read."""
     try:
         enrolment = read_enrolment(installation.api, installation.namespace).value
-        names = _labelled(installation)
+        names = _opted_in(installation, policy)
     except ApiError:
         return None
     return sorted(filter(enrolment.covers, names)) if enrolment.admits and enrolment.working else []
@@ -81,12 +81,15 @@ def enrolled_namespaces(installation: InstallationReader) -> list[str] | None:
 def steered_namespaces(installation: InstallationReader, policy: Policy) -> list[str] | None:
     """Return the namespaces whose moves the webhook may steer, or None if they cannot be listed."""
     try:
-        names = {*_labelled(installation)}.difference(excluded_namespaces(policy, installation.namespace))
+        names = {*_opted_in(installation, policy)}.difference(excluded_namespaces(policy, installation.namespace))
     except ApiError:
         return None
     return sorted(filter(policy.scope.namespaces.cover, names))
 
 
-def _labelled(installation: InstallationReader) -> list[str]:
+def _opted_in(installation: InstallationReader, policy: Policy | None) -> list[str]:
+    if policy is not None and policy.enforce is not None:
+        names = (one["metadata"]["name"] for one in list_raw(installation.api, "/api/v1/namespaces").items)
+        return [*filter(policy.lists, names)]
     labelled = list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items
     return [one["metadata"]["name"] for one in labelled]

@@ -26,7 +26,7 @@ _HEALTHY: Final = frozenset({State.PAUSED, *(state for state in State if state.h
 def render(status: _Json) -> list[str]:
     """Return the lines of a status."""
     powers = status.get("mayAct")
-    return [*_fitted(status), *(("", *describe_powers(powers)) if powers else ())]
+    return [*_fitted(status), *(("", *describe_powers(powers)) if powers else ()), *status.get("next", ())]
 
 
 def _fitted(status: _Json) -> list[str]:
@@ -73,6 +73,8 @@ def _age(at: str, now: float) -> str:
 
 def _head(status: _Json, now: float) -> Iterator[str]:
     state, cause, run = status["state"], status["cause"], status["lastRun"]
+    if idle := status.get("idle"):
+        yield idle["message"]
     if state == State.PAUSED and status["pause"]:
         yield f"State: {status['pause']}; end it with `bayplan resume`"
     elif status.get("starting"):

@@ -11,6 +11,7 @@ from typing import Final, TypeVar
 
 import click
 
+from bayplan.doctor.idle import absent_namespaces, find_idle, next_steps
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.reach import STILL_OBSERVING
 from bayplan.doctor.state import why_starting
@@ -85,7 +86,8 @@ class StatusReader:
             ApiError: the API server cannot be reached, or does not accept the credentials.
         """
         installation = self._installation
-        installation.api.request("GET", "/version")  # an unreachable cluster is one error, not one for each part
+        # Asked first, so that an unreachable cluster is one error, not one for each part.
+        installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
         services = self._part("services", lambda: _services(installation.containers))
         stored = self._part("state", self._report)
         report = None if stored is None else stored.get("status") or {}
@@ -100,11 +102,13 @@ class StatusReader:
         single = policy and services and installation.makes_single_runs
         left_out = self._inputs.loaded.left_out_of_single_runs if single else None
         fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
-        period = period_in(stored or {}, now=now)
+        period, idle = period_in(stored or {}, now=now), find_idle(installation)
         return {
             "namespace": self._namespace,
             "at": rfc3339(now),
             **state,
+            "idle": idle,
+            "next": [] if idle else [*next_steps(installation)],
             "totals": period and period.as_json(detailed=False),
             "services": services,
             "leftOut": left_out,
@@ -169,12 +173,13 @@ class StatusReader:
             "paused": paused or policy.eviction.paused,
             "rightsGranted": granted_rights(self._installation, policy, self._pool),
             "enrolled": self._enrolled(policy),
+            "absent": absent_namespaces(self._installation, (*(policy.enforce or ()), *(policy.drains.enforce or ()))),
         }
 
     def _enrolled(self, policy: Policy) -> list[str] | None:
         if policy.steers_by_webhook:
             return steered_namespaces(self._installation, policy)
-        return enrolled_namespaces(self._installation) if policy.enrols else []
+        return enrolled_namespaces(self._installation, policy) if policy.enrols else []
 
     def _has_leader(self) -> bool:
         return has_leader(self._installation.api, self._namespace, self._installation.clock)

@@ -269,7 +269,7 @@ def test_past_overload_is_found_with_its_causes_and_an_estimate(most_points):
     assert (assessment.gain.overload_without, assessment.gain.moves) == (3 * HOUR, 1)
     assert assessment.gain.overload_with <= 600
     assert bool(source.refused) == (most_points == 50)
-    assert load(write_policy_text(assessment, None), file="p").preset == "recommended"
+    assert load(write_policy_text(assessment, None), file="p").preset == "recommended-v2"
 
 
 class RolledOut(Recorded):

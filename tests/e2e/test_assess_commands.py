@@ -100,13 +100,12 @@ def variant(request, cluster, monkeypatch):
             stack.enter_context(behind_firewall(cluster, monkeypatch))
         cluster.wait_until_bare()
         yield request.param
-    cluster.plane.kubectl("label", "namespace", "--all", "bayplan.dev/enroll-")
 
 
 def printed_commands(screen):
-    """Return the commands in the indented lines that end the screen, with the registry filled in."""
+    """Return the commands that end the screen, with the registry filled in. The last, which enforces, is left out."""
     block = textwrap.dedent(re.search(r"(?m)(^  .*\n)+\Z", screen)[0])
-    return re.split(r"(?<!\\)\n", block.strip().replace("REGISTRY", REGISTRY))
+    return block.replace("REGISTRY", REGISTRY).splitlines()[:-1]
 
 
 def test_the_printed_commands_give_a_clean_installation_that_observes(variant, cluster, tmp_path):
@@ -123,12 +122,19 @@ def test_the_printed_commands_give_a_clean_installation_that_observes(variant, c
         installation.wait(lambda: observed(installation) >= causes, "the moves to be observed")
     code, result = installation.ask("doctor", *(OwnScheduler.doctor_options if by_hand else ()))
 
+    assert result["idle"] is None
     assert (code, [one for one in result["findings"] if one["severity"] != "note"]) == (0, [])
-    assert ("kubelets=" not in screen) == variant.prometheus
+    assert ("kubelets:" not in (tmp_path / "values.yaml").read_text()) == variant.prometheus
     assert cluster.api.items(f"/api/v1/namespaces/{SHOP}/pods") == before
     assert {one["spec"]["mode"] for one in installation.records()} == {"observe"}
     egress = cluster.api.get(f"/apis/networking.k8s.io/v1/namespaces/{OWN}/networkpolicies/bayplan-egress")
     assert ({"port": POD_PORT, "protocol": "TCP"} in egress["spec"]["egress"][0]["ports"]) == variant.firewall
     if variant.firewall:
-        checkout.run("bayplan policy check --live policy.yaml")
+        checkout.run("bayplan policy check --live")
         assert "through the API server" not in checkout.run(f"bayplan explain node {CPU_HOT}")
+
+    enforcing = screen.splitlines()[-1]
+    assert checkout.attempt(enforcing)[0], "pasted unchanged, it must not enforce"
+    checkout.run(enforcing.replace("NAMESPACE", SHOP))
+    status = checkout.run("bayplan status")
+    assert (f"What may act, in {SHOP};" in status, "rights lacking" in status) == (True, False)

@@ -1,0 +1,234 @@
+"""Finds out whether an installation can do nothing, for the first line of `status` and `doctor`.
+
+The chart's _notes.tpl gives the same reasons and command. What cannot be read is no reason, and no step lists all pods.
+"""
+
+import math
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from typing import Final, NamedTuple
+
+from bayplan.doctor.enrolment import is_installed
+from bayplan.doctor.findings import CannotCheckError
+from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader, Raw
+from bayplan.doctor.scheduler import lacks_entry
+from bayplan.doctor.versions import lacks_enrolment
+from bayplan.helm import ENFORCE_FLAG, cluster_flags, helm_command
+from policies.eviction.rules.registry import rules_for
+from policies.model.fields import EVERYWHERE
+from policies.model.loading import load_preset
+from policies.model.presets import builds_on
+from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
+from policies.values.messages import RemarkCause, cause_of
+from policies.values.pods import DEFAULT_SCHEDULER
+from policies.values.workload_kinds import DEPLOYMENT, STATEFUL_SET
+from sources.kube.api import ApiError
+from sources.kube.decode_fields import MalformedObject
+from sources.kube.decode_pods import decode_pod
+from sources.kube.listing import list_raw
+from sources.prometheus.service import find_service
+
+_PRESET: Final = "recommended-v2"
+_UNREADABLE: Final = (ApiError, CannotCheckError, MalformedObject)
+_SAMPLED_PODS: Final = 500
+_MARGIN: Final = 60.0  # seconds, for calls to a replica that was being replaced, or since the metrics were read
+_OWN_SCHEDULER: Final = "docs/reference/deployment.md#the-clusters-own-scheduler"
+
+
+class _Idle(NamedTuple):
+    reason: str
+    flags: str
+    purpose: str = f"To switch to {_PRESET}, observing"
+    only_load: bool = True
+
+
+def find_idle(installation: InstallationReader) -> dict[str, str] | None:
+    """Return the `reason` why Bayplan can do nothing, the `command` that ends that, and both as a `message`."""
+    for find in (_held_back, _unused, _unlabelled, _without_source, _without_rules, _never_called, _lists_nothing):
+        with suppress(*_UNREADABLE):
+            if idle := find(installation):
+                policy, command = installation.policy, _upgrade(installation, idle.flags)
+                unaided = installation.serves_drains or any(not one.needs_signals for one in rules_for(policy))
+                about = " about load" * (idle.only_load and unaided)
+                how = "" if _release(installation) else " (without Helm, see docs/kustomize.md)"
+                message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{how}: {command}"
+                return {"reason": idle.reason, "command": command, "message": message}
+    return None
+
+
+def next_steps(installation: InstallationReader) -> Iterator[str]:
+    """Yield what a new installation may still need: its scheduler's configuration, and a namespace to act in."""
+    with suppress(*_UNREADABLE):
+        if _awaits_call(installation):
+            yield f"kube-scheduler has not called the extender yet. If you have not configured it: {_OWN_SCHEDULER}"
+    with suppress(*_UNREADABLE):
+        if installation.policy.enforce == ():
+            by_helm = _release(installation) and _upgrade(installation, f"--reuse-values {ENFORCE_FLAG}")
+            yield f"To let it act in a namespace: {by_helm or 'add it to `enforce` (docs/kustomize.md)'}"
+
+
+def absent_namespaces(installation: InstallationReader, names: tuple[str, ...]) -> list[str]:
+    """Return those names of a list that are known not to be namespaces."""
+    with suppress(ApiError):
+        return [one for one in sorted({*names} - {EVERYWHERE}) if not installation.find(f"/api/v1/namespaces/{one}")]
+    return []
+
+
+def _release(installation: InstallationReader) -> str | None:
+    annotations = (one.workload["metadata"].get("annotations") or {} for one in installation.containers)
+    return next(filter(None, (one.get("meta.helm.sh/release-name") for one in annotations)), None)
+
+
+def _upgrade(installation: InstallationReader, flags: str) -> str:
+    release = _release(installation) or "bayplan"
+    return helm_command("upgrade", flags, cluster_flags(), namespace=installation.namespace, release=release)
+
+
+def _held_back(installation: InstallationReader) -> _Idle | None:
+    policy = installation.policy
+    if not (policy.enforce or policy.drains.enforce) or policy.eviction.mode == "enforce":
+        return None
+    reason, flags = "eviction.mode is observe, which overrides the list enforce", "--set policy.eviction.mode=enforce"
+    return _Idle(reason, f"--reuse-values {flags}", "To let it act where the list says", only_load=False)
+
+
+def _lists_nothing(installation: InstallationReader) -> _Idle | None:
+    names = (*(installation.policy.enforce or ()), *(installation.policy.drains.enforce or ()))
+    if not names or {*absent_namespaces(installation, names)} != {*names}:
+        return None
+    reason = f"no listed namespace exists ({', '.join(names)})"
+    return _Idle(reason, f"--reuse-values {ENFORCE_FLAG}", "To name another", only_load=False)
+
+
+def _unused(installation: InstallationReader) -> _Idle | None:
+    policy = installation.policy
+    if not _has_second_scheduler(installation) or {*policy.scope.scheduler_names} != {SECOND_SCHEDULER}:
+        return None
+    can_enrol = is_installed(installation)
+    if (can_enrol and policy.enrols) or _is_scheduler_named(installation):
+        return None
+    by_webhook = lacks_enrolment(installation) or builds_on(installation.loaded.preset, "recommended")
+    settings = ["policy.scope.enrolment=true"] if can_enrol else ["layout=webhook"] * by_webhook
+    return _Idle(f"no pod uses {SECOND_SCHEDULER}", _switch(installation, *settings))
+
+
+def _unlabelled(installation: InstallationReader) -> _Idle | None:
+    policy = installation.policy
+    if policy.enforce is not None or not policy.moves_pods or not (policy.enrols or policy.steers_by_webhook):
+        return None
+    if list_raw(installation.api, "/api/v1/namespaces", select={"labelSelector": f"{ENROLL}=true"}).items:
+        return None
+    if policy.enrols and (DEFAULT_SCHEDULER in policy.scope.scheduler_names or _is_scheduler_named(installation)):
+        return None
+    return _Idle(f"no namespace is labelled {ENROLL}=true", _switch(installation))
+
+
+def _without_source(installation: InstallationReader) -> _Idle | None:
+    signals = installation.policy.signals
+    if _lacks_prometheus(installation):
+        return _Idle(f"there is no Prometheus at {signals.prometheus.url}", _switch(installation))
+    if signals.source == "metrics-server" and not _serves_metrics(installation):
+        source = "policy.signals.source=kubelet --set kubelets=unverified"
+        return _Idle("there is no metrics-server", _switch(installation, source=source))
+    if signals.source == "kubelet" and _reads_no_kubelet(installation):
+        source = _other_source(installation)
+        if "metrics-server" in source or not signals.kubelet.insecure_skip_verify:  # else `doctor` has the fix
+            source += " --set kubelets=" * ("metrics-server" in source)
+            return _Idle("no kubelet can be read", _switch(installation, source=source))
+    return None
+
+
+def _without_rules(installation: InstallationReader) -> _Idle | None:
+    if not installation.is_standalone or installation.serves_drains:
+        return None
+    if any(not one.needs_signals for one in rules_for(installation.policy)):
+        return None
+    return _Idle("the policy has no rule that works in this layout", _switch(installation))
+
+
+def _never_called(installation: InstallationReader) -> _Idle | None:
+    if not _awaits_call(installation):
+        return None
+    if not (installation.scheduler_config and lacks_entry(installation)) and not _has_placed_pods(installation):
+        return None
+    purpose = f"Configure it ({_OWN_SCHEDULER}), or switch to the layout webhook, observing"
+    return _Idle("kube-scheduler does not call the extender", _switch(installation, "layout=webhook"), purpose)
+
+
+def _switch(installation: InstallationReader, *layout: str, source: str = "") -> str:
+    """Return Helm's flags for the newest preset, acting nowhere."""
+    policy, settings = installation.policy, [f"preset={_PRESET}", "'enforce={}'", *layout]
+    if source:
+        settings.append(source)
+    elif policy.signals.source == "metrics-server":
+        settings.append("policy.signals.source=metrics-server")
+    elif _known(_lacks_prometheus, installation):
+        settings.append(_other_source(installation))
+    settings += ["'drains.enforce={}'"] * bool(policy.drains.enforce)
+    return " --set ".join(("--reset-then-reuse-values", *settings))
+
+
+def _known(fact: Callable[[InstallationReader], bool], installation: InstallationReader) -> bool:
+    with suppress(*_UNREADABLE):
+        return fact(installation)
+    return False
+
+
+def _other_source(installation: InstallationReader) -> str:
+    return "policy.signals.source=metrics-server" if _known(_serves_metrics, installation) else "kubelets=unverified"
+
+
+def _serves_metrics(installation: InstallationReader) -> bool:
+    return installation.find("/apis/metrics.k8s.io/v1beta1") is not None
+
+
+def _lacks_prometheus(installation: InstallationReader) -> bool:
+    """Only the presets' address and those in `.svc` are known to mean a Service."""
+    signals, usual = installation.policy.signals, load_preset(_PRESET).policy.signals.prometheus.url
+    if signals.source != "prometheus" or not signals.resources or signals.prometheus.namespace is None:
+        return False
+    is_service = signals.prometheus.url == usual or ".svc" in signals.prometheus.url
+    return is_service and not find_service(installation.api, signals.prometheus, own_namespace=installation.namespace)
+
+
+def _reads_no_kubelet(installation: InstallationReader) -> bool:
+    return bool(installation.measuring) and all(
+        RemarkCause.KUBELETS_UNREADABLE in map(cause_of, one.remarks) and not one.total("signal_nodes", state="fresh")
+        for one in installation.measuring
+    )
+
+
+def _has_second_scheduler(installation: InstallationReader) -> bool:
+    return any(one.service == SCHEDULER for one in installation.containers)
+
+
+def _some_pods(installation: InstallationReader, scheduler: str, limit: int) -> list[Raw]:
+    query = {"fieldSelector": f"spec.schedulerName={scheduler}", "limit": str(limit)}
+    found = installation.api.request("GET", "/api/v1/pods", query=query).body.get("items") or ()
+    return [one for one in found if one["spec"].get("schedulerName") == scheduler]
+
+
+def _is_scheduler_named(installation: InstallationReader) -> bool:
+    """A workload that is scaled to zero counts too: without the second scheduler, its pods would get no node."""
+    return bool(_some_pods(installation, SECOND_SCHEDULER, 1)) or any(
+        raw["spec"].get("template", {}).get("spec", {}).get("schedulerName") == SECOND_SCHEDULER
+        for kind in (DEPLOYMENT, STATEFUL_SET)
+        for raw in list_raw(installation.api, f"/apis/apps/v1/{kind.resource}").items
+    )
+
+
+def _awaits_call(installation: InstallationReader) -> bool:
+    """Return whether the cluster's own scheduler should call the extender, and no replica has had a call."""
+    if _has_second_scheduler(installation) or all(one.service != EXTENDER for one in installation.containers):
+        return False
+    replicas = installation.replicas
+    return bool(replicas) and all(one.samples and not one.total("request_seconds_count") for one in replicas)
+
+
+def _has_placed_pods(installation: InstallationReader) -> bool:
+    """Return whether a sample shows a pod that was scheduled while all replicas of the extender were Ready."""
+    names = {one.name for one in installation.replicas}
+    own = (decode_pod(raw) for raw in installation.pods if raw["metadata"]["name"] in names)
+    since = max((pod.ready_since or math.inf for pod in own), default=math.inf) + _MARGIN
+    pods = map(decode_pod, _some_pods(installation, installation.policy.scope.scheduler_names[0], _SAMPLED_PODS))
+    return any(since < (pod.bound_at or 0) < installation.clock.now() - _MARGIN for pod in pods if not pod.static)

@@ -1,0 +1,167 @@
+"""`status` and `doctor` begin with why an installation can do nothing, and speak of the list where there is one."""
+
+from contextlib import nullcontext
+
+import pytest
+import yaml
+from click.testing import CliRunner
+
+from bayplan.cli import main
+from bayplan.doctor.idle import find_idle, next_steps
+from bayplan.doctor.installation import InstallationReader
+from bayplan.powers import describe_powers, powers_of
+from policies.model.loading import load
+from policies.values.messages import RemarkCause
+from sources.kube.api import ApiResponse, NotFound
+from sources.kube.decode_fields import rfc3339
+from tests.bayplan.test_doctor import FRESH, FakeInstallation
+from tests.builders import NOW
+from tests.manifests import NAMESPACE
+from tests.raw import raw_namespace, raw_pod
+
+SWITCH = "--reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={}'"
+V2 = {"preset": "recommended-v2", "signals": {"source": "kubelet"}}
+STEERED = V2 | {"steering": {"by": "webhook"}}
+
+
+class Fake(FakeInstallation):
+    """Also has a version, and may serve metrics-server's API."""
+
+    version, has_metrics = "v1.37.0", False
+
+    def request(self, method, path, **options):
+        """Answer a GET or a review."""
+        if path == "/version" or (self.has_metrics and "metrics.k8s.io" in path):
+            return ApiResponse(200, {"gitVersion": self.version}, NOW)
+        if path.startswith("/apis/") and path.count("/") <= 3:
+            raise NotFound(404)
+        return super().request(method, path, **options)
+
+    def reader(self):
+        """Read the installation as the release `mine`."""
+        for raw in self.objects:
+            raw["metadata"].setdefault("annotations", {})["meta.helm.sh/release-name"] = "mine"
+        made = InstallationReader(self, NAMESPACE, get_page=self._page)
+        made.server_version = self.version
+        return made
+
+
+def unused():
+    fake = Fake(preset="kubelet-psi")
+    fake.objects = [raw for raw in fake.objects if raw["metadata"].get("namespace") != "default"]
+    fake.pod["spec"]["schedulerName"] = "default-scheduler"
+    return fake
+
+
+@pytest.mark.parametrize(
+    ("version", "has_metrics", "flags"),
+    [
+        ("v1.32.0", False, "layout=webhook --set kubelets=unverified"),
+        ("v1.37.0", True, "policy.signals.source=metrics-server"),
+    ],
+)
+def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metrics, flags):
+    fake = unused()
+    fake.version, fake.has_metrics = version, has_metrics
+
+    idle = find_idle(fake.reader())
+
+    assert idle["message"].startswith("Bayplan can do nothing: no pod uses bayplan-scheduler. To switch")
+    assert idle["command"].startswith("helm upgrade mine ")
+    assert idle["command"].endswith(f"{SWITCH} --set {flags}")
+
+
+def test_what_cannot_be_read_is_no_reason():
+    (fake := unused()).forbidden = {"pods", "services"}
+
+    assert find_idle(fake.reader()) is None
+
+
+@pytest.mark.parametrize(
+    ("layout", "policy", "said"),
+    [
+        ("base", {"preset": "kubelet-psi"}, ": there is no Prometheus at"),
+        ("base", V2 | {"signals": {"source": "metrics-server"}}, " about load: there is no metrics-server"),
+        ("base", V2 | {"enforce": ["default"], "eviction": {"mode": "observe"}}, ": eviction.mode is observe, which"),
+        ("base", V2 | {"enforce": ["shpo"]}, ": no listed namespace exists (shpo)"),
+        ("overlays/webhook", STEERED | {"eviction": {"mode": "enforce"}}, " about load: no namespace is labelled"),
+        ("overlays/descheduler", {"signals": {"source": "none"}}, ": the policy has no rule"),
+    ],
+)
+def test_each_reason(layout, policy, said):
+    fake = Fake(layout, **policy)
+    fake.objects = [raw for raw in fake.objects if raw["kind"] != "Namespace"]
+
+    assert find_idle(fake.reader())["message"].startswith(f"Bayplan can do nothing{said}")
+
+
+def test_kubelets_are_a_reason_only_if_none_is_read():
+    fake = Fake(**V2)
+    fake.readyz |= {"remarks": ["bad certificate"], "remarkCauses": [RemarkCause.KUBELETS_UNREADABLE]}
+    assert find_idle(fake.reader()) is None
+
+    fake.metrics = FRESH.replace("} 1", "} 0")
+    assert find_idle(fake.reader())["command"].endswith(f"{SWITCH} --set kubelets=unverified")
+
+
+def test_a_scheduler_is_said_not_to_call_only_once_it_has_placed_a_pod():
+    fake = Fake("overlays/control-plane-host", **V2, scope={"schedulerNames": ["default-scheduler"]})
+    assert find_idle(fake.reader()) is None
+    assert "has not called the extender yet" in next(next_steps(fake.reader()))
+
+    fake.objects.append(pod := raw_pod("new", scheduler_name="default-scheduler"))
+    pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "True", "lastTransitionTime": rfc3339(NOW - 90)}]
+    assert find_idle(fake.reader())["reason"] == "kube-scheduler does not call the extender"
+
+    fake.metrics += 'bayplan_extender_request_seconds_count{verb="filter"} 1\n'
+    assert (find_idle(fake.reader()), [*next_steps(fake.reader())]) == (None, [])
+
+
+def run(command, fake, monkeypatch, *options):
+    fake.objects.remove(fake.pod)
+    fake.reader()
+    monkeypatch.setattr(f"bayplan.{command}.command.cluster_connection", lambda _: nullcontext(fake))
+    monkeypatch.setattr("bayplan.status.reading.StatusReader._load", lambda *_: None)
+    skipped = ["--skip=signals", "--skip=clocks", "--skip=objectives"] * (command == "doctor")
+    return CliRunner().invoke(main, [command, *skipped, *options], catch_exceptions=False).stdout
+
+
+@pytest.mark.parametrize("command", ["status", "doctor"])
+def test_it_is_the_first_line_and_its_command_reaches_the_same_cluster(command, monkeypatch):
+    first = run(command, unused(), monkeypatch, "--context=prod").splitlines()[0]
+
+    assert first.startswith("Bayplan can do nothing: ")
+    assert first.endswith(" --kube-context prod")
+
+
+@pytest.mark.parametrize("command", ["status", "doctor"])
+@pytest.mark.parametrize(
+    ("names", "said"),
+    [([], "--reuse-values --set 'enforce={NAMESPACE}'"), (["default", "shpo"], "in default, shpo; all else in scope")],
+)
+def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
+    fake = Fake("overlays/webhook", **STEERED, enforce=names)
+    fake.objects.append(raw_namespace("default"))
+
+    text = run(command, fake, monkeypatch)
+
+    assert said in text
+    assert [one for one in ("can do nothing", "label namespace", "labelled", "could ever be") if one in text] == []
+    assert ("namespace: shpo" in text or "shpo does not exist" in text) == bool(names)
+
+
+@pytest.mark.parametrize(
+    ("lists", "where", "evicts"),
+    [
+        ({"enforce": []}, "nowhere (enforce is empty); all namespaces in scope are observed", []),
+        ({"enforce": ["*"]}, "in every namespace in scope that is not protected", [[]]),
+        ({"enforce": ["a"]}, "in a; all else in scope is observed", [["a"]]),
+        ({"enforce": [], "drains": {"enforce": ["b"]}}, "for drains alone in b; all else in scope is observed", []),
+    ],
+)
+def test_powers_follow_the_lists(lists, where, evicts):
+    powers = powers_of(load(yaml.safe_dump(V2 | lists), file="p").policy)
+
+    assert describe_powers(powers)[0] == f"What may act, {where}"
+    assert [one["namespaces"] for one in powers["rightsNeeded"] if one["right"] == "evict pods"] == evicts
+    assert (powers["powers"][0]["mode"] == "enforce") == bool(evicts)
