@@ -12,7 +12,7 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.powers import describe_powers, powers_of
 from policies.model.loading import load
 from policies.values.messages import RemarkCause
-from sources.kube.api import ApiResponse, NotFound
+from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.decode_fields import rfc3339
 from tests.bayplan.test_doctor import FRESH, FakeInstallation
 from tests.builders import NOW
@@ -33,6 +33,8 @@ class Fake(FakeInstallation):
         """Answer a GET or a review."""
         if path == "/version" or (self.has_metrics and "metrics.k8s.io" in path):
             return ApiResponse(200, {"gitVersion": self.version}, NOW)
+        if method != "GET" and not path.endswith("/subjectaccessreviews"):
+            raise Forbidden(403)
         if path.startswith("/apis/") and path.count("/") <= 3:
             raise NotFound(404)
         return super().request(method, path, **options)

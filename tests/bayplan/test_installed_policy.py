@@ -175,7 +175,7 @@ def test_an_installation_in_another_namespace_is_named(site, line):
 )
 def test_assess_never_advises_installing_over_an_installation(site, line, reply):
     site.server.put(raw_object("v1", "ServiceAccount", "bayplan-descheduler", namespace=OWN))
-    site.answers["configmaps"] = reply
+    site.answers["configmaps/bayplan-policy"] = reply
 
     assert answer(line)["next"] == ["bayplan status"]
 
