@@ -127,9 +127,8 @@ def _without_source(installation: InstallationReader) -> _Idle | None:
     signals = installation.policy.signals
     if _lacks_prometheus(installation):
         return _Idle(f"there is no Prometheus at {signals.prometheus.url}", _switch(installation))
-    if signals.source == "metrics-server" and not _serves_metrics(installation):
-        source = "policy.signals.source=kubelet --set kubelets=unverified"
-        return _Idle("there is no metrics-server", _switch(installation, source=source))
+    if _lacks_metrics(installation):
+        return _Idle("there is no metrics-server", _switch(installation))
     if signals.source == "kubelet" and _reads_no_kubelet(installation):
         source = _other_source(installation)
         if "metrics-server" in source or not signals.kubelet.insecure_skip_verify:  # else `doctor` has the fix
@@ -160,6 +159,8 @@ def _switch(installation: InstallationReader, *layout: str, source: str = "") ->
     policy, settings = installation.policy, [f"preset={_PRESET}", "'enforce={}'", *layout]
     if source:
         settings.append(source)
+    elif _known(_lacks_metrics, installation):
+        settings += ["policy.signals.source=kubelet", "kubelets=unverified"]
     elif policy.signals.source == "metrics-server":
         settings.append("policy.signals.source=metrics-server")
     elif _known(_lacks_prometheus, installation):
@@ -180,6 +181,10 @@ def _other_source(installation: InstallationReader) -> str:
 
 def _serves_metrics(installation: InstallationReader) -> bool:
     return installation.find("/apis/metrics.k8s.io/v1beta1") is not None
+
+
+def _lacks_metrics(installation: InstallationReader) -> bool:
+    return installation.policy.signals.source == "metrics-server" and not _serves_metrics(installation)
 
 
 def _lacks_prometheus(installation: InstallationReader) -> bool:

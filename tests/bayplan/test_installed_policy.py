@@ -180,6 +180,16 @@ def test_assess_never_advises_installing_over_an_installation(site, line, reply)
     assert answer(line)["next"] == ["bayplan status"]
 
 
+@pytest.mark.slow
+def test_values_for_an_installation_come_with_an_upgrade_and_a_warning(site):
+    site.install("preset: standalone")
+
+    result = bayplan("assess --write-values values.yaml --registry r.example")
+
+    assert "To switch to these values:\n  helm upgrade bayplan " in result.stdout
+    assert "none of the installation's own settings" in result.stderr
+
+
 @pytest.mark.usefixtures("site")
 def test_assess_warns_if_it_proposes_another_policy_than_it_judged_by():
     assert "is for the preset cautious, but --write-values writes" in bayplan("assess --policy cautious").stderr

@@ -109,14 +109,14 @@ def test_command_says_why_it_has_no_signals(tmp_path, command, code, said):
     assert (result.exit_code, said in " ".join(result.output.split())) == (code, True), result.output
 
 
-@pytest.mark.parametrize(("most", "source", "value"), [(2, "kubelet", "kubelets="), (1, "none", "layout=descheduler")])
+@pytest.mark.parametrize(("most", "source", "value"), [(2, "kubelet", "kubelets:"), (1, "none", "layout: descheduler")])
 def test_assess_recommends_the_kubelets_up_to_their_limit(tmp_path, monkeypatch, most, source, value):
     monkeypatch.setattr(layout, "MAX_NODES", most)
     saved, written = tmp_path / "saved.json", tmp_path / "policy.yaml"
     objects = [raw_node("n1"), raw_node("n2"), *raw_workload("web", nodes=("n1", "n2"))]
     saved.write_text(json.dumps(raw_dump(objects)))
 
-    result = CliRunner().invoke(main, ["assess", str(saved), "--write-policy", str(written)])
+    result = CliRunner().invoke(main, ["assess", str(saved), "-ojson", "--write-policy", str(written)])
 
-    assert f"--set {value}" in result.output
+    assert value in json.loads(result.stdout)["values"]
     assert load(written.read_text(), file="p").policy.signals.source == source

@@ -118,7 +118,8 @@ def test_label_values_stay_strings_for_helm():
     assert "a: 'no' b: '1_000' c: 'y' d: web" in " ".join(printed.split())
 
 
-def test_the_page_shows_what_the_import_prints():
+def test_the_page_shows_what_the_import_prints(monkeypatch):
+    monkeypatch.setattr("bayplan.helm._chart", lambda: "deploy/chart")
     old, new, report = re.findall(r"(?ms)^```\w+\n(.*?)^```", PAGE.read_text())
     result = run(old)
     assert (result.stdout, result.stderr) == (new, report)
