@@ -38,9 +38,10 @@ class PlanRequester:
         """
         policy, observed = state.policy, state.for_unlisted
         stuck = _stuck_pods(outcomes, swaps, policy) if policy.plan.relief and state.analysis is not None else {}
-        if swaps or stuck or not observed:
-            wanted = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
-            known, workloads = self._shared.end_cycle(replace(state, for_unlisted=False), loaded, at=at, wanted=wanted)
+        if observed and not (swaps or stuck or policy.plan.violations):
+            return
+        wanted = bool(policy.keeps_planner_ready or swaps or self._deps.gate.plan)
+        known, workloads = self._shared.end_cycle(replace(state, for_unlisted=False), loaded, at=at, wanted=wanted)
         if swaps:
             self._ask(swapping.swap_request(swaps, state, at=at), observed=observed)
         if policy.plan.violations:

@@ -76,9 +76,10 @@ def test_a_comparison_names_the_setting_the_pod_and_the_rail():
 
 
 @pytest.mark.slow
-def test_an_observing_policy_moves_nothing_unless_enforced():
-    observed = json.loads(compare("-o json", eviction={"mode": "observe"}))["runs"][1]
-    enforced = json.loads(compare("-o json --enforce", eviction={"mode": "observe"}))
+@pytest.mark.parametrize("settings", [{"eviction": {"mode": "observe"}}, {"enforce": []}, {"enforce": ["other"]}])
+def test_an_observing_policy_moves_nothing_unless_enforced(settings):
+    observed = json.loads(compare("-o json", **settings))["runs"][1]
+    enforced = json.loads(compare("-o json --enforce", **settings))
 
     assert (observed["totals"]["evictions"], observed["totals"]["observedEvictions"]) == (0, 1)
     assert "--enforce" in observed["warnings"][0]

@@ -19,6 +19,7 @@ from simulator.services import policy_file
 from tests.depth import depth
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_evening import LAYOUTS
+from tests.simulator.test_swaps import plans
 
 pytestmark = pytest.mark.slow
 
@@ -186,3 +187,34 @@ def test_only_listed_pods_are_enrolled_and_kept_off_a_hot_node(layout, monkeypat
 
         assert (teams.places("web"), teams.places("index")) == ({"n2": 4}, {"n1": 2, "n2": 2})
         assert {pod["spec"]["schedulerName"] for pod in teams.pods("index")} == {"default-scheduler"}
+
+
+@pytest.mark.parametrize(
+    ("big", "small", "observing"), [("shop", "shop", [False]), ("search", "search", [True]), ("shop", "search", [])]
+)
+def test_only_listed_pods_are_really_swapped(big, small, observing, monkeypatch):
+    with _Teams(nodes=2) as teams:
+        teams.add("shop/hog", "n1", uses=5.8, annotations=PINNED)
+        teams.add("shop/base", "n2", uses=4, annotations=PINNED)
+        teams.add(f"{big}/big", "n1", uses=3)
+        teams.add(f"{small}/small", "n2", uses=1)
+        teams.start(LISTED, monkeypatch)
+        teams.cluster.run(75)
+
+        assert [one.observing for one in plans(teams)] == observing, teams.refusals
+        assert bool(teams.moved()) == (observing == [False])
+
+
+def test_failed_pods_are_cleaned_up_only_in_the_list(monkeypatch):
+    with _Teams() as teams:
+        teams.add("search/index", "n1", uses=0.1)
+        teams.add("shop/web", "n2", uses=0.1)
+        teams.wait(9)
+        for pod in teams.pods("index") + teams.pods("web"):
+            teams.server.put(merged(pod, {"status": {"phase": "Failed", "conditions": []}}))
+        teams.start(LISTED | {"rules": {"failedPods": {"olderThan": "1m"}}}, monkeypatch)
+        teams.wait(45)
+
+        assert (teams.evicted(), [one.namespace for one in teams.moves(observed=True)]) == (["web"], ["search"]), (
+            teams.refusals
+        )
