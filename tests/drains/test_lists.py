@@ -5,6 +5,7 @@ import pytest
 from policies.values.drains import HoldPhase
 from simulator.cluster import node
 from simulator.services import OWN
+from tests.drains.site import ROLES
 
 SYSTEM = "kube-system"
 ADD_ONS = {"enforce": [], "drains": {"enforce": [SYSTEM]}}
@@ -146,3 +147,31 @@ def test_a_hold_ends_when_its_namespace_leaves_the_list(new_site, namespace, ret
         HoldPhase.EVICTED if retries else HoldPhase.CANCELLED,
     )
     assert "leader-1" not in site.evictors()
+
+
+@pytest.mark.slow
+def test_a_cancelled_drain_is_undone_without_the_right_to_evict(new_site):
+    site = with_dns(new_site(**ADD_ONS), replicas=2).start()
+    before, drain = site.names(), site.drain()
+    site.run(3)
+    assert site.detached()
+
+    drain.cancel()
+    site.run(70)
+
+    assert (site.names(), site.detached()) == (before, [])
+    assert "leader-1" not in site.evictors()
+
+
+@pytest.mark.slow
+def test_moves_go_on_without_the_component(new_site, monkeypatch, caplog):
+    monkeypatch.setattr(
+        "tests.drains.site.ROLES", [one for one in ROLES if one["metadata"]["name"] != "bayplan-drains"]
+    )
+    site = new_site(eviction={"misplacedFor": "0s", "surge": {"enabled": True}}).add().start()
+    site.kill_webhooks()
+    site.edit("nodes", "n1", {"spec": {"taints": [{"key": "old", "effect": "NoSchedule"}]}})
+    site.run(120)
+
+    assert (site.names(on="n1"), site.gaps) == ([], {})
+    assert sum("evictionholds" in one for one in caplog.messages) == 1

@@ -1,15 +1,29 @@
 """The real `kubectl drain` on a real control plane."""
 
+import copy
+import json
+
 import pytest
 
+from controlplane.objects import PodShape, starts_after
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
 from sources.kube.totals import decode_daily_totals
 from tests.bayplan.test_explain import explain
 from tests.e2e.drain_cases import DrainCase
-from tests.e2e.draining import draining
+from tests.e2e.draining import drain_policy, draining
+from tests.e2e.services import Services
 
 pytestmark = pytest.mark.together
+ADD_ONS = """
+preset: recommended-v2
+signals: {source: none}
+plan: {trigger: off}
+scope: {enrolment: false}
+eviction: {readyFor: 1s}
+enforce: []
+drains: {enforce: [kube-system]}
+"""
 
 
 @pytest.fixture(scope="module")
@@ -90,3 +104,42 @@ def test_a_cancelled_drain_leaves_the_same_pods(case):
     wait_until(lambda: len(case.detached()) == 4, "the surges")
     assert case.wait_at_rest(4) == before
     assert not case.gaps()
+
+
+@pytest.fixture
+def system(running, scene):
+    """The scene in kube-system, for whose drains alone the services act."""
+    system, plane = copy.copy(scene), scene.plane
+    system.namespace = "kube-system"
+    path = "/webhooks/0/namespaceSelector/matchExpressions/0/values"
+    patch = json.dumps([{"op": "replace", "path": path, "value": ["bayplan-system"]}])
+    plane.kubectl("patch", "validatingwebhookconfiguration/bayplan-drains", "--type=json", f"--patch={patch}")
+    for service in (running.webhook, running.descheduler):
+        service.use(ADD_ONS)
+    running.webhook.wait_answering(system.namespace)
+    yield system
+    plane.kubectl("-n", system.namespace, "delete", "deployment/coredns", "--ignore-not-found")
+    for service in (running.webhook, running.descheduler):
+        service.use(drain_policy())
+
+
+def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):
+    tolerations = [{"key": "CriticalAddonsOnly", "operator": "Exists"}]
+    spec = {"priorityClassName": "system-cluster-critical", "tolerations": tolerations}
+    with system.observe() as observer:
+        case = DrainCase(system, observer)
+        system.deployment("coredns", 2, PodShape(annotations=starts_after(2), spec=spec))
+        before = case.wait_at_rest(2)
+
+        assert case.drain()
+
+        assert not case.wait_at_rest(2) & before
+        assert not case.gaps()
+    assert {one.user for one in system.evictions() if one.granted} == {"admin"}
+
+
+@pytest.mark.usefixtures("running")
+def test_a_single_run_says_what_it_leaves_out_and_succeeds(scene):
+    run = Services(scene.plane).cycle("preset: recommended-v2\nsignals: {source: metrics-server}\nenforce: []")
+
+    assert run.checked().log.count("a living process: moves for load and objectives, holding drains") == 1
