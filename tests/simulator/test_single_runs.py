@@ -75,7 +75,7 @@ def shop(caplog):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("layout", [{}, WEBHOOK], ids=["extender", "webhook"])
+@pytest.mark.parametrize("layout", [{}, WEBHOOK | {"enforce": ["shop"]}], ids=["extender", "webhook and list"])
 @pytest.mark.parametrize("source", ["prometheus", "metrics-server"])
 def test_one_run_seats_a_pod(shop, tmp_path, source, layout):
     shop.install(tmp_path / "policy.yaml", source, **layout)
@@ -96,7 +96,7 @@ def test_no_plan_begins_that_would_outlast_the_job(shop, tmp_path):
 
 @pytest.mark.slow
 def test_a_misplaced_pod_moves_without_a_history_of_load(shop, tmp_path):
-    shop.install(tmp_path / "policy.yaml", "kubelet", **WEBHOOK)
+    shop.install(tmp_path / "policy.yaml", "kubelet", enforce=["shop"], **WEBHOOK)
     shop.edit("n1", spec={"taints": [{"key": "old", "effect": "NoSchedule"}]})
 
     for pause in (15, 120, 120):
