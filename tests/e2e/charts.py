@@ -11,6 +11,7 @@ from click.testing import CliRunner
 
 from bayplan.cli import main
 from bayplan.exits import Exit
+from policies.model.loading import load
 from tests.manifests import DEPLOY, NAMESPACE, identity, pod_spec
 
 HELM = DEPLOY.parent / "build/helm/bin/helm"
@@ -40,6 +41,16 @@ def by_identity(text):
 def render(namespace=NAMESPACE, **values):
     arguments = ("template", "bayplan", CHART, "--kube-version=v1.37.2-gke.1")
     return by_identity(helm(*arguments, values=values, namespace=namespace))
+
+
+def installed_policy(objects):
+    return load(objects["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]["policy.yaml"], file="policy.yaml")
+
+
+def chart_of(commit, folder):
+    archive = subprocess.check_output(["git", "archive", commit, "deploy/chart"], cwd=DEPLOY.parent)  # noqa: S607
+    subprocess.run(["tar", "-x", "-C", folder], input=archive, check=True)  # noqa: S607
+    return folder / "deploy/chart"
 
 
 def is_installed(folder, **values):

@@ -1,111 +1,193 @@
-"""Helm's notes say what `bayplan policy check` says of the rendered policy, and name the rights that are rendered."""
+"""The first line of Helm's notes is true, its command works as printed, and no hook keeps the list from shrinking."""
 
 import json
-import shutil
+import shlex
 
 import pytest
 
-from bayplan.powers import RIGHTS, describe_powers, powers_of
-from policies.eviction.rules.registry import BUILDERS
-from policies.model.loading import load
-from policies.model.presets import preset_names
-from policies.scope import protected_namespaces
-from sources.kube.fence import REACH
-from tests.e2e.charts import CHART, by_identity, copy_with_installed, helm
-from tests.manifests import NAMESPACE, identity
+from controlplane.cluster import ControlPlane, ControlPlaneOptions
+from policies.model.single_runs import describe_left_out
+from tests.e2e.charts import CHART, by_identity, chart_of, copy_with_installed, helm, installed_policy
+from tests.e2e.versions import ENROLMENT, PRESSURE
+from tests.manifests import NAMESPACE, pod_spec
 
-NEEDED_SETTINGS = {
-    "nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]},
-    "podLifetime": {"olderThan": "30d"},
-    "tooManyRestarts": {"threshold": 9},
-}
-TYPES = [kind.model_fields["type"].default for kind in BUILDERS]
-EVERY_RULE = {f"my-{kind.lower()}": {"type": kind} | NEEDED_SETTINGS.get(kind, {}) for kind in TYPES}
-SLO = {"name": "p99", "selector": {}, "indicator": "p99", "atMost": "1s"}
-SHOP = {"eviction": {"mode": "enforce"}, "scope": {"namespaces": {"include": ["shop", "search"]}}}
-CONSOLIDATION = {"consolidation": {"mode": "enforce"}}
-PLANS = {"trigger": "stable-queue", "relief": True, "nominate": True} | CONSOLIDATION
-VALUES = {name: {"preset": name} for name in preset_names()} | {
-    "quick start": {"kubelets": "unverified"},
-    "objectives": {"kubelets": "unverified", "preset": "recommended-v2"},
-    "objectives alone": {"layout": "descheduler", "preset": "recommended-v2"},
-    "objectives nowhere": {"preset": "recommended-v2", "policy": {"objectives": {"namespaces": []}}},
-    "objectives without the rule": {"policy": {"objectives": {"latency": {"shop/web": "sensitive"}}}},
-    "enforcing": {"kubelets": "unverified", "policy": SHOP},
-    "alone": {"layout": "descheduler", "policy": {"eviction": {"mode": "enforce", "paused": True}}},
-    "drains": {"layout": "descheduler", "drains": {"enabled": True}, "policy": SHOP},
-    "alone with recommended": {"layout": "descheduler", "preset": "recommended"},
-    "own scheduler": {"layout": "service", "preset": "recommended", "extender": {"clusterIP": "10.96.0.99"}},
-    "webhook": {"layout": "webhook"},
-    "keeper": {"layout": "webhook", "preset": "recommended-v2", "policy": SHOP | {"plan": {"keeper": True}}},
-    "gates": {"layout": "webhook", "steering": {"gates": True}, "policy": SHOP | {"plan": CONSOLIDATION}},
-    "every rule": {"preset": "recommended", "policy": {"rules": EVERY_RULE, "slos": [SLO]}},
-    "plans": {"preset": "recommended", "consolidation": {"enabled": True}, "policy": SHOP | {"plan": PLANS}},
-    "switched off": {
-        "preset": "recommended",
-        "surge": {"enabled": False},
-        "policy": {"rules": {"expectedOverload": {"swaps": False}, "buoyancy": {"enabled": False}, "memory": None}},
-    },
-    "own exclusions": {"policy": {"scope": {"namespaces": {"exclude": ["shop"]}}}},
-    "own protections": {"policy": {"eviction": {"protectedNamespaces": {"add": ["pay"]}}}},
-    "nothing spared": {"policy": {"scope": {"namespaces": {"exclude": []}}, "eviction": {"protectedNamespaces": []}}},
-    "included but protected": {"policy": SHOP | {"eviction": {"protectedNamespaces": ["search"]}}},
-    "whole policy": {"policyText": "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\nplan: {violations: true}\n"},
-}
+pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
+
+V2 = "preset=recommended-v2,layout=webhook,kubelets=verified"
+QUICK_START = "kubelets=unverified,surge.fence=extended"
+IN_SHOP = "policy.eviction.mode=enforce,policy.scope.namespaces.include={shop}"
+UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
+SWITCH = f"{UPGRADE} --reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={{}}'"
+OBSERVES = f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --reuse-values --set 'enforce={{NAME}}'"
+
+
+class Server:
+    """An API server without nodes, so that Helm waits for no Job."""
+
+    def __init__(self, plane):
+        self.plane = plane
+
+    def helm(self, *words):
+        """Run Helm."""
+        return helm(*words, kubeconfig=self.plane.admin_kubeconfig)
+
+    def upgrade(self, values, *flags, chart=CHART):
+        """Install or upgrade, and return the release."""
+        return json.loads(self.helm("upgrade", "--install", "bayplan", chart, "-ojson", f"--set={values}", *flags))
+
+    def notes(self, values, chart=CHART):
+        """Return the lines that an installation would print."""
+        return lines_of(self.upgrade(values, "--dry-run=server", chart=chart))
+
+    def follow(self, line):
+        """Run the command with which a line ends, and return the release."""
+        command = line.partition(": helm ")[2].replace("NAME", "shop").replace("CHART", str(CHART))
+        return json.loads(self.helm(*shlex.split(command), "-ojson"))
+
+
+def lines_of(release):
+    return release["info"]["notes"].splitlines()
+
+
+def evicting(objects):
+    return {place for (_, place, _), raw in objects.items() if "pods/eviction" in str(raw.get("rules"))}
 
 
 @pytest.fixture(scope="module")
-def chart(tmp_path_factory):
-    """Return a copy of the chart that puts its notes into a ConfigMap, since `helm template` prints none."""
-    copy = shutil.copytree(CHART, tmp_path_factory.mktemp("notes") / "chart")
-    (copy / "templates/NOTES.txt").rename(copy / "notes.txt")
-    (copy / "templates/notes.yaml").write_text(
-        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: notes}\n"
-        'data: {text: {{ tpl (.Files.Get "notes.txt") . | toJson }} }'
-    )
-    return copy
+def plane(binaries):
+    with ControlPlane(binaries, ControlPlaneOptions(nodes=0, controllers=False, kwok=False)) as started:
+        for name in (NAMESPACE, "shop", "search", "monitoring"):
+            if not started.admin.find(f"/api/v1/namespaces/{name}"):
+                started.kubectl("create", "namespace", name)
+        started.kubectl("delete", "crd", "--all")
+        yield started
 
 
-def granted(objects):
-    """Return the rights to change pods and nodes, as the rendered bindings give them."""
-    roles = {(one["kind"], one["metadata"].get("namespace"), one["metadata"]["name"]): one for one in objects}
-    places = {right: [] for right in RIGHTS}
-    for binding in objects:
-        for right in RIGHTS:
-            account = "bayplan-steering" if right.for_gates else "bayplan-descheduler"
-            if any(one["name"] == account for one in binding.get("subjects", ())):
-                namespace, role = binding["metadata"].get("namespace"), binding["roleRef"]
-                for rule in roles[role["kind"], namespace if role["kind"] == "Role" else None, role["name"]]["rules"]:
-                    if right.verb in rule["verbs"] and right.resource.partition(".")[0] in rule["resources"]:
-                        places[right].append(namespace)
-    return [right.as_json([*filter(None, where)]) for right, where in places.items() if where]
+@pytest.fixture
+def server(plane):
+    found = Server(plane)
+    yield found
+    found.helm("uninstall", "bayplan", "--no-hooks", "--ignore-not-found")
 
 
-@pytest.mark.parametrize("values", VALUES.values(), ids=VALUES)
-def test_notes_say_what_may_act_and_with_which_rights(chart, values):
-    objects = by_identity(helm("template", "bayplan", chart, "--kube-version=v1.37.2", values=values)).values()
-    data = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "ConfigMap"}
-    policy = load(data["bayplan-policy"]["policy.yaml"], file="policy.yaml").policy
-    (fence,) = (one["spec"] for one in objects if identity(one) == ("ValidatingAdmissionPolicy", None, REACH))
-    observing, protected = (json.loads(one["expression"]) for one in fence["variables"][:2])
-    assert (observing, {*protected}) == (policy.eviction.mode == "observe", protected_namespaces(policy, NAMESPACE))
-    powers = powers_of(policy) | {"onlyUndoing": observing}
+@pytest.mark.parametrize(
+    ("values", "start"),
+    [
+        (
+            "",
+            f"Bayplan can do nothing: no pod uses bayplan-scheduler. To switch to recommended-v2, observing: {SWITCH}",
+        ),
+        ("kubelets=verified,enrolment.enabled=false", "Bayplan can do nothing about load: no pod uses"),
+        (f"{V2},{IN_SHOP}", "Bayplan can do nothing about load: no namespace is labelled"),
+        ("layout=service", "Bayplan can do nothing: there is no Prometheus at http://prometheus.monitoring:9090."),
+        ("layout=webhook,preset=metrics-server", "Bayplan can do nothing: there is no metrics-server."),
+        ("layout=descheduler,preset=kubelet-psi", "Bayplan can do nothing: the policy has no rule"),
+        (f"layout=descheduler,{IN_SHOP}", f"Bayplan acts in shop.\nTo switch to recommended-v2, observing: {SWITCH}\n"),
+        (f"{V2},enforce={{}}", f"{OBSERVES}\n\n"),
+        (f"{V2},policy.eviction.mode=observe", f"{OBSERVES} --set policy.eviction.mode=enforce\n"),
+        (f"{V2},enforce={{}},drains.enforce={{kube-system}}", "Bayplan only holds drains, in kube-system. To let"),
+        (f"{V2},enforce={{*}}", "Bayplan acts in every namespace in scope that is not protected.\n"),
+        (f"{V2},enforce=shop,policy.eviction.paused=true", "Bayplan's evictions are paused."),
+    ],
+    ids=lambda text: text[-32:],
+)
+def test_first_line_says_how_the_installation_stands(server, values, start):
+    lines = server.notes(values)
 
-    lines = [
-        one for one in describe_powers(powers | {"rightsGranted": granted(objects)}) if "rights lacking" not in one
-    ]
-
-    notes = data["notes"]["text"].splitlines()
-    (first,) = (at for at, line in enumerate(notes) if line.startswith("What may act"))
-    assert notes[first : first + len(lines)] == lines
-    assert "preset was kept" not in data["notes"]["text"]
+    assert "\n".join(lines).startswith(start)
+    assert len(lines) <= 16
 
 
-def test_notes_say_that_the_installed_preset_was_kept(chart, tmp_path):
-    copy = copy_with_installed(chart, tmp_path, "preset: standalone")
-    reused = "--set=valuesVersion=null,preset=kubelet-psi,layout=descheduler"
+@pytest.mark.parametrize("kind", ["pod", "deployment"])
+def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, request, kind):
+    kubectl, labels = server.plane.kubectl, {"app": "web"}
+    spec = {"schedulerName": "bayplan-scheduler", "containers": [{"name": "web", "image": "web"}]}
+    pod = {"metadata": {"name": "web", "labels": labels}, "spec": spec | {"serviceAccountName": kind}}
+    deployment = pod | {"spec": {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}}
+    group, body = ("/api/v1", pod) if kind == "pod" else ("/apis/apps/v1", deployment)
+    kubectl("-n", "shop", "create", "serviceaccount", kind)
+    server.plane.admin.create(f"{group}/namespaces/shop/{kind}s", body)
+    request.addfinalizer(lambda: kubectl("-n", "shop", "delete", kind, "web"))
+    kubectl("-n", "monitoring", "create", "service", "clusterip", "prometheus", "--tcp=9090")
+    request.addfinalizer(lambda: kubectl("-n", "monitoring", "delete", "service", "prometheus"))
 
-    text = helm("template", "bayplan", copy, "--kube-version=v1.37.2", "--show-only=templates/notes.yaml", reused)
+    assert server.notes("")[:2] == [OBSERVES, f"To switch to recommended-v2, observing: {SWITCH}"]
+
+
+def test_large_cluster_is_not_asked_for_its_pods(server, request):
+    request.addfinalizer(lambda: server.plane.admin.delete("/api/v1/nodes"))
+    for number in range(201):
+        server.plane.admin.create("/api/v1/nodes", {"metadata": {"name": f"node-{number}"}})
+
+    first = server.notes("policy.signals.prometheus.url=metrics.example")[0]
+
+    assert first.startswith("Bayplan can do nothing unless pods name bayplan-scheduler. To switch")
+    assert first.endswith(SWITCH)
+
+
+@pytest.mark.parametrize("values", [f"{V2},policy.plan.consolidation.mode=observe", "layout=descheduler"])
+def test_notes_say_what_a_cron_job_leaves_out(server, values):
+    release = server.upgrade(f"{values},preset=recommended-v2,descheduler.kind=CronJob", "--dry-run=server")
+
+    assert describe_left_out(installed_policy(by_identity(release["manifest"])).policy) in lines_of(release)
+
+
+def test_notes_say_that_the_installed_preset_was_kept(server, tmp_path):
+    copy = copy_with_installed(CHART, tmp_path, "preset: standalone")
+
+    text = "\n".join(server.notes("valuesVersion=null,preset=kubelet-psi,layout=descheduler", copy))
 
     assert "installed with the preset standalone" in text
     assert "name kubelet-psi. To get that one, upgrade with --reset-then-reuse-values --set preset=kubelet-psi" in text
+
+
+@pytest.mark.parametrize("values", ["", f"{QUICK_START},{IN_SHOP}"], ids=["plain", "quick start"])
+def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(server, tmp_path, values):
+    first = server.upgrade(f"image.registry=registry.example/us,{values}", chart=chart_of("7c76374b", tmp_path))
+    upgraded = server.upgrade("", "--reuse-values")
+    old, new = (by_identity(one["manifest"]) for one in (first, upgraded))
+    assert (installed_policy(new).hash, evicting(new)) == (installed_policy(old).hash, evicting(old))
+    assert {key for key in old.keys() ^ new.keys() if key[0] in {"Deployment", "CronJob"}} == set()
+    with pytest.raises(RuntimeError, match="use --reset-then-reuse-values in place of --reuse-values"):
+        server.upgrade("preset=recommended-v2", "--reuse-values")
+
+    switched = server.follow(lines_of(upgraded)[0])
+
+    objects = by_identity(switched["manifest"])
+    loaded = installed_policy(objects)
+    assert (lines_of(switched)[0], loaded.preset, evicting(objects)) == (OBSERVES, "recommended-v2", set())
+    assert (loaded.policy.eviction.mode, loaded.policy.signals.source) == ("observe", "kubelet")
+    assert (loaded.policy.enrols, loaded.policy.steers_by_webhook) == (ENROLMENT.present, not ENROLMENT.present)
+    assert loaded.policy.signals.estimate_pressure or PRESSURE.present
+    assert ("Role", NAMESPACE, "bayplan-page") in objects
+    for name in ("bayplan-descheduler", "bayplan-webhook"):
+        running = server.plane.admin.get(f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
+        assert pod_spec(running)["containers"][0]["image"].startswith("registry.example/us/")
+
+    acting = server.follow(OBSERVES)
+
+    objects = by_identity(acting["manifest"])
+    assert lines_of(acting)[0] == "Bayplan acts in shop, and observes the other namespaces in scope."
+    assert (evicting(objects), installed_policy(objects).policy.holds_drains_in("shop")) == ({"shop"}, True)
+
+
+def test_no_hook_stands_in_the_way_of_a_narrower_list(server):
+    def waits(*flags):
+        release = server.upgrade("hooks.checkPolicy=true", "--reuse-values", "--dry-run=server", *flags)
+        return any(one["kind"] == "Job" and "pre-upgrade" in one["events"] for one in release.get("hooks", ()))
+
+    def text(names):
+        return f"--set-literal=policyText=preset: standalone\nenforce: [{names}]\n"
+
+    server.upgrade(f"layout=descheduler,{IN_SHOP}")
+    assert not waits("--set=enforce={}")
+
+    server.upgrade("layout=descheduler", text("shop, search"))
+    assert not waits(text("shop"))
+    assert not waits("--set=enforce={},policy.eviction.paused=true")
+    assert waits(text("'*'"))
+
+    server.upgrade("layout=descheduler,preset=recommended-v2,enforce={*},drains.enforce={kube-system}")
+    assert not waits("--set=enforce={shop}")
+    assert not waits("--set=drains.enforce={}")
+    assert waits("--set=enforce={shop},policy.eviction.minPodAge=1m")

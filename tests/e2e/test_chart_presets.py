@@ -5,9 +5,17 @@ import yaml
 
 from policies.model.loading import load
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS
-from tests.e2e.charts import CHART, copy_with_installed, helm, render
+from tests.e2e.charts import CHART, by_identity, copy_with_installed, helm, render
 from tests.manifests import NAMESPACE
+from tests.released.promise.rights import VALUES
 
+PARTS = {"fence", "drains", "plans", "objectives", "page", "loop"}
+BARE = {
+    "descheduler": {"kind": "CronJob"},
+    "drains": {"enabled": False},
+    "page": {"enabled": False},
+    "surge": {"fence": "basic"},
+}
 CASES = [(one, "") for one in LAYOUT_COLUMNS] + [(one, "verified") for one in LAYOUT_COLUMNS if one != "descheduler"]
 
 
@@ -46,7 +54,7 @@ def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(k
         "signals": {"calm_step"},
         "steering": {"sample_nodes"},
     }
-    added, values = added | {"plan": True}, values | {"descheduler": {"kind": "Deployment"}}
+    added, values = added | {"plan": True}, BARE | values | {"descheduler": {"kind": "Deployment"}}
 
     old, new = (render(**values, **{key: prefix + name}) for name in ("recommended", "recommended-v2"))
 
@@ -85,25 +93,58 @@ def test_switch_of_layout_names_an_installed_preset_with_a_digit(tmp_path):
         helm("template", "bayplan", chart, "--is-upgrade", "--kube-version=1.37.2", "--set=layout=webhook")
 
 
+def parts_of(objects):
+    """Return which of `PARTS` are installed."""
+    policy = take_policy(objects).policy
+    found = {
+        "fence": ("Job", NAMESPACE, "bayplan-reattach") in objects,
+        "drains": ("ValidatingWebhookConfiguration", None, "bayplan-drains") in objects,
+        "plans": policy.plan.active,
+        "objectives": policy.has_objectives,
+        "page": ("Role", NAMESPACE, "bayplan-page") in objects,
+        "loop": ("Deployment", NAMESPACE, "bayplan-descheduler") in objects,
+    }
+    assert found["drains"] == policy.drains.enabled
+    assert found["loop"] != (("CronJob", NAMESPACE, "bayplan-descheduler") in objects)
+    return {name for name in PARTS if found[name]}
+
+
+@pytest.mark.parametrize(("version", "naming"), [("1.32.0", "policyText=preset: "), ("1.37.0", "preset=")])
+@pytest.mark.parametrize("layout", LAYOUT_COLUMNS)
+def test_recommended_v2_brings_all_that_works_in_the_layout(layout, version, naming):
+    flags = (f"--kube-version={version}", f"--set=layout={layout},{naming}recommended-v2")
+
+    found = parts_of(by_identity(helm("template", "bayplan", CHART, *flags)))
+
+    assert found == ({"fence", "drains", "loop"} if layout == "descheduler" else PARTS)
+
+
 @pytest.mark.parametrize(
-    ("values", "kind", "plans"),
+    ("values", "off"),
     [
-        ({}, "Deployment", True),
-        ({"layout": "webhook"}, "Deployment", True),
-        ({"layout": "control-plane-host"}, "Deployment", True),
-        ({"layout": "descheduler"}, "CronJob", False),
-        ({"policy": {"plan": {"trigger": False}}}, "CronJob", False),
-        ({"preset": "recommended", "policy": {"plan": {"trigger": "scheduling-failure"}}}, "CronJob", True),
+        ({"drains": {"enabled": False}, "page": {"enabled": False}}, {"drains", "page"}),
+        ({"policy": {"drains": {"enabled": False}, "plan": {"trigger": False}}}, {"drains", "plans"}),
+        ({"policyText": "preset: recommended-v2\ndrains: {enabled: false}"}, {"drains"}),
+        ({"policy": {"objectives": {"namespaces": []}}}, {"objectives"}),
+        ({"surge": {"fence": "basic"}}, {"fence", "drains"}),
+        ({"surge": {"enabled": False}}, {"fence", "drains"}),
+        ({"descheduler": {"kind": "CronJob"}}, {"loop", "drains"}),
+        ({"descheduler": {"kind": "CronJob"}, "layout": "webhook", "kubelets": "verified"}, {"loop", "drains"}),
+        ({"preset": "recommended", "policy": {"plan": {"trigger": "scheduling-failure"}}}, PARTS - {"plans"}),
     ],
 )
-def test_plans_of_recommended_v2_get_the_loop(values, kind, plans):
-    objects = render(**{"preset": "recommended-v2"} | values)
+def test_each_part_can_be_turned_off(values, off):
+    assert parts_of(render(**{"preset": "recommended-v2"} | values)) == PARTS - off
 
-    assert (kind, NAMESPACE, "bayplan-descheduler") in objects
-    assert take_policy(objects).policy.plan.active == plans
+
+@pytest.mark.parametrize(
+    "name", ["defaults", "descheduler", "recommended", "quick start, enforcing in shop", "webhook"]
+)
+def test_unset_values_mean_the_released_defaults_under_released_presets(name):
+    assert render(**VALUES[name]) == render(**VALUES[name], **BARE, valuesVersion=2)
 
 
 def test_recommended_v2_gets_no_rights_for_plans_in_the_layout_without_them():
-    old, new = (render(layout="descheduler", preset=name) for name in ("recommended", "recommended-v2"))
+    old, new = (render(layout="descheduler", preset=name, **BARE) for name in ("recommended", "recommended-v2"))
 
     assert new.keys() == old.keys()

@@ -66,7 +66,7 @@ def test_chart_leaves_out_what_the_version_lacks_and_says_so(server, enrolment):
     objects, notes = by_identity(release["manifest"]), release["info"]["notes"]
     policy = load(objects["ConfigMap", NAMESPACE, "bayplan-policy"]["data"]["policy.yaml"], file="policy.yaml").policy
     assert any("enrolment" in name for *_, name in objects) == policy.scope.enrolment == ENROLMENT.present
-    assert ("Enrolment by label is left out" in notes) != ENROLMENT.present
+    assert ("Enrolment is left out" in notes) != ENROLMENT.present
     assert ("Bayplan goes by use" in notes) == policy.signals.estimate_pressure != PRESSURE.present
     image = pod_spec(objects["Deployment", NAMESPACE, "bayplan-scheduler"])["containers"][0]["image"]
     assert server.admin.get("/version")["gitVersion"].startswith(image.rpartition(":")[2])

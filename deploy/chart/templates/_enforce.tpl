@@ -7,7 +7,6 @@
     {{- if kindIs "string" $value }}{{ $value = trimAll "[]{}" $value | splitList "," }}{{ end -}}
     {{- $names := list -}}
     {{- range ternary $value (list $value) (kindIs "slice" $value) -}}
-      {{- if kindIs "bool" . }}{{ fail (printf "enforce: Helm reads a name as %v; put it in quotes" .) }}{{ end -}}
       {{- $names = append $names (ternary (int64 .) . (kindIs "float64" .) | toString | trim) -}}
     {{- end -}}
     {{- $_ := set .of .key (compact $names | uniq) -}}
@@ -17,7 +16,10 @@
 {{/* Gives .policy, which has the list, the modes that policies/model/enforcing.py does, in place. */}}
 {{- define "bayplan.resolveModes" -}}
   {{- range list .policy .policy.drains | compact -}}
-    {{- if kindIs "slice" .enforce }}{{ include "bayplan.cleanList" (dict "of" . "key" "enforce") }}{{ end -}}
+    {{- if not (kindIs "slice" (dig "enforce" list .)) }}{{ fail (printf "enforce: expected a list such as [shop], got %s" (toJson .enforce)) }}{{ end -}}
+    {{- range .enforce -}}
+      {{- if not (kindIs "string" .) }}{{ fail (printf "enforce: Helm reads a name as %v; put it in quotes" .) }}{{ end -}}
+    {{- end -}}
   {{- end -}}
   {{- $own := include "bayplan.ownSettings" .root | fromJson -}}
   {{- range $section, $acts := dict "eviction" (or .policy.enforce (.policy.drains).enforce) "plan" true -}}

@@ -27,7 +27,7 @@ so no upgrade starts to evict from such nodes. An installed true stays, as kubel
 {{- define "bayplan.versionNotes" -}}
 {{- $version := .root.Capabilities.KubeVersion.Version -}}
 {{- if include "bayplan.enrolmentLeftOut" .root }}
-Enrolment by label is left out: it needs Kubernetes 1.36, and this is {{ $version }}. With layout=webhook, the label works here too.
+Enrolment is left out: it needs Kubernetes 1.36, and this is {{ $version }}. layout=webhook needs none.
 {{- end }}
 {{- if and (eq (dig "signals" "source" "" .policy) "kubelet") (semverCompare "<1.34-0" $version) }}
 Kubelets report no pressure before Kubernetes 1.34, {{ if .policy.signals.estimatePressure }}so Bayplan goes by use{{ else }}so set signals.estimatePressure to go by use{{ end }}.

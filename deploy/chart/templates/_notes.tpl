@@ -1,0 +1,129 @@
+{{/*
+"yes" if a pod or a workload names the second scheduler, "no" if none does. Helm can only list all pods at once, so in a
+large cluster it looks only at workloads, and says "unknown" for "no".
+*/}}
+{{- define "bayplan.schedulerInUse" -}}
+  {{- $used := ternary "unknown" "no" (gt (len ((lookup "v1" "Node" "" "").items | default list)) 200) -}}
+  {{- range list "apps/v1/Deployment" "apps/v1/StatefulSet" "v1/Pod" -}}
+    {{- if or (eq $used "yes") (and (eq $used "unknown") (eq . "v1/Pod")) }}{{ break }}{{ end -}}
+    {{- range (lookup (dir .) (base .) "" "").items -}}
+      {{- $pod := .spec.template | default . -}}
+      {{- if eq (toString $pod.spec.schedulerName) "bayplan-scheduler" }}{{ $used = "yes" }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+  {{- $used -}}
+{{- end -}}
+
+{{/* "true" if .policy reads load from the presets' address of Prometheus, and no such Service exists. */}}
+{{- define "bayplan.lacksPrometheus" -}}
+  {{- $signals := .policy.signals | default dict -}}
+  {{- $reads := and (eq ($signals.source | default "prometheus") "prometheus") $signals.resources -}}
+  {{- $usual := eq (dig "prometheus" "url" "" $signals) "http://prometheus.monitoring:9090" -}}
+  {{- if and $reads $usual (not (lookup "v1" "Service" "monitoring" "prometheus")) }}true{{ end -}}
+{{- end -}}
+
+{{/* "true" if .policy has work that needs neither load nor a say in placing: repairs, clean-ups or drains. */}}
+{{- define "bayplan.worksUnaided" -}}
+  {{- $works := include "bayplan.drains" .root -}}
+  {{- range $name, $rule := .policy.rules -}}
+    {{- $forLoad := has ($rule.type | default $name) (list "buoyancy" "expectedOverload" "memory" "objectives" "soft-slo") -}}
+    {{- $works = or $works (and (dig "enabled" true $rule) (not $forLoad)) -}}
+  {{- end -}}
+  {{- if $works }}true{{ end -}}
+{{- end -}}
+
+{{/*
+Whether the installation can do its work, as JSON: `idle` continues "Bayplan can do nothing", and `switch` leads to
+recommended-v2, observing. `bayplan status` and `bayplan doctor` print the same.
+*/}}
+{{- define "bayplan.standing" -}}
+  {{- $root := .root }}{{ $layout := .root.Values.layout -}}
+  {{- $enrols := and (include "bayplan.enrolment" $root) (dig "scope" "enrolment" false .policy) -}}
+  {{- $others := without (dig "scope" "schedulerNames" list .policy) "bayplan-scheduler" -}}
+  {{- $inUse := and (eq $layout "base") (not $enrols) (not $others) (include "bayplan.schedulerInUse" $root) | toString -}}
+  {{- $unused := eq $inUse "no" -}}
+  {{- $blind := and (ne $layout "descheduler") (include "bayplan.lacksPrometheus" .) -}}
+  {{- $readsMetrics := and (ne $layout "descheduler") (eq (dig "signals" "source" "" .policy) "metrics-server") -}}
+  {{- $hasMetrics := $root.Capabilities.APIVersions.Has "metrics.k8s.io/v1beta1" -}}
+  {{- $unlabelled := and (or $enrols (eq $layout "webhook")) (not (hasKey .policy "enforce")) (eq (dig "eviction" "mode" "" .policy) "enforce") -}}
+  {{- if $unlabelled -}}
+    {{- range (lookup "v1" "Namespace" "" "").items -}}
+      {{- if eq (dig "metadata" "labels" "bayplan.dev/enroll" "" .) "true" }}{{ $unlabelled = false }}{{ end -}}
+    {{- end -}}
+  {{- end -}}
+
+  {{- $idle := "" -}}
+  {{- if $unused -}}
+    {{- $idle = ": no pod uses bayplan-scheduler" -}}
+  {{- else if and $unlabelled (or (not $enrols) (eq (include "bayplan.schedulerInUse" $root) "no")) -}}
+    {{- $idle = ": no namespace is labelled bayplan.dev/enroll=true" -}}
+  {{- else if $blind -}}
+    {{- $idle = print ": there is no Prometheus at " .policy.signals.prometheus.url -}}
+  {{- else if and $readsMetrics (not $hasMetrics) -}}
+    {{- $idle = ": there is no metrics-server" -}}
+  {{- else if and (eq $layout "descheduler") (not (include "bayplan.worksUnaided" .)) -}}
+    {{- $idle = ": the policy has no rule that works in this layout" -}}
+  {{- else if and (eq $inUse "unknown") (not (include "bayplan.v2" $root)) -}}
+    {{- $idle = " unless pods name bayplan-scheduler" -}}
+  {{- end -}}
+
+  {{- $sets := list "preset=recommended-v2" "'enforce={}'" -}}
+  {{- $declined := or (include "bayplan.recommended" $root) (eq (toString ($root.Values.enrolment).enabled) "false") -}}
+  {{- if and $unused (not (include "bayplan.enrolment" $root)) (or $declined (semverCompare "<1.36-0" $root.Capabilities.KubeVersion.Version)) -}}
+    {{- $sets = append $sets "layout=webhook" -}}
+  {{- else if and $unused (not (include "bayplan.ownSettings" $root | fromJson | dig "scope" "enrolment" true)) -}}
+    {{- $sets = append $sets "policy.scope.enrolment=true" -}}
+  {{- end -}}
+  {{- if hasSuffix "metrics-server" $idle -}}
+    {{- $sets = concat $sets (list "policy.signals.source=kubelet" "kubelets=unverified") -}}
+  {{- else if or $readsMetrics (and $blind $hasMetrics) -}}
+    {{- $sets = append $sets "policy.signals.source=metrics-server" -}}
+  {{- else if $blind -}}
+    {{- $sets = append $sets "kubelets=unverified" -}}
+  {{- end -}}
+  {{- if (.policy.drains).enforce }}{{ $sets = append $sets "'drains.enforce={}'" }}{{ end -}}
+  {{- dict "idle" $idle "switch" (printf "%s --reset-then-reuse-values --set %s" (include "bayplan.upgrade" $root) (join " --set " $sets)) | toJson -}}
+{{- end -}}
+
+{{/* Helm does not tell a chart where it came from. */}}
+{{- define "bayplan.upgrade" -}}
+helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
+{{- end -}}
+
+{{/* A list such as `enforce`, in words. */}}
+{{- define "bayplan.where" -}}
+  {{- join ", " . | replace "*" "every namespace in scope that is not protected" -}}
+{{- end -}}
+
+{{/* Says where .policy acts, or how to let it. */}}
+{{- define "bayplan.actingNote" -}}
+  {{- $listed := hasKey .policy "enforce" -}}
+  {{- $names := ternary .policy.enforce (dig "scope" "namespaces" "include" list .policy | default (list "*")) $listed -}}
+  {{- $drained := and (include "bayplan.drains" .root) (.policy.drains).enabled (.policy.drains).enforce -}}
+  {{- $command := print (include "bayplan.upgrade" .root) " --reuse-values" -}}
+  {{- if not .policy.enforce }}{{ $command = print $command " --set 'enforce={NAME}'" }}{{ end -}}
+  {{- if eq (include "bayplan.ownSettings" .root | fromJson | dig "eviction" "mode" "") "observe" -}}
+    {{- $command = print $command " --set policy.eviction.mode=enforce" -}}
+  {{- end -}}
+  {{- if or (ne (dig "eviction" "mode" "" .policy) "enforce") (not (or $names $drained)) -}}
+    Bayplan only observes. To let it act in {{ include "bayplan.where" (.policy.enforce | default (list "a namespace")) }}: {{ $command }}
+  {{- else if dig "eviction" "paused" false .policy -}}
+    Bayplan's evictions are paused. To go on: {{ include "bayplan.upgrade" .root }} --reuse-values --set policy.eviction.paused=false
+  {{- else if not $names -}}
+    Bayplan only holds drains, in {{ include "bayplan.where" $drained }}. To let it act in a namespace: {{ $command }}
+  {{- else -}}
+    Bayplan acts in {{ include "bayplan.where" $names }}{{ if and $listed (not (has "*" $names)) }}, and observes the other namespaces in scope{{ end }}.
+    {{- with $drained }} It also holds drains in {{ include "bayplan.where" . }}.{{ end -}}
+  {{- end -}}
+{{- end -}}
+
+{{/* The line of policies/model/single_runs.py on what a CronJob leaves out of a policy. */}}
+{{- define "bayplan.singleRunsNote" -}}
+  {{- $parts := list "holding drains" -}}
+  {{- if has (.signals).source (list "kubelet" "metrics-server") }}{{ $parts = prepend $parts "moves for load and objectives" }}{{ end -}}
+  {{- if ne (dig "plan" "trigger" "off" . | default "off") "off" -}}
+    {{- $parts = concat $parts (list "plans between runs" "plans that wait for slow pods or Jobs") -}}
+  {{- end -}}
+  {{- if ne (dig "plan" "consolidation" "mode" "off" . | default "off") "off" }}{{ $parts = append $parts "closing nodes" }}{{ end -}}
+  A CronJob leaves out what needs a living process: {{ join ", " $parts }}.
+{{- end -}}

@@ -1,0 +1,79 @@
+"""The chart reads the lists `enforce` and `drains.enforce` as the services do."""
+
+import json
+import shutil
+
+import pytest
+
+from tests.e2e.charts import CHART, by_identity, helm, installed_policy
+from tests.manifests import NAMESPACE
+
+
+@pytest.fixture(scope="module")
+def chart(tmp_path_factory):
+    """Return a copy of the chart that also prints the policy from which it derives rights."""
+    copy = shutil.copytree(CHART, tmp_path_factory.mktemp("enforce") / "chart")
+    (copy / "templates/effective.yaml").write_text(
+        "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: effective}\n"
+        'data: {text: {{ include "bayplan.effectivePolicy" . | toJson }} }'
+    )
+    return copy
+
+
+def rendered(chart, sets, *flags, values=None):
+    flags = ("--kube-version=v1.37.2", f"--set=preset=recommended-v2,{sets}", *flags)
+    return by_identity(helm("template", "bayplan", chart, *flags, values=values))
+
+
+@pytest.mark.parametrize(
+    ("sets", "values", "names", "mode"),
+    [
+        ("enforce={}", {"enforce": ["shop"]}, [], "observe"),
+        ("enforce=[],policy.eviction.mode=enforce", {}, [], "observe"),
+        ("policy.enforce={}", {}, [], "observe"),
+        ("enforce=shop,preset=recommended", {}, ["shop"], "enforce"),
+        ("enforce={*},policy.plan.mode=observe", {}, ["*"], "enforce"),
+        ("enforce={shop, search,2024,007}", {}, ["shop", "search", "2024", "007"], "enforce"),
+        ("", {"enforce": [20240101]}, ["20240101"], "enforce"),
+        ("enforce={shop},policy.eviction.mode=observe", {}, ["shop"], "observe"),
+        ("enforce={},drains.enforce={*,kube-system}", {}, [], "enforce"),
+        ("enforce.add={search}", {"policyText": "preset: standalone\nenforce: [shop]"}, ["shop", "search"], "enforce"),
+        ("", {"policyText": "preset: recommended-v2\nenforce: ['2024']"}, ["2024"], "enforce"),
+        ("enforce=shop", {"policyText": "preset: standalone\neviction: {mode: observe}"}, ["shop"], "observe"),
+    ],
+)
+def test_chart_and_services_agree_on_lists_and_modes(chart, sets, values, names, mode):
+    objects = rendered(chart, sets, values=values)
+
+    seen, policy = json.loads(objects["ConfigMap", None, "effective"]["data"]["text"]), installed_policy(objects).policy
+    assert seen["enforce"] == [*policy.enforce] == names
+    assert seen.get("drains", {}).get("enforce", []) == [*(policy.drains.enforce or ())]
+    assert seen["eviction"]["mode"] == policy.eviction.mode == mode
+    assert seen["plan"]["mode"] == policy.plan.mode
+
+
+@pytest.mark.parametrize(
+    ("sets", "message"),
+    [
+        ("policyText=enforce: [2024]", "reads a name as 2024; put it in quotes"),
+        ("policyText=enforce: shop", "expected a list such as"),
+        ("enforce=true", "/enforce"),
+        ("enforce={Shop}", r"enforce\[0\]: expected"),
+        ("enforce={kube-system}", "kube-system is in policy.eviction.protectedNamespaces"),
+        ("enforce={pay},policy.scope.namespaces.include={shop}", "pay is not in policy.scope.namespaces.include"),
+        ("drains.enforce={shop}", "adds to enforce, which is not set"),
+        ("enforce={},drains.enforce={bayplan-system}", "Bayplan's own namespace"),
+        ("enforce={},drains.enforce={shop},descheduler.kind=CronJob", "drains.enforce needs a descheduler that keeps"),
+        ("drains.enabled=true,descheduler.kind=CronJob", "drains.enabled needs a descheduler that keeps"),
+    ],
+)
+def test_values_that_could_not_work_are_refused_without_the_hook(sets, message):
+    with pytest.raises(RuntimeError, match=message):
+        rendered(CHART, sets)
+
+
+@pytest.mark.parametrize("names", ["", "shop"])
+def test_argo_cd_empties_the_list_without_the_hook(names):
+    objects = rendered(CHART, f"enforce={{{names}}}", "--api-versions=apps/v1/Deployment")
+
+    assert (("Job", NAMESPACE, "bayplan-check-policy") in objects) == bool(names)
