@@ -51,7 +51,7 @@ _COLUMNS: Final[Mapping[str, Callable[[WorkloadRow], _Cell]]] = {
     **{f"memory{name.title()}MiB": _amount(f"memory.{name}", unit=_MIB, digits=1) for name in _USAGE},
     **{
         to_camel(name): attrgetter(name)
-        for name in ("moves", "why", "drain", "drain_with_bayplan", "drain_why", "change", "review")
+        for name in ("moves", "why", "drain", "drain_with_bayplan", "drain_why", "change", "review", "loses")
     },
 }
 

@@ -17,6 +17,7 @@ from policies.eviction.rails.state import find_second_writer, is_single
 from policies.eviction.rails.storage import LOCAL_STORAGE
 from policies.eviction.rails.surge import runs_alone
 from policies.eviction.rails.workload import READY_FLOOR, REVISION, ROLLOUT, TEMPLATE
+from policies.eviction.rolling_update import find_sign
 from policies.model.policy import Policy
 from policies.scope import is_fargate, opts_out, why_not_opted_in
 from policies.values.cluster import Cluster
@@ -36,6 +37,7 @@ _FEW_REPLICAS: Final = "few replicas that cannot surge"
 _ALONE: Final = "running alone by design", None
 _WRITER: Final = "one replica with a writable volume", f'if two copies may share it, annotate with {SURGE}: "true"'
 _NO_PROBE: Final = "few replicas and no readiness probe", "add one, or set eviction.surge.withoutProbe: true"
+_ASK_OWNER: Final = "see each sign and its override with -o csv"
 _PROTECTS: Final = {
     ROLLOUT: "a controller whose state is not known",
     REVISION: "a revision that a restart might change",
@@ -142,6 +144,8 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
         return _describe_few_replicas(refusal.no_surge, pod, context)
     if rail == LOCAL_STORAGE and (pod.data_store or _keeps_host_path(pod, context)):
         return "a data store's local volumes" if pod.data_store else "host paths", None
+    if rail == LOCAL_STORAGE and sign_of(pod, context):
+        return "local volumes and a sign of state", _ASK_OWNER
     if rail == SCOPE:
         scope = context.policy.scope
         if context.scope.only_scheduler_differs(pod):
@@ -155,6 +159,12 @@ def describe_hold(refusal: Refusal, pod: Pod, context: EvictionContext) -> tuple
     known = RAIL_NAMED[rail]
     remedy = known.remedy.format(section=context.section).replace("`", "")
     return known.protects or _PROTECTS.get(rail, f"the rail {rail}"), remedy or None
+
+
+def sign_of(pod: Pod, context: EvictionContext) -> str | None:
+    """Describe a pod's sign of state, if the policy judges it by them."""
+    ref = context.cluster.workload_of.get(pod.uid)
+    return find_sign(pod, context.cluster.workloads.get(ref) if ref else None, context)
 
 
 def _describe_job(pod: Pod, context: EvictionContext) -> tuple[str, str | None]:
@@ -194,7 +204,7 @@ def _describe_few_replicas(
         shares = obstacle is not None and obstacle == find_second_writer(pod, workload, cluster)
         return _WRITER if shares and not pod.data_store else _ALONE
     if obstacle is not None and obstacle.kind is ObstacleKind.NO_PROBE:
-        return _NO_PROBE
+        return ("no readiness probe and a sign of state", _ASK_OWNER) if sign_of(pod, context) else _NO_PROBE
     if is_single(workload) or is_stateful(pod) or pod.data_store or pod.claims or pod.disks:
         return _FEW_REPLICAS, None
     return _FEW_REPLICAS, f"run {context.policy.eviction.min_ready_replicas + 1} or more replicas"

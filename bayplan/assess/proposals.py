@@ -8,7 +8,7 @@ from typing import Final, TypeAlias
 
 from pydantic import ValidationError
 
-from bayplan.assess.mobility import PodVerdicts
+from bayplan.assess.mobility import PodVerdicts, sign_of
 from bayplan.assess.releases import with_released
 from bayplan.assess.remedies import seems_to_keep_data
 from policies.eviction.context import EvictionContext
@@ -53,7 +53,9 @@ class Proposals:
 def propose_settings(verdicts: PodVerdicts) -> Proposals:
     """Try each setting on the pods that only emptyDirs or a missing probe hold."""
     trial = _Trial(verdicts)
-    settings: list[Setting] = [WITHOUT_PROBE, *_SWITCHES, *_common_mounts(trial.candidates, verdicts.context)]
+    # Under `likeRollingUpdate`, `withoutProbe` would free just the pods that have a sign of state.
+    probes = [] if verdicts.context.policy.eviction.like_rolling_update else [WITHOUT_PROBE]
+    settings: list[Setting] = [*probes, *_SWITCHES, *_common_mounts(trial.candidates, verdicts.context)]
     by_all, found = trial.freed_by(settings), []
     for setting in [*reversed(settings)]:
         others = [one for one in settings if one is not setting]
@@ -103,7 +105,8 @@ def _common_mounts(candidates: Sequence[Candidate], context: EvictionContext) ->
 
 
 def _may_be_scratch(pod: Pod, context: EvictionContext) -> bool:
-    return context.cluster.workload_of[pod.uid].kind == DEPLOYMENT.name and not seems_to_keep_data(pod, context)
+    has_state = seems_to_keep_data(pod, context) or sign_of(pod, context)
+    return context.cluster.workload_of[pod.uid].kind == DEPLOYMENT.name and not has_state
 
 
 def _describe(setting: Setting, freed: Sequence[Candidate], context: EvictionContext, *, alone: int) -> Proposal:

@@ -1,11 +1,9 @@
 """What the owner of one workload can change so that it may move. Where no change is safe, none is named."""
 
-import re
 from collections.abc import Sequence
 from functools import partial
-from typing import Final
 
-from bayplan.assess.mobility import describe_hold
+from bayplan.assess.mobility import describe_hold, sign_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import pod as pod_rails
@@ -17,10 +15,7 @@ from policies.eviction.rules.registry import typical_candidate
 from policies.plans.consolidation.last_pods import release_volumes
 from policies.values.evictions import ObstacleKind, Refusal
 from policies.values.pods import Pod, has_lasting_volume
-
-_DATA_WORDS: Final = re.compile(
-    r"(?<![a-z])(\w*data|db|database|storage|uploads?|backups?|wal)(?![a-z])|^/var/(lib/|www|\w+_home)"
-)
+from policies.values.state_signs import DATA_WORDS
 
 
 def find_remedies(pod: Pod, refusals: Sequence[Refusal], context: EvictionContext) -> list[str | None]:
@@ -36,7 +31,7 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
         case rail if rail in LIFTED_BY_OPT_IN:
             return _opt_in(pod, context)
         case storage.LOCAL_STORAGE:
-            return None if seems_to_keep_data(pod, context) else release_volumes(pod, ref)
+            return None if seems_to_keep_data(pod, context) or sign_of(pod, context) else release_volumes(pod, ref)
         case pod_rails.VETOES:  # somebody has decided that
             return None
         case rail if rail in rails_with(Trait.LIFTED_BY_SURGE):
@@ -69,7 +64,7 @@ def _would_surge(pod: Pod, context: EvictionContext) -> bool:
 def seems_to_keep_data(pod: Pod, context: EvictionContext) -> bool:
     """Return whether a pod's image, or the name or path of a volume that the policy protects, speaks of data."""
     kept = storage.kept_volumes(typical_candidate(pod, context), context)
-    return bool(pod.data_store) or any(_DATA_WORDS.search(one) for name in kept for one in (name, *kept[name]))
+    return bool(pod.data_store) or any(DATA_WORDS.search(one) for name in kept for one in (name, *kept[name]))
 
 
 def loses_data(pod: Pod, context: EvictionContext) -> bool:

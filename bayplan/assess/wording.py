@@ -30,7 +30,7 @@ from policies.values.formatting import (
     format_share,
     name_some,
 )
-from policies.values.pods import Phase
+from policies.values.pods import NO_EVICT, Phase
 from policies.values.resources import CPU
 from policies.values.surges import SURGE
 
@@ -105,6 +105,7 @@ def sections(assessment: Assessment) -> list[Section]:
         ),
         *([Section(f"{movable}, DaemonSets aside", [*map(_hold, mobility.holds)])] if mobility.pods else []),
         *([_releases(mobility.releases)] if mobility.releases else []),
+        *_losses(assessment.workloads),
         *_reviews(assessment.workloads),
         *([_fewer_nodes(assessment.consolidation, assessment)] if assessment.consolidation else []),
         *([_drains(drains, assessment)] if drains and assessment.pods else []),
@@ -271,6 +272,14 @@ def _hold(hold: Hold) -> Detail:
     return Detail(
         f"{hold.pods} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
     )
+
+
+def _losses(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
+    if freed := [one for one in rows if one.loses]:
+        yield Section(
+            f'{format_count(len(freed), "workload")} would move as in a rolling update; {NO_EVICT}: "true" keeps one',
+            [Detail(f"{one.ref.namespace}/{one.ref.name}", f" loses {one.loses}") for one in freed],
+        )
 
 
 def _reviews(rows: Sequence[WorkloadRow]) -> Iterator[Section]:

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from bayplan.assess.drains import DrainedPod, DrainOutlook
-from bayplan.assess.mobility import PodVerdicts, describe_hold
+from bayplan.assess.mobility import PodVerdicts, describe_hold, sign_of
 from bayplan.assess.overload import Workloads
 from bayplan.assess.remedies import find_remedies, loses_data, seems_to_keep_data
 from bayplan.assess.requests import RequestAdvice
@@ -21,6 +21,7 @@ from policies.eviction.rails.state import is_single, written_volumes
 from policies.eviction.rails.storage import kept_volumes
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.rails.workload import READY_FLOOR
+from policies.eviction.rolling_update import is_stateless, unreleased_volumes, waits_instead_of_probe
 from policies.eviction.rules.registry import typical_candidate
 from policies.feasibility.occupancy import Occupancy
 from policies.feasibility.pod_filters import run_predicates
@@ -58,6 +59,7 @@ class WorkloadRow:
     """One workload. The outcomes of a drain are those of its worst pod, and `review` says why it may hold state.
 
     `requests` is the part of `change` about them. With `needs_node`, only a new node lets it surge in a drain.
+    `loses` is what a move costs it that only `eviction.likeRollingUpdate` allows.
     """
 
     ref: WorkloadRef
@@ -76,6 +78,7 @@ class WorkloadRow:
     loses_data: bool
     requests: str = ""
     needs_node: bool = False
+    loses: str = ""
 
     @property
     def is_saved(self) -> bool:
@@ -122,11 +125,12 @@ class WorkloadTable:
         requests = ". ".join(self._requests.of(pods, usage)) if self._requests else ""
         helped = not loses and all(one.needs_node or one.with_drains.outcome is Outcome.SURGES for one in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
+        movable = self._verdicts.movable
         return WorkloadRow(
             ref=ref,
             pods=len(pods),
             ready=len(ready),
-            movable=sum(pod.uid in self._verdicts.movable for pod in ready),
+            movable=sum(pod.uid in movable for pod in ready),
             cpu=usage[CPU],
             memory=usage[MEMORY],
             moves=movement.method,
@@ -138,6 +142,7 @@ class WorkloadTable:
             review=review,
             loses_data=loses,
             requests=requests,
+            loses=next(("; ".join(_losses(one, self._context)) for one in ready if one.uid in movable), ""),
             needs_node=helped and any(one.needs_node for one in drained),
         )
 
@@ -178,6 +183,8 @@ class WorkloadTable:
             return "it has no controller, so it may not be recreated"
         if refusal.rail == READY_FLOOR:
             why, obstacle = describe_hold(refusal, pod, self._context)[0], refusal.no_surge
+            if obstacle and obstacle.kind is ObstacleKind.NO_PROBE and sign_of(pod, self._context):
+                return obstacle.message
             why += f": {obstacle.message}" if obstacle and obstacle.kind is not ObstacleKind.NO_PROBE else ""
         return why.removeprefix(f"{pod}: ")
 
@@ -214,6 +221,17 @@ class WorkloadTable:
 def _explain_drain(pod: DrainedPod) -> str:
     """Say why a drain does harm and, if so, why Bayplan cannot help."""
     return (pod.without_drains if pod.with_drains.outcome is Outcome.SURGES else pod.with_drains).message
+
+
+def _losses(pod: Pod, context: EvictionContext) -> Iterator[str]:
+    """Yield what a pod loses because it moves as in a rolling update."""
+    workload = context.workload(typical_candidate(pod, context))
+    if workload is None or not is_stateless(pod, workload, context):
+        return
+    for volume in unreleased_volumes(pod, workload.ref.kind, context):
+        yield f"the emptyDir {volume.name}" + f" at {' and '.join(volume.mounts)}" * bool(volume.mounts)
+    if waits_instead_of_probe(pod, workload, context):
+        yield "requests sent before the new pod listens (no readiness probe)"
 
 
 def _signs_of_state(pod: Pod, ref: WorkloadRef, context: EvictionContext) -> Iterator[str]:

@@ -17,6 +17,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.eviction.rails.failed_starts import why_broken
 from policies.eviction.rails.order import Trait, rails_for, rails_with
 from policies.eviction.rails.pod import VETOES, check_vetoes
+from policies.eviction.rolling_update import ready_wait
 from policies.eviction.undoing import choose_replacement
 from policies.eviction.verdict.copies import strategy_objections, why_not_covered, why_opted_out, why_unavailable
 from policies.eviction.verdict.intents import NO_HEADROOM
@@ -66,7 +67,7 @@ def begin(candidate: Candidate, context: EvictionContext, *, plan: str = "") -> 
     """Return the initial surge state for a candidate's eviction record."""
     workload, eviction = context.workload(candidate), context.policy.eviction
     strategy = None if workload is None else workload.strategy
-    steady_after = max(eviction.ready_for, strategy.min_ready_seconds if strategy else 0.0)
+    steady_after = max(ready_wait(candidate.pod, workload, context), strategy.min_ready_seconds if strategy else 0.0)
     replacement = Replacements(context.cluster, context.policy.scheduler).of(candidate.pod)
     return Surge(
         phase=SurgePhase.OBSERVED if context.observing else SurgePhase.RECORDED,
@@ -415,8 +416,9 @@ def _why_waiting(surge: Surge, new: Pod | None, workload: Workload, context: Evi
     # An autoscaler that counts the old pod adds replicas until it is gone, so it goes once a plain eviction would do.
     floor = max(2, eviction.min_ready_replicas)
     hurried = surge.added and wanted > floor and len(context.view.ready_in(workload.ref)) >= floor
-    if not hurried and eviction.ready_for > max(0.0, context.now - new.ready_since):
-        return Cause.NOT_READY, f"{new.name} has been Ready for less than {eviction.ready_for:.0f} s"
+    wait = ready_wait(new, workload, context)
+    if not hurried and wait > max(0.0, context.now - new.ready_since):
+        return Cause.NOT_READY, f"{new.name} has been Ready for less than {wait:.0f} s"
     return None if why is None else (Cause.REFUSED, why)
 
 

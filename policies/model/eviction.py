@@ -384,6 +384,11 @@ class Eviction(Section):
         description="The emptyDir volumes that may be discarded; any other protects its pod from evictions and "
         "plans. Default none.",
     )
+    like_rolling_update: Flag = Field(
+        default=False,
+        description="Whether a Deployment's pod without a sign of state may lose its emptyDirs, and surge without a "
+        "readiness probe, as in its own rolling update. Default false; true in `recommended-v2`.",
+    )
     move_cost: MoveCost = Field(
         default=MoveCost(),
         description="If several pods could each relieve a node, the cheapest to move is evicted. Plans minimise the "

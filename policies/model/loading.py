@@ -69,6 +69,7 @@ _LATER_SETTINGS: Final = (
     ("drains", "quiet"),
     ("eviction", "descheduler_annotations"),
     ("eviction", "evict_pods_with_host_paths"),
+    ("eviction", "like_rolling_update"),
     ("eviction", "max_failed_workloads"),
     ("eviction", "min_relief"),
     ("eviction", "move_cost"),

@@ -10,6 +10,8 @@ signals:  # where values come from
 rules:  # besides those of recommended
   objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
   evenOut: {enabled: true}  # spreads a Deployment that is piled up after a node has returned; by surges only
+eviction:  # which pods may move
+  likeRollingUpdate: true  # what a Deployment's own rolling update does, unless there is a sign of state
 steering:  # where pods go
   sampleNodes: true  # the second scheduler weighs 100 nodes a pod; replacements are nominated to theirs
 objectives:  # what services need

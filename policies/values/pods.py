@@ -277,6 +277,7 @@ class Pod:
     including those of ephemeral volumes. `disks` are in-tree volumes without a claim that a CSI driver attaches.
     `read_only_claims` are the claims that no container can write to, and `writable_shares` the network volumes without
     a claim, such as `nfs`, that one can. `data_store` names the well-known store that the pod runs, if any.
+    `state_sign` is a member of `state_signs.SIGNS`; it is empty if the pod has none, and None if that is not known.
     `devices` names the pod's ResourceClaims and the extended resources that DRA serves. Once counted, the devices are
     among the `requests`. `device_problem` says why they could not be.
 
@@ -321,6 +322,7 @@ class Pod:
     read_only_claims: tuple[str, ...] = ()
     writable_shares: tuple[str, ...] = ()
     data_store: str = ""
+    state_sign: str | None = field(default=None, compare=False)
     disks: tuple[Attachment, ...] = ()
     devices: tuple[str, ...] = ()
     device_claims: tuple[DeviceClaim, ...] = ()

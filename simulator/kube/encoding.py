@@ -18,6 +18,7 @@ from policies.values.pods import (
     Toleration,
 )
 from policies.values.resources import CPU, PODS, LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
+from policies.values.state_signs import SOME_STATE
 from policies.values.templates import PodTemplate
 from policies.values.volumes import Claim, NodeStorage, StorageClass, Volume
 from policies.values.workload_kinds import traits_of
@@ -140,9 +141,20 @@ def _group_annotations(groups: Iterable[Group]) -> Iterator[tuple[str, str]]:
             yield size_key, str(group.minimum)
 
 
+def _image_name(pod: Pod) -> str:
+    """Return a name from which the decoder reads what it read from the pod's own containers."""
+    if pod.pauses or pod.data_store:
+        return "pause" if pod.pauses else pod.data_store
+    if pod.state_sign is None or pod.state_sign.isdigit():
+        return SOME_STATE
+    return f"main-{pod.state_sign}" if pod.state_sign else "main"
+
+
 def _pod_spec(pod: Pod) -> Raw:
-    container: Raw = {"name": "main", "image": f"example.invalid/{'pause' if pod.pauses else pod.data_store or 'main'}"}
+    container: Raw = {"name": "main", "image": f"example.invalid/{_image_name(pod)}"}
     container["ports"] = [_port(port) for port in pod.constraints.host_ports]
+    if pod.state_sign == "" and not container["ports"]:
+        container["ports"] = [{"containerPort": 8080}]  # having none would be a sign
     for feature in pod.constraints.node_features:
         container |= _CONTAINER_FEATURES.get(feature, {})
     if mounts := [{"name": one.name, "mountPath": path} for one in pod.node_volumes for path in one.mounts]:

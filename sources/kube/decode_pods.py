@@ -29,6 +29,7 @@ from policies.values.resources import (
     total,
     whole,
 )
+from policies.values.state_signs import MESH_PROXIES, NO_PORT, STORE_PORTS, sign_in_name
 from policies.values.steering import STEERED_TO
 from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, Detachment
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
@@ -221,6 +222,7 @@ def decode_pod(raw: _Raw) -> Pod:
     pod.constraints = pod_constraints(spec, namespace=pod.namespace, labels=pod.labels)
     pod.soft_spread = has_soft_spread(spec)
     pod.data_store = _data_store(spec)
+    pod.state_sign = _state_sign(spec, pod.owner)
     pod.limits = _limits(spec, status)
     if pod.devices:
         pod.device_claims = decode_device_claims(spec, status)
@@ -265,11 +267,15 @@ def _read_write_access(pod: Any, volumes: list[_Raw], spec: _Raw) -> None:  # no
         pod.read_only_claims = tuple(claim for claim in pod.claims if claim not in written)
 
 
-def _limits(spec: _Raw, status: _Raw) -> Resources:
-    running = spec["containers"]
+def _running_containers(spec: _Raw) -> list[_Raw]:
+    running: list[_Raw] = spec["containers"]
     if init := spec.get("initContainers"):
-        running = [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
-    given = [(one.get("resources") or _EMPTY).get("limits") for one in running]
+        return [*running, *(one for one in init if one.get("restartPolicy") == "Always")]
+    return running
+
+
+def _limits(spec: _Raw, status: _Raw) -> Resources:
+    given = [(one.get("resources") or _EMPTY).get("limits") for one in _running_containers(spec)]
     whole = (spec.get("resources") or _EMPTY).get("limits")
     return _LIMITS.of(given, whole, handed_out(status, "limits")) if whole or (given and all(given)) else NOTHING
 
@@ -287,13 +293,24 @@ _LIMITS: Final = DecodeCache(_total_limits)
 
 def _data_store(spec: _Raw) -> str:
     """Name the store that a container or sidecar runs. Other init containers only wait for one, or prepare it."""
-    for one in spec["containers"]:
+    for one in _running_containers(spec):
         if store := data_store_of(one.get("image") or ""):
             return store
-    for one in spec.get("initContainers") or ():
-        if one.get("restartPolicy") == "Always" and (store := data_store_of(one.get("image") or "")):
-            return store
     return ""
+
+
+def _state_sign(spec: _Raw, owner: Owner | None) -> str:
+    """Find a sign of state in a container, a sidecar, or the name of a ReplicaSet without its hash."""
+    otherwise = NO_PORT
+    for one in _running_containers(spec):
+        if sign := sign_in_name(one.get("image") or "") or sign_in_name(one.get("name") or ""):
+            return sign
+        for port in one.get("ports") or ():
+            if port.get("containerPort") in STORE_PORTS:
+                return str(port["containerPort"])
+            if one.get("name") not in MESH_PROXIES:
+                otherwise = ""
+    return sign_in_name(owner.name.rpartition("-")[0] if owner else "") or otherwise
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:

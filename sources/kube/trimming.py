@@ -34,7 +34,7 @@ _SIZE: Final = _keep("requests limits")
 _CONTAINER: Final = _keep(
     "name image restartPolicy restartPolicyRules",
     resources=_SIZE,
-    ports=[_keep("hostPort hostIP protocol")],
+    ports=[_keep("containerPort hostPort hostIP protocol")],
     volumeMounts=[_keep("name mountPath readOnly bindMountOptions")],
 )
 _STATE: Final = _keep("", waiting=_keep("reason"), terminated=_keep("reason exitCode"))

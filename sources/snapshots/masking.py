@@ -20,10 +20,10 @@ from policies.drains.notices import VANISHING_SIGNS
 from policies.eviction.rails.pod import VETO_KEYS
 from policies.eviction.rules import buoyancy, soft_slo
 from policies.eviction.services.attempts import service_keys
+from policies.model.eviction import EmptyDirs
 from policies.model.loading import load_preset
 from policies.model.objectives import parse_goal
 from policies.model.rules.catalog import RULE_TYPES
-from policies.model.scratch import MountMatch
 from policies.plans.purposes.registry import PURPOSES
 from policies.scope import KIND_MARKS, workload_of
 from policies.values.cluster import CLOSED_TAINT, SCALE
@@ -45,15 +45,17 @@ from policies.values.pods import (
     POD_GROUP_KINDS,
     SAFE_VOLUMES,
     SCALE_DOWN_DISABLED,
+    Pod,
     duration,
     volume_names,
 )
 from policies.values.resources import COUNTED, RequestParts
+from policies.values.state_signs import NO_PORT, SIGNS, SOME_STATE, may_hold_data
 from policies.values.steering import STEERED_TO
 from policies.values.surges import SURGE
 from policies.values.taints import DRAIN_PREFIXES, DRAIN_TAINTS, TEMPORARY_NAMES, TEMPORARY_PREFIXES
 from policies.values.volumes import ATTACHMENTS, FAILURE_DOMAINS
-from policies.values.workload_kinds import KINDS
+from policies.values.workload_kinds import DEPLOYMENT, KINDS
 from sources.snapshots.snapshot import ADAPTER, Snapshot, document, snapshot_of
 
 # Fields whose values are constants of Kubernetes or Bayplan, never names.
@@ -81,7 +83,13 @@ _PROSE: Final = frozenset(
     }
 )
 _RULES: Final = frozenset({*RULE_TYPES, buoyancy.NAME, soft_slo.NAME, *(purpose.name for purpose in PURPOSES)})
-_CONSTANTS: Final = {"kind": _KINDS, "rule": _RULES, "data_store": DATA_STORES, "gateway": GATEWAYS}
+_CONSTANTS: Final = {
+    "kind": _KINDS,
+    "rule": _RULES,
+    "data_store": DATA_STORES,
+    "state_sign": SIGNS,
+    "gateway": GATEWAYS,
+}
 _RESOURCES: Final = frozenset({"cpu", "memory", "pods", "ephemeral-storage"})
 _WORDS: Final = frozenset(
     {
@@ -165,7 +173,12 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     Requests for `ignored` resources are dropped, since no policy could name them once they are masked.
     """
     pods = {
-        uid: replace(pod, requests=pod.requests.without(ignored), request_parts=_without(pod.request_parts, ignored))
+        uid: replace(
+            pod,
+            requests=pod.requests.without(ignored),
+            request_parts=_without(pod.request_parts, ignored),
+            state_sign=_state_sign(pod),
+        )
         for uid, pod in snapshot.cluster.pods.items()
     }
     templates = {
@@ -180,6 +193,12 @@ def mask(snapshot: Snapshot, *, salt: str, ignored: Collection[str] = ()) -> Sna
     masker = _Mask(salt, {owner: workload for owner, workload in owned if owner != workload}, workloads)
     masked = {key: masker.value(value, member=key) for key, value in plain.items() if key != "kind"}
     return snapshot_of(ADAPTER.validate_python({"kind": "Snapshot", **masked}))
+
+
+def _state_sign(pod: Pod) -> str | None:
+    """Return a sign that also stands for the pod's volumes, whose masked names no longer suggest data."""
+    kept = (one for one in pod.node_volumes if not _scratch_space().cover(one, owner_kind=DEPLOYMENT.name))
+    return SOME_STATE if pod.state_sign in {"", NO_PORT} and any(map(may_hold_data, kept)) else pod.state_sign
 
 
 def _without(parts: RequestParts, ignored: Collection[str]) -> RequestParts:
@@ -208,22 +227,22 @@ def name_masker(salt: str) -> Callable[[str], str]:
 
 
 @cache
-def _scratch_space() -> tuple[MountMatch, ...]:
+def _scratch_space() -> EmptyDirs:
     """Return the emptyDir names and paths that the `recommended` preset treats as scratch space.
 
     They are left unmasked so that a policy still matches them.
     """
-    return load_preset("recommended").policy.eviction.discard_empty_dirs.matching
+    return load_preset("recommended").policy.eviction.discard_empty_dirs
 
 
 @cache
 def _scratch_names() -> frozenset[str]:
-    return frozenset(name for one in _scratch_space() for name in one.names)
+    return frozenset(name for one in _scratch_space().matching for name in one.names)
 
 
 @cache
 def _scratch_segments() -> frozenset[str]:
-    return frozenset(part for one in _scratch_space() for path in one.paths for part in path.split("/"))
+    return frozenset(part for one in _scratch_space().matching for path in one.paths for part in path.split("/"))
 
 
 class _Mask:

@@ -142,7 +142,7 @@ PODS = {
     "claiming": {"claims": ("shared",), "disks": (Attachment(DRIVER, "vol-1"),)},
     "reading": {"claims": ("shared",), "read_only_claims": ("shared",), "writable_shares": ("files",)},
     "growing": {"deferred": Resources({"cpu": 50})},
-    "storing": {"data_store": "redis"},
+    "storing": {"data_store": "redis", "state_sign": "redis"},
     "limited": {"limits": Resources({"cpu": 2000, "memory": GIB})},
     "device": {
         "devices": ("gpu", "nic"),

@@ -106,10 +106,7 @@ HEADLINES = {
     ],
     "Drains": [r"replaces (\d+) nodes", r"can surge \| (\S+) s \| \*\*(\d+) s"],
     "Fewer nodes": [r"\|  \| Bayplan \| (\d+) (?s:.*?)" * 3, r"\| autoscaler alone \| (\d+) (?s:.*?)" * 3],
-    "Deployments that may move": [
-        *(rf"{row} (?=\| \d+ \| \d+ \| (\d+) )\| (\d+) " for row in ("drawn", "others")),
-        *(rf"{row} \| \d+ \| (\d+) " for row in ("drawn", "others")),
-    ],
+    "Deployments that may move": [rf"{row}.*\((\d+)%\) \|" for row in ("cluster dumps", "Helm charts")],
     "The extender's cost": [
         r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
         r"extender memory \| (\d+) MiB",

@@ -54,7 +54,8 @@ def _cells(row: WorkloadRow, *, drains_held: bool) -> Iterator[tuple[str | float
     yield -row.pods, f"{row.ready}/{row.pods}"
     yield _usage(row.cpu, CPU, pods=row.pods)
     yield _usage(row.memory, MEMORY, pods=row.pods)
-    yield [*_METHODS].index(row.moves), _tag(*_METHODS[row.moves]) + _note(row.why)
+    loses = _note(f"A move loses {row.loses}") if row.loses else ""
+    yield [*_METHODS].index(row.moves), _tag(*_METHODS[row.moves]) + _note(row.why) + loses
     today = row.drain_with_bayplan if drains_held else row.drain
     helped = _note("Bayplan can start a new pod first") if row.is_saved else ""
     why = "" if drains_held and row.is_saved else _note(row.drain_why) + helped

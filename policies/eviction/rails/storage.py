@@ -4,12 +4,12 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.injected import injected_empty_dirs
 from policies.eviction.rails.state import opts_in
+from policies.eviction.rolling_update import find_sign, is_stateless, unreleased_volumes
 from policies.model.policy import Policy
 from policies.values.evictions import Action, Candidate, Refusal
 from policies.values.plans import CONSOLIDATION, RELIEF, RULE
-from policies.values.pods import MOVE_FOR_LOAD, SAFE_TO_EVICT, SAFE_VOLUMES, Pod, is_stateful, volume_names
+from policies.values.pods import MOVE_FOR_LOAD, SAFE_VOLUMES, Pod, is_stateful, volume_names
 from policies.values.resources import has_devices
 from policies.values.volumes import Volume
 
@@ -23,6 +23,7 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     usually set it), and PersistentVolumeClaims that the pod owns or that are being deleted. A pod can be evicted once
     all such volumes are marked as disposable in one of these ways:
 
+    * `eviction.likeRollingUpdate`, for the emptyDirs of a Deployment without a [sign of state](../state.md).
     * `eviction.discardEmptyDirs`, for emptyDir volumes: `all`, those in `memory`, those `injected` by admission, those
       up to `maxSizeLimit`, or those `matching` by mount path, volume name and owner kind.
     * The pod annotation `cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: "tmp,cache"`, for the named
@@ -34,7 +35,8 @@ def check_local_storage(candidate: Candidate, context: EvictionContext) -> Refus
     # The kubelet has already given up the volumes of a pod that has ended.
     released = released or candidate.action is Action.CLEAN_UP
     if pod.local_storage and not released and (kept := kept_volumes(candidate, context)):
-        return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {_described(kept, pod)}")
+        why = _described(kept, pod) + _sign_and_override(kept, candidate, context)
+        return Refusal(LOCAL_STORAGE, f"local storage on {candidate.node}: {why}")
     claims = sorted({*_claims_deleted_with_pod(candidate, context)})
     return Refusal(LOCAL_STORAGE, f"these PVCs would be deleted with the pod: {', '.join(claims)}") if claims else None
 
@@ -45,19 +47,21 @@ def kept_volumes(candidate: Candidate, context: EvictionContext) -> dict[str, li
     The result maps each volume's name to the mount paths that `eviction.discardEmptyDirs` does not match.
     """
     pod, ref = candidate.pod, context.ref(candidate)
-    safe = pod.annotations.get(SAFE_TO_EVICT) == "true"
-    named = volume_names(pod.annotations.get(SAFE_VOLUMES, ""))
     discarded, kind = context.policy.eviction.discard_empty_dirs, ref.kind if ref else ""
-    if discarded.injected:
-        named += injected_empty_dirs(pod, context.cluster)
-    kept: dict[str, list[str]] = {name: [] for name in pod.local_storage}
-    for volume in pod.node_volumes:
-        allowed = safe or (volume.host_path and context.policy.eviction.evict_pods_with_host_paths)
-        if allowed or volume.name in named or discarded.cover(volume, owner_kind=kind):
-            kept.pop(volume.name, None)
-        else:
-            kept[volume.name] = [*filter(None, discarded.unmatched(volume, owner_kind=kind))]
-    return kept
+    unreleased = [*unreleased_volumes(pod, kind, context)]
+    if unreleased and is_stateless(pod, context.workload(candidate), context):
+        return {}
+    paths = {one.name: [*filter(None, discarded.unmatched(one, owner_kind=kind))] for one in unreleased}
+    released = {one.name for one in pod.node_volumes} - paths.keys()
+    return {name: [] for name in pod.local_storage if name not in released} | paths
+
+
+def _sign_and_override(kept: Mapping[str, list[str]], candidate: Candidate, context: EvictionContext) -> str:
+    sign = find_sign(candidate.pod, context.workload(candidate), context)
+    if sign is None or kept.keys() - {one.name for one in candidate.pod.node_volumes}:
+        return ""
+    names = ",".join((*volume_names(candidate.pod.annotations.get(SAFE_VOLUMES, "")), *kept))
+    return f'; sign of state: {sign}; if the content may be lost, annotate its pods {SAFE_VOLUMES}: "{names}"'
 
 
 def _described(kept: Mapping[str, list[str]], pod: Pod) -> str:

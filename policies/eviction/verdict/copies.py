@@ -12,8 +12,9 @@ from typing import Final, TypeAlias
 
 from policies.eviction import pace
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.state import find_second_writer, why_store_runs_alone
+from policies.eviction.rails.state import find_second_writer, opts_in, why_store_runs_alone
 from policies.eviction.rails.workload import why_gateway_misses_all, why_gateway_misses_one
+from policies.eviction.rolling_update import find_sign, waits_instead_of_probe
 from policies.eviction.surge_history import why_grown, why_leader_only
 from policies.values.cluster import Pdb, Workload
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, ObstacleKind, SurgeObstacle
@@ -207,10 +208,15 @@ def _no_template(pod: Pod, _workload: Workload, context: EvictionContext) -> str
     return None if pod.owner and pod.owner.uid in context.cluster.templates else _NO_REPLICA_SET
 
 
-def _no_probe(pod: Pod, _workload: Workload, context: EvictionContext) -> str | None:
+def _no_probe(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:
     if not pace.lacks_probe(pod, context):
         return None
-    return "it has no readiness probe, and eviction.surge.withoutProbe is false"
+    if not waits_instead_of_probe(pod, workload, context):
+        return "it has no readiness probe, and eviction.surge.withoutProbe is false"
+    if opts_in(SURGE, pod, workload) or (sign := find_sign(pod, workload, context)) is None:
+        return None
+    override = f'if two copies may run, add a probe or annotate it {SURGE}: "true"'
+    return f"it has no readiness probe, and a sign of state: {sign}; {override}"
 
 
 def _second_writer(pod: Pod, workload: Workload, context: EvictionContext) -> str | None:

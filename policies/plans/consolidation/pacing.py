@@ -10,6 +10,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.rails.history import in_flight
 from policies.eviction.rails.limits import LIMITS, LimitKey, evictions_in_window, limit_key_of, sized_limit
 from policies.eviction.rails.order import Trait, rails_with
+from policies.eviction.rolling_update import ready_wait
 from policies.eviction.verdict.method import release_for_plan
 from policies.feasibility.pod_filters import why_infeasible
 from policies.feasibility.replacement import beside_original
@@ -111,7 +112,8 @@ def seconds_needed(moves: Sequence[Move], context: EvictionContext) -> float:
     at_once = 1 if eviction.surge.enabled else context.per_workload
     most_of_one = max(Counter(map(context.ref, candidates)).values())
     plans = math.ceil(max(most_of_one / at_once, len(candidates) / context.policy.plan.max_disruptions))
-    one_plan = _START_SECONDS + eviction.ready_for + max(one.pod.grace_seconds for one in candidates)
+    wait = max(ready_wait(one.pod, context.workload(one), context) for one in candidates)
+    one_plan = _START_SECONDS + wait + max(one.pod.grace_seconds for one in candidates)
     waits = (_last_allowed(limit, candidates, context) for limit in eviction.limits)
     return max((plans - 1) * one_plan, *waits, 0.0) + one_plan
 

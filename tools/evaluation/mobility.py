@@ -1,0 +1,143 @@
+"""Count the pods of saved clusters and rendered charts that may move, for `python -m evaluation.mobility`.
+
+`mobility-sources.md` names the input and says how to lay it out. docs/scratch-space.md has the figures.
+"""
+
+import os
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, closing
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+import click
+import yaml
+
+from bayplan.assess.drains import with_missing_nodes
+from bayplan.assess.inputs import read_saved
+from bayplan.assess.mobility import PodVerdicts
+from bayplan.options import DEFAULT_NAMESPACE
+from policies.eviction.rails import pod as pod_rails
+from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.order import Trait, rails_with
+from policies.model.loading import load_preset
+from policies.values.cluster import Cluster
+from policies.values.evictions import Refusal
+from policies.values.pods import live_pods
+from simulator.cluster import SimulatedCluster, node
+from simulator.kube.objects import Raw, merged
+from sources.kube.listing import list_cluster
+
+BEFORE: Final = "recommended"
+AFTER: Final = "recommended-v2"
+_KINDS: Final = frozenset({"Deployment", "PodDisruptionBudget", "PersistentVolumeClaim"})
+_NO_APPLICATION: Final = rails_with(Trait.PART_OF_NODE) | {
+    pod_rails.SCOPE,
+    pod_rails.CRITICAL,
+    pod_rails.PROTECTED,
+}
+_NODES: Final = 6
+_LINUX: Final = {
+    "metadata": {"labels": {"kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}},
+    "status": {"allocatable": {"ephemeral-storage": "1Ti"}},
+}
+_SETTLE_SECONDS: Final = 900.0  # the longest initial delay of a probe, and then `minPodAge`
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Verdict:
+    """What the rails say about one pod under either preset."""
+
+    workload: str
+    before: Refusal | None
+    after: Refusal | None
+
+
+def install(charts: Mapping[str, str]) -> Cluster:
+    """Run each chart's text in a namespace of its name."""
+    with closing(SimulatedCluster()) as simulated:
+        simulated.server.put(*(merged(node(f"node-{at}", cores=1000), _LINUX) for at in range(_NODES)))
+        for namespace, text in charts.items():
+            simulated.server.put(*_objects(text, namespace))
+        simulated.run(_SETTLE_SECONDS)
+        return list_cluster(simulated.server)
+
+
+def _objects(text: str, namespace: str) -> Iterator[Raw]:
+    """Yield the objects that the rails read, with a network volume for each claim."""
+    for document in text.split("\n---"):
+        # Other kinds are not even parsed: some CRDs are large, and not valid YAML 1.1.
+        if not any(f"\nkind: {kind}" in f"\n{document}" for kind in _KINDS):
+            continue
+        given = merged({}, yaml.load(document, yaml.CSafeLoader))  # drops nulls, as the API server does
+        raw = merged(given, {"metadata": {"namespace": namespace}})
+        if raw["kind"] == "PersistentVolumeClaim":
+            name = f"{namespace}-{raw['metadata']['name']}"
+            spec = {"accessModes": raw["spec"]["accessModes"], "nfs": {"server": "nfs.invalid", "path": "/"}}
+            yield {"apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": name}, "spec": spec}
+            raw = merged(raw, {"spec": {"volumeName": name}, "status": {"phase": "Bound"}})
+        if raw["kind"] in _KINDS:
+            yield raw
+
+
+def judge(cluster: Cluster) -> Iterator[Verdict]:
+    """Judge the Ready application pods as `bayplan assess` does."""
+    cluster = with_missing_nodes(cluster)
+    before, after = _verdicts(cluster, BEFORE), _verdicts(cluster, AFTER)
+    for uid, refusal in after.first_refusals.items():
+        pod = cluster.pods[uid]
+        if _NO_APPLICATION.isdisjoint(one.rail for one in after.refusals(pod)):
+            yield Verdict(
+                workload=str(cluster.workload_of.get(uid, pod)), before=before.first_refusals[uid], after=refusal
+            )
+
+
+def _verdicts(cluster: Cluster, preset: str) -> PodVerdicts:
+    policy = load_preset(preset).policy
+    schedulers = tuple({pod.scheduler_name for pod in cluster.pods.values()})
+    policy = policy.model_copy(update={"scope": policy.scope.model_copy(update={"scheduler_names": schedulers})})
+    return PodVerdicts(cluster, policy, namespace=DEFAULT_NAMESPACE, enrolled=True, served=None)
+
+
+def summarise(verdicts: Sequence[Verdict]) -> str:
+    """Say how many pods can be judged, how many of those may move, and which rails keep the others."""
+    judged = [one for one in verdicts if one.after is None or one.after.rail != READABLE]
+    counts = {BEFORE: sum(one.before is None for one in judged), AFTER: sum(one.after is None for one in judged)}
+    shares = ", ".join(f"{name} {count} ({count / max(1, len(judged)):.0%})" for name, count in counts.items())
+    rails = Counter(one.after.rail for one in judged if one.after)
+    kept = ", ".join(f"{rail} {count}" for rail, count in rails.most_common())
+    return f"{len(judged)} of {len(verdicts)} pods judged; may move: {shares}; kept by: {kept or 'none'}"
+
+
+def _report(name: str, cluster: Cluster, *, workloads: bool) -> list[Verdict]:
+    verdicts = [*judge(cluster)]
+    unready = sum(not pod.ready for pod in live_pods(cluster.pods.values()))
+    click.echo(f"{name}: {summarise(verdicts)}; not Ready: {unready}")
+    for workload, one in sorted({one.workload: one for one in verdicts if workloads and one.before}.items()):
+        click.echo(f"  {workload}: {one.after or 'freed'}")
+    return verdicts
+
+
+@click.command()
+@click.option("--workloads", is_flag=True, help="Also list the workloads that are freed, and why the others stay.")
+def main(*, workloads: bool) -> None:
+    """Print the share of application pods that may move under either preset."""
+    folder = os.environ.get("BAYPLAN_DATA")
+    charts = sorted(Path(folder, "charts").rglob("*.yaml")) if folder else []
+    dumps = sorted(Path(folder, "dumps").glob("*")) if folder else []
+    if not charts and not dumps:
+        raise click.UsageError("expected files in $BAYPLAN_DATA/charts/ or $BAYPLAN_DATA/dumps/, got none")
+    verdicts: list[Verdict] = []
+    for path in dumps:
+        with ExitStack() as stack:
+            verdicts += _report(path.name, read_saved([path], stack, prometheus=None).cluster, workloads=workloads)
+    if dumps:
+        click.echo(f"all dumps: {summarise(verdicts)}")
+    if charts:
+        texts = {f"{file.stem}-{at}": file.read_text(encoding="utf-8") for at, file in enumerate(charts)}
+        _report("all charts", install(texts), workloads=workloads)
+
+
+if __name__ == "__main__":
+    main()
