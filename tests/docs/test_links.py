@@ -9,6 +9,7 @@ import pytest
 ROOT = Path(__file__).parents[2]
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")])
 _LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
+_CONTENTS = re.compile(r"<!-- contents -->(.*?)<!-- /contents -->", re.DOTALL)
 _FENCED = re.compile(r"```.*?```", re.DOTALL)
 _CODE = re.compile(r"```.*?```|`[^`\n]*`", re.DOTALL)
 
@@ -62,13 +63,19 @@ def test_a_table_that_a_blank_line_cuts_is_found(tmp_path: Path) -> None:
     assert headless(page) == ["| c |"]
 
 
-def test_readme_reaches_every_guide_and_reference() -> None:
-    index = ROOT / "README.md"
+def listed_below(page: Path) -> Iterator[Path]:
+    """Yield the pages of a page's contents, and of theirs, as the site's sidebar has them."""
+    for target in _LINK.findall("".join(_CONTENTS.findall(_CODE.sub("", page.read_text())))):
+        yield (other := (page.parent / target).resolve())
+        yield from listed_below(other)
 
-    reached = {(index.parent / target).resolve() for target in links(index)}
 
-    expected = {page for folder in ("", "jobs/", "reference/", "design/") for page in ROOT.glob(f"docs/{folder}*.md")}
-    assert expected - reached == {ROOT / "docs" / "README.md"}
+def test_contents_list_every_page_once() -> None:
+    assert sorted([ROOT / "README.md", *listed_below(ROOT / "README.md")]) == PAGES
+
+
+def test_readme_has_few_links() -> None:
+    assert len([*links(ROOT / "README.md")]) <= 30
 
 
 def test_broken_links_are_found(tmp_path: Path) -> None:

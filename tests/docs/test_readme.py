@@ -1,4 +1,4 @@
-"""README.md names the versions and commands that the repository really has."""
+"""README.md has the repository's real versions, commands and settings, and the figures of the pages that it links."""
 
 import re
 import subprocess
@@ -6,10 +6,13 @@ from pathlib import Path
 
 import pytest
 import yaml
+from bayplan.assess.own_scheduler import CONFIGURATION
 
+from bayplan.cli import COMMANDS
 from controlplane.autoscaler import software
-from descheduler.reporting import decisions
-from policies.model.presets import preset_names
+from policies.model.loading import load
+from tests.manifests import DEPLOY
+from tests.nodes.guide import quick_start, readme_yaml
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text()
@@ -49,10 +52,10 @@ def test_go_is_the_one_that_is_needed() -> None:
     assert f"Go {minor} " in README
 
 
-def test_three_commands_set_up_the_quickest_first() -> None:
-    commands = re.findall(r"^    (make [\w-]+)", section("Install, run, test"), flags=re.MULTILINE)
+def test_two_commands_set_up_the_quickest_first() -> None:
+    commands = re.findall(r"^    (make [\w-]+)", section("Try it"), flags=re.MULTILINE)
 
-    assert commands == ["make demo", "make demo-cluster", "make test"]
+    assert commands == ["make demo", "make test"]
 
 
 def test_every_make_target_that_a_page_names_exists() -> None:
@@ -73,73 +76,89 @@ def test_make_shows_five_everyday_targets_first_and_the_others_in_groups():
     assert 0 < max(map(len, others)) <= 15
 
 
-def test_quick_start_asks_for_objects_and_events_that_exist() -> None:
-    start = section("Operator's quick start")
-    plurals = {yaml.safe_load(file.read_text())["spec"]["names"]["plural"] for file in _crds()}
+def test_commands_and_kinds_exist():
+    plurals = {name for file in DEPLOY.rglob("*.yaml") for name in re.findall(r"plural: (\w+)", file.read_text())}
 
-    assert {"evictionrecords", "placementplans"} <= set(re.findall(r"[a-z]+", start))
-    assert {"evictionrecords", "placementplans", "deschedulerreports", "planslots"} == plurals
-    assert set(re.findall(r"reason=(\w+)", start)) <= set(decisions._EVENT_REASONS.values())
+    assert {"placementplans"} < set(re.findall(r"bayplan-system get (\w+)", README)) <= plurals
+    assert {"assess"} < set(re.findall(r"(?m)(?:`|^ {4})bayplan ([\w-]+)", README)) <= set(COMMANDS)
 
 
-def test_quick_start_enforces_only_in_the_namespace_that_it_labels():
-    start = section("Operator's quick start").replace("\\\n", "")
-    (labelled,) = re.findall(r"kubectl label namespace (\w+)", start)
-    (enforcing,) = [line for line in start.splitlines() if "mode=enforce" in line]
+def test_third_command_adds_only_the_list():
+    assess, install, enforce = quick_start()
 
-    assert f"--set 'policy.scope.namespaces.include={{{labelled}}}'" in enforcing
+    assert assess.startswith("bayplan assess --write-values values.yaml ")
+    assert (
+        enforce == install.replace("install", "upgrade").replace(" --create-namespace", "") + " --set 'enforce={shop}'"
+    )
 
 
-_THREE_CELLS = r"\| (\S+) [^|]*" * 3
-# By link text: patterns for the linked page, whose groups are the headline's figures in order.
+def test_schedulers_lines_are_those_that_are_shipped_and_that_assess_prints():
+    shown = yaml.safe_load(readme_yaml("KubeSchedulerConfiguration"))
+    shipped = yaml.safe_load((DEPLOY / "overlays/control-plane-host/scheduler-configuration.yaml").read_text())
+
+    assert shown == yaml.safe_load(CONFIGURATION)
+    assert shown.pop("clientConnection").items() <= shipped["clientConnection"].items()
+    assert shown == {key: shipped[key] for key in shown}
+
+
+def test_policy_has_five_lines_and_each_changes_the_preset():
+    preset, *others = lines = readme_yaml("preset: ").splitlines()
+
+    hashes = {load(f"{preset}\n{line}", file="policy.yaml").hash for line in ("", *others)}
+
+    assert (preset, len(lines), len(hashes)) == ("preset: recommended-v2", 5, 5)
+    assert not load("\n".join(lines), file="policy.yaml").warnings
+
+
+def column(text, heading, row=None):
+    """Return the cells below a heading in a text's first table; with `row`, only of the rows that have that cell."""
+    lines = re.search(r"(?m)(^\|.*\n)+", text)[0].splitlines()
+    head, _, *rows = ([cell.strip(" *") for cell in line.split("|")] for line in lines)
+    return [cells[head.index(heading)] for cells in rows if row is None or row in cells]
+
+
+def percent_less(text, heading, before, after):
+    pairs = zip(column(text, heading, before), column(text, heading, after), strict=True)
+    return sorted(round(100 * (1 - float(new) / float(old))) for old, new in pairs)
+
+
+def seated(text):
+    return [sum(int(cell.split(" of ")[side]) for cell in column(text, "seated")) for side in (0, 1)]
+
+
+def downtime(text):
+    cells = (column(text, heading, "gap of those that can surge")[0] for heading in ("with Bayplan", "alone"))
+    held, alone = (int(cell.removesuffix(" s").replace(",", "")) for cell in cells)
+    return [held, round(alone / 60)]
+
+
+def saved_nodes(text):
+    least, *_, most = percent_less(text, "node-hours", "autoscaler alone", "Bayplan")
+    return [least, most]
+
+
+# By link text: the headline's figures, from the linked section.
 HEADLINES = {
-    "Overload": [rf"\| (50) nodes, 2 h \| stock {_THREE_CELLS}.*\n.*\n\|  \| `recommended` {_THREE_CELLS}"],
-    "Objectives": [
-        r"each 12 hours on (\d+) nodes",
-        *(rf"{row} \| 9 \| (\S+) " for row in ("stock", "without objectives", "with objectives")),
-        *(rf"{row} objectives \| 9 .* (\S+) \|\n" for row in ("without", "with")),
-    ],
-    "Slow requests": [
-        r"\| stock \| 4 \| (\S+) ",
-        r"\| Bayplan \| 4 \| (\S+) .* (\d+) \| \S+ \|\n",
-        r"by use \| 4 .* (\d+) \| \S+ \|\n",
-    ],
-    "Drains": [r"replaces (\d+) nodes", r"can surge \| (\S+) s \| \*\*(\d+) s"],
-    "Fewer nodes": [r"\|  \| Bayplan \| (\d+) (?s:.*?)" * 3, r"\| autoscaler alone \| (\d+) (?s:.*?)" * 3],
-    "Deployments that may move": [rf"{row}.*\((\d+)%\) \|" for row in ("cluster dumps", "Helm charts")],
-    "The extender's cost": [
-        r"\| filter, (\S+) nodes \| (\S+) / (\S+) ms",
-        r"extender memory \| (\d+) MiB",
-        r"CPU time a pod, (\S+) nodes: Bayplan ÷ stock \| (\S+) ",
-        r"bind rate, Bayplan ÷ stock \| (\S+) ",
-    ],
-    "The descheduler's cost": [
-        r"descheduler cycle, (\S+) nodes, all moves refused \| (\S+) s",
-        r"later cycle with moves \| \d+ moves in (\S+) s",
-        r"later cycle with moves \| (\d+) ",
-        r"peak, \S+ nodes \| (\d+) MiB",
-    ],
+    "Objectives": lambda text: percent_less(text, "missed time, %", "stock", "Bayplan with objectives"),
+    "Plans": seated,
+    "Overload": lambda text: percent_less(text, "overloaded time, %", "stock", "Bayplan without objectives"),
+    "Drains": downtime,
+    "Fewer nodes": saved_nodes,
 }
 
 
-@pytest.mark.parametrize("item", section("Headline figures").split("\n* ")[1:], ids=lambda item: item[1:].split("]")[0])
-def test_headline_names_a_preset_and_has_the_figures_of_its_page(item):
-    name, page, text = re.fullmatch(r"\[(.+?)\]\(([^#)]+)[^)]*\)(.*)", item, flags=re.DOTALL).groups()
+@pytest.mark.parametrize("name", HEADLINES)
+def test_headline_has_the_figures_of_its_page(name):
+    page, anchor, told = re.search(rf"\* \[{name}\]\((.+?)#(.+?)\)(.*)", README).groups()
 
-    found = [re.search(pattern, (ROOT / page).read_text()) for pattern in HEADLINES[name]]
+    _, text = re.split(rf"(?im)^#+ {anchor.replace('-', ' ')}$", (ROOT / page).read_text())
 
-    assert all(found), f"{page} does not support this headline"
-    assert re.findall(r"\b\d+(?:[.,]\d+)*", text) == [figure for one in found for figure in one.groups()]
-    assert any(f"`{preset}`" in text for preset in preset_names())
+    assert re.findall(r"\d+(?:[.,]\d+)*", told) == [*map(str, HEADLINES[name](text))]
+
+
+def test_every_headline_is_checked():
+    assert re.findall(r"(?m)^\* \[?([\w ]*)", section("What it gains")) == list(HEADLINES)
 
 
 def test_readme_is_short():
-    assert README.count("\n") <= 130
-
-
-def test_every_headline_is_in_the_readme():
-    assert re.findall(r"^\* \[(.+?)\]", section("Headline figures"), flags=re.MULTILINE) == list(HEADLINES)
-
-
-def _crds() -> list[Path]:
-    return sorted((ROOT / "deploy" / "common" / "crds").glob("*.yaml"))
+    assert len(README.split()) <= 1400

@@ -27,7 +27,7 @@ from tests.e2e.hosting.cluster import (
 )
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.usage import uses
-from tests.e2e.hosting.ways import WAYS, QuickStart, Webhook
+from tests.e2e.hosting.ways import WAYS, QuickStart, SecondScheduler, Webhook
 from tests.e2e.versions import PRESSURE
 from tests.nodes.guide import REMOVE, Checkout, command
 
@@ -108,7 +108,7 @@ def test_works_as_shipped(way, subtests):
             check_allow_from(installation)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
-    if isinstance(way, QuickStart):  # it has a loop, whose Lease outlives it
+    if isinstance(way, QuickStart | SecondScheduler):  # it has a loop, whose Lease outlives it
         way.checkout.run(command(REMOVE, "helm uninstall"))
         assert "not installed" in installation.run("status").output
 

@@ -29,6 +29,7 @@ JOBS = (PROTECT, MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) 
     "upgrade",
     "remove",
 )
+_YAML = re.compile(r"(?s)```yaml\n(.*?)```")
 
 
 def section(heading):
@@ -48,9 +49,22 @@ def commands(heading):
 
 
 def quick_start():
-    """Return the commands in the first block of the README's quick start."""
-    text = (ROOT / "README.md").read_text().partition("quick start\n")[2]
-    return _indented(re.search(r"(?m)(^ {4}.*\n)+", text)[0].replace("REGISTRY", REGISTRY))
+    """Return the README's three commands: assess, install, enforce."""
+    block = re.search(r"(?m)^ {4}bayplan assess.*\n( {4}.*\n)+", (ROOT / "README.md").read_text())[0]
+    return _indented(block.replace("REGISTRY", REGISTRY))
+
+
+def readme_yaml(words):
+    """Return the README's one block of YAML that has these words."""
+    (found,) = [one for one in _YAML.findall((ROOT / "README.md").read_text()) if words in one]
+    return found
+
+
+def add_kubelet_config(plane):
+    """Leave kubeadm's ConfigMap, by which `assess` sees that the kubelets sign their own certificates."""
+    maps = "/api/v1/namespaces/kube-system/configmaps"
+    if not plane.admin.find(f"{maps}/kubelet-config"):
+        plane.admin.create(maps, {"metadata": {"name": "kubelet-config"}, "data": {"kubelet": "{}"}})
 
 
 def _indented(text):
@@ -72,7 +86,7 @@ def images():
 
 def overlay():
     """Return the kustomization of step 4."""
-    return re.search(r"(?s)```yaml\n(.*?)```", section("4."))[1]
+    return _YAML.search(section("4."))[1]
 
 
 class Checkout:

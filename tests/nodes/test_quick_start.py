@@ -58,10 +58,10 @@ def usage(node):
 
 
 def forwarded_readiness(checkout, plane):
-    """Return an extender's `/readyz` through its kubelet, which checks who forwards the port."""
+    """Return the page's `/readyz` through its kubelet, which checks who forwards the port."""
     port = plane.run.port("forwarded")
     url = f"http://127.0.0.1:{port}/readyz"
-    command = f"exec kubectl -n {NAMESPACE} port-forward deployment/bayplan-scheduler {port}:8889"
+    command = f"exec kubectl -n {NAMESPACE} port-forward deployment/bayplan-page {port}:8889"
     with checkout.terminal(command, http_ok(url)), closing(AdminClient(url.removesuffix("/readyz"))) as client:
         return client.readyz()
 
@@ -84,7 +84,9 @@ def test_quick_start_relieves_a_hot_node(start_cluster, tmp_path, record_propert
         return [one["spec"] for one in custom("evictionrecords") if one.get("status", {}).get("landing") == "Moved"]
 
     checkout = guide.Checkout(tmp_path, plane)
-    assert "--set kubelets=" in checkout.run(*guide.quick_start()), "assess should recommend the kubelets"
+    guide.add_kubelet_config(plane)
+    checkout.run(*guide.quick_start())
+    assert "kubelets: unverified" in (tmp_path / "values.yaml").read_text()
 
     wait(lambda: "not enough history" in str(state()), "the descheduler to say that it is blind", seen=state)
     (move,) = wait(moved, "a pod to be moved", timeout=600, seen=state)

@@ -1,13 +1,12 @@
-"""The documented ways to install Bayplan, with the commands taken from the README, docs/install.md and docs/jobs/.
+"""The ways to install Bayplan: the README's, and those that earlier releases taught.
 
-Only the page is switched on besides. A new layout is one more class here.
+In the latter, the page is switched on besides. A new layout is one more class here.
 """
 
 # ruff: noqa: D102  # `Way` says what the methods do
-import re
-
 import pytest
 
+from tests import older_commands
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import DEPLOY
 from tests.nodes import guide
@@ -29,12 +28,12 @@ class Way:
 
     def install(self):
         """Install Bayplan, observing."""
-        self.checkout.run(guide.command("3.", "cp "))
+        self.checkout.run(older_commands.COPY_POLICY)
         self._apply()
 
     def take_shop(self):
         """Give Bayplan the placement of the shop's pods, once its own pods are Ready."""
-        self.checkout.run(guide.command("6.", "kubectl label namespace"))
+        self.checkout.run(older_commands.LABEL)
 
     def enforce(self):
         """Let it act in the shop."""
@@ -42,49 +41,46 @@ class Way:
         self._apply()
 
     def _apply(self):
-        self.checkout.run(guide.command("4.", "helm upgrade") + _PAGE)
+        self.checkout.run(older_commands.WITH_POLICY + _PAGE)
 
 
-class QuickStart(Way):
-    """The README's commands: `recommended`, with load from the kubelets."""
+class SecondScheduler(Way):
+    """`recommended` in the layout `base`, with load from the kubelets."""
 
     source = "kubelet"
     named_scheduler = _BY_NAME
-
-    def install(self):
-        self.checkout.run(_of_quick_start("bayplan assess"), _of_quick_start("helm install") + _PAGE)
-
-    def take_shop(self):
-        self.checkout.run(_of_quick_start("kubectl label"))
-
-    def enforce(self):
-        self.checkout.run(_of_quick_start("helm upgrade"))
-
-
-class MetricsServer(QuickStart):
-    """The README's commands, with the flags that it names for metrics-server."""
-
-    source = "metrics-server"
     marks = (pytest.mark.long_installation,)
 
     def install(self):
-        (flags,) = re.findall(r"`(--set [^`]*=metrics-server)`", (DEPLOY.parent / "README.md").read_text())
-        self.checkout.run(_of_quick_start("helm install").replace("--set kubelets=unverified", flags) + _PAGE)
+        self.checkout.run(older_commands.SECOND_SCHEDULER + _PAGE)
+
+    def enforce(self):
+        self.checkout.run(older_commands.ENFORCE)
+
+
+class MetricsServer(SecondScheduler):
+    """The same switches under `recommended-v2`, with load from metrics-server."""
+
+    source = "metrics-server"
+
+    def install(self):
+        flags = "--set preset=recommended-v2 --set policy.signals.source=metrics-server"
+        self.checkout.run(older_commands.SECOND_SCHEDULER.replace("--set kubelets=unverified", flags))
 
 
 class PrometheusByHelm(Way):
-    """The numbered steps of the guide, which `Way` follows."""
+    """`recommended` from a policy file, as `Way` installs it."""
 
     named_scheduler = _BY_NAME
 
 
 class PrometheusByKustomize(Way):
-    """The numbered steps, with the guide's overlay."""
+    """The same with the overlay of docs/reference/older-settings.md."""
 
     named_scheduler = _BY_NAME
 
     def install(self):
-        self.checkout.run(guide.command("3.", "cp "))
+        self.checkout.run(older_commands.COPY_POLICY)
         (self.checkout.folder / "kustomization.yaml").write_text(guide.overlay())
         self.checkout.edit("kustomization.yaml", "v1.37.2", self.cluster.api.get("/version")["gitVersion"])
         if not ENROLMENT.present:
@@ -95,7 +91,7 @@ class PrometheusByKustomize(Way):
         self._apply()
 
     def _apply(self):
-        self.checkout.run(guide.command("4.", "kubectl apply"))
+        self.checkout.run(older_commands.APPLY)
 
 
 class DeschedulerAlone(Way):
@@ -104,13 +100,13 @@ class DeschedulerAlone(Way):
     source = None
 
     def install(self):
-        self.checkout.run(guide.command(guide.MEND, "helm install"))
+        self.checkout.run(older_commands.DESCHEDULER)
 
     def take_shop(self):
         pass
 
     def enforce(self):
-        self.checkout.run(guide.command(guide.MEND, "mode=enforce"))
+        self.checkout.run(older_commands.ENFORCE)
 
 
 class OwnScheduler(Way):
@@ -120,7 +116,7 @@ class OwnScheduler(Way):
     doctor_options = (f"--scheduler-config={_CONFIGURATION}",)
 
     def install(self):
-        self.checkout.run(guide.command("3.", "cp "))
+        self.checkout.run(older_commands.COPY_POLICY)
         self.checkout.set_policy(scope={"schedulerNames": ["default-scheduler"], "enrolment": False})
         self._apply()
 
@@ -128,7 +124,7 @@ class OwnScheduler(Way):
         self.cluster.start_scheduler(self._CONFIGURATION)
 
     def _apply(self):
-        self.checkout.run(guide.command("4.", "helm upgrade").replace("=base", "=control-plane-host") + _PAGE)
+        self.checkout.run(older_commands.WITH_POLICY.replace("=base", "=control-plane-host") + _PAGE)
 
 
 class Webhook(Way):
@@ -138,19 +134,30 @@ class Webhook(Way):
     marks = (pytest.mark.long_installation,)  # CI runs it on the oldest version
 
     def install(self):
-        self.checkout.run(
-            guide.command(guide.RELIEVE, "--install") + _PAGE, guide.command(guide.RELIEVE, "rollout status")
-        )
-
-    def take_shop(self):
-        self.checkout.run(guide.command(guide.RELIEVE, "enroll=true"))
+        self.checkout.run(older_commands.WEBHOOK + _PAGE, guide.command("5.", "rollout status"))
 
     def enforce(self):
-        self.checkout.run(guide.command(guide.RELIEVE, "mode=enforce"))
+        self.checkout.run(older_commands.ENFORCE)
+
+
+class QuickStart(Webhook):
+    """The README's three commands. Here, `assess` chooses the layout `webhook` and the kubelets."""
+
+    marks = ()
+
+    def install(self):
+        guide.add_kubelet_config(self.cluster.plane)
+        self.checkout.run(*guide.quick_start()[:2], guide.command("5.", "rollout status"))
+
+    def take_shop(self):
+        pass
+
+    def enforce(self):
+        self.checkout.run(guide.quick_start()[2])
 
 
 class WebhookByKustomize(Webhook):
-    """The numbered steps, with the changes that the guide names for this layout."""
+    """The older overlay, with the changes that its page names for this layout."""
 
     source = "prometheus"
     enforce = Way.enforce
@@ -163,16 +170,12 @@ class WebhookByKustomize(Webhook):
         self._apply()
 
     def _apply(self):
-        self.checkout.run(guide.command("4.", "kubectl apply"))
-
-
-def _of_quick_start(words):
-    (found,) = (line for line in guide.quick_start() if line.startswith(words))
-    return found
+        self.checkout.run(older_commands.APPLY)
 
 
 WAYS = (
     QuickStart,
+    SecondScheduler,
     MetricsServer,
     PrometheusByHelm,
     PrometheusByKustomize,
