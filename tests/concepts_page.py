@@ -1,9 +1,10 @@
-"""Reads the tables of docs/concepts.md."""
+"""Reads the tables of docs/concepts.md and docs/reference/older-settings.md."""
 
 import re
 from pathlib import Path
 
-_TEXT = (Path(__file__).parents[1] / "docs" / "concepts.md").read_text()
+_DOCS = Path(__file__).parents[1] / "docs"
+_TEXT = "".join((_DOCS / page).read_text() for page in ("concepts.md", "reference/older-settings.md"))
 PAGE = re.sub(r"\[([^\]]+)\]\([^)]+\)", r"\1", _TEXT)  # without the links' targets
 
 
@@ -17,6 +18,6 @@ def quoted(cell):
     return re.findall(r"`([^`]+)`", cell)
 
 
-_HEAD, *_ROWS = table("Layouts and presets")
+_HEAD, *_ROWS = table("Presets and the chart's defaults")
 LAYOUT_COLUMNS = {layout: column for column, cell in enumerate(_HEAD) for layout in quoted(cell)}
 PRESET_ROWS = {quoted(row[0])[0]: row for row in _ROWS if row[0].startswith("`")}

@@ -12,10 +12,12 @@ from descheduler.reporting.metrics import Metrics
 from extender.service import ExtenderService
 from policies.model.loading import load, load_preset
 from simulator.kube.server import ApiServer
+from tests import older_commands
 from tests.manifests import DEPLOY, LAYOUTS, documents
+from tests.nodes import guide
 
 ROOT = DEPLOY.parent
-GUIDE = "".join((ROOT / "docs" / page).read_text() for page in ("install.md", "reference/deployment.md"))
+GUIDE = "".join((ROOT / "docs" / page).read_text() for page in guide.PAGES)
 
 
 def test_every_layout_is_described() -> None:
@@ -51,8 +53,7 @@ def test_every_named_metric_exists(extender: tuple[ExtenderService, ApiServer]) 
 
 
 def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
-    (text,) = re.findall(r"```yaml\n(.*?)```", GUIDE, re.DOTALL)
-    overlay = yaml.safe_load(text)
+    overlay = yaml.safe_load(guide.overlay())
     base: dict[str, object] = documents(DEPLOY / "base" / "kustomization.yaml")[0]
 
     assert (ROOT / overlay["resources"][0]).is_dir()
@@ -65,7 +66,7 @@ def test_overlay_of_the_guide_replaces_what_the_layouts_have() -> None:
 def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_reaches() -> None:
     (script,) = re.findall(r"sed '([^']+)'", GUIDE)
     enforcing = (DEPLOY / "overlays/recommended/policy.yaml").read_text().replace("mode: observe", "mode: enforce")
-    enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")  # as step 3 asks
+    enforcing = enforcing.replace("prometheus.monitoring:9090", "thanos.metrics:10902")
 
     edited = subprocess.run(["/bin/sed", script], check=True, input=enforcing, text=True, capture_output=True).stdout
     made = load(edited, file="desk.yaml").policy
@@ -74,7 +75,19 @@ def test_policy_for_the_desk_evicts_nobody_and_asks_a_prometheus_that_a_desk_rea
     assert made.signals.prometheus.url == "http://127.0.0.1:9090"
 
 
-def test_guide_installs_the_preset_recommended() -> None:
-    (copied,) = re.findall(r"cp (deploy/\S+) \.", GUIDE)
+def test_older_overlay_has_the_preset_recommended() -> None:
+    copied = older_commands.COPY_POLICY.split()[1]
 
     assert load((ROOT / copied).read_text(), file=copied).hash == load_preset("recommended").hash
+
+
+def test_guide_has_the_readmes_three_commands() -> None:
+    assert [guide.commands(step)[0] for step in ("3.", "4.", "8.")] == guide.quick_start()
+
+
+def test_manual_has_one_install_command() -> None:
+    manual = "".join(page.read_text() for page in ROOT.glob("docs/**/*.md"))
+
+    found = re.findall(r"helm (?:upgrade --)?install bayplan (?!oci:).*", manual.replace("CHART", "deploy/chart"))
+
+    assert {one.partition(" --set-file policyText=")[0] for one in found} == {guide.quick_start()[1]}

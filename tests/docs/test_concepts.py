@@ -1,4 +1,4 @@
-"""docs/concepts.md agrees with the presets and the code. tests/e2e checks the chart's choices, which needs Helm."""
+"""The pages on concepts and older settings agree with the code. tests/e2e checks the chart's choices."""
 
 import itertools
 import json
@@ -12,7 +12,7 @@ from policies.model.presets import preset_names, preset_text
 from tests.concepts_page import LAYOUT_COLUMNS, PRESET_ROWS, quoted, table
 from tests.manifests import DEPLOY
 
-ACTIONS = {name: (pods, quoted(modes)) for name, _, pods, modes in table("What may act where")[1:]}
+ACTIONS = {name: (pods, quoted(modes)) for name, _, pods, modes in table("Label, scope and modes")[1:]}
 
 
 def powers(**policy):
@@ -28,7 +28,7 @@ def test_table_has_every_layout_and_preset():
     schema = json.loads((DEPLOY / "chart" / "values.schema.json").read_text())
 
     assert sorted(LAYOUT_COLUMNS) == sorted(schema["properties"]["layout"]["enum"])
-    assert sorted(PRESET_ROWS) == sorted(preset_names())
+    assert sorted([*PRESET_ROWS, "recommended-v2"]) == sorted(preset_names())
 
 
 @pytest.mark.parametrize("preset", PRESET_ROWS)
@@ -50,6 +50,14 @@ def test_each_action_needs_exactly_the_modes_in_its_row(modes):
 @pytest.mark.parametrize("name", ["repairs", "clean-ups", "moves for load", "plans", "consolidation"])
 def test_actions_for_steered_pods_are_those_that_need_enrolment(name):
     assert ACTIONS[name][0] == ("steered ones" if "enrolled" in everything_on()[name]["detail"] else "all")
+
+
+def test_list_turns_on_what_the_concepts_say():
+    told = {name: "enforce" if state == "on" else "off" for name, _, state in table("What may act where")[1:]}
+
+    listed = powers(preset="recommended-v2", enforce=["shop"])
+
+    assert told == {name: one["mode"] for name, one in listed.items() if name not in {"surges", "enrolment"}}
 
 
 def test_thresholds_of_overload_are_those_of_recommended():

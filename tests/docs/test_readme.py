@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from bayplan.assess.own_scheduler import CONFIGURATION
 
+from bayplan.assess.own_scheduler import CONFIGURATION
 from bayplan.cli import COMMANDS
 from controlplane.autoscaler import software
 from policies.model.loading import load

@@ -19,7 +19,7 @@ from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.ways import OwnScheduler
 from tests.e2e.test_as_shipped import observed, pod_on
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import REGISTRY, Checkout
+from tests.nodes.guide import REGISTRY, Checkout, add_kubelet_config
 
 pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(600)]
 
@@ -41,9 +41,7 @@ class Variant:
 @pytest.fixture(scope="module")
 def cluster(binaries):
     with hosted_cluster(binaries) as started:
-        started.kubelets._hosts += f"{prometheus_address(started)} prometheus.monitoring.svc\n"
-        # As on kubeadm, whose kubelets sign their own certificates like these.
-        started.plane.kubectl("-nkube-system", "create", "configmap", "kubelet-config", "--from-literal=kubelet={}")
+        add_kubelet_config(started.plane)
         yield started
 
 

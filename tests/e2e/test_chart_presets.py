@@ -1,4 +1,4 @@
-"""The chart picks the presets that docs/concepts.md says it does, and reads one that builds on another."""
+"""The chart picks the presets that the manual says it does, and reads one that builds on another."""
 
 import pytest
 import yaml

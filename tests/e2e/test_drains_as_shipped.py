@@ -16,12 +16,13 @@ from controlplane.waiting import wait_until
 from policies.values.drains import PROBE_POD
 from policies.values.workload_kinds import DEPLOYMENT
 from sources.kube.holds import holds_path
+from tests import older_commands
 from tests.e2e.hosting.backdating import back_date
 from tests.e2e.hosting.cluster import MEMORY_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.scenes import is_ready
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE
-from tests.nodes.guide import DRAIN, REMOVE, Checkout, command, commands, section
+from tests.nodes.guide import REMOVE, Checkout, command, commands, section
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
@@ -31,8 +32,7 @@ CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigu
 CONFIGURATION = f"{CONFIGURATIONS}/bayplan-drains"
 SECRET = f"/api/v1/namespaces/{NAMESPACE}/secrets/bayplan-webhook-tls"
 WEBHOOKS = "app.kubernetes.io/component=webhook"
-# The page's steps in one command, and for every namespace.
-INSTALL = command(DRAIN, "helm install").replace("install", "upgrade --install") + " --set drains.enabled=true"
+INSTALL = older_commands.DESCHEDULER.replace("install", "upgrade --install") + " --set drains.enabled=true"
 ENFORCE = f"{INSTALL} --set policy.eviction.mode=enforce"
 
 
@@ -52,7 +52,7 @@ def installation(cluster, tmp_path):
 
 
 def test_helm_installs_a_drain_leaves_no_gap_and_uninstalling_ends_a_hold(installation, subtests):
-    installation.checkout.run(INSTALL, command(DRAIN, "rollout status"))
+    installation.checkout.run(INSTALL, command("5.", "rollout status"))
     wait_for_probe(installation, "observe")
     assert findings(installation, "error", "warning", "unchecked") == []
 

@@ -1,4 +1,4 @@
-"""Follows each page of docs/jobs/ as shipped, to the end of its undo, and compares its samples with the real output."""
+"""Follows each page of docs/jobs/ after the README's commands, and compares its samples with the real output."""
 
 import re
 from concurrent.futures import ThreadPoolExecutor
@@ -6,6 +6,8 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from controlplane.waiting import wait_until
+from policies.model.loading import load
+from tests import older_commands
 from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.hosting.hurrying import Hurry
 from tests.e2e.hosting.installation import Installation
@@ -18,6 +20,9 @@ from tests.samples import samples_in
 pytestmark = [pytest.mark.needs(ENROLMENT), pytest.mark.timeout(1800)]
 
 READS_ONLY = re.compile(r"bayplan (status|doctor|explain|plan)|kubectl .*\bget ")
+ASSESS, INSTALL, ENFORCE = guide.quick_start()
+OBSERVE = ENFORCE.replace(f"{{{SHOP}}}", "{}")
+AHEAD, WORKS, OFF = "Look ahead", "See it work", "Turn it off"
 # Where these workloads run after each job. All others must stay where they were.
 CURES = {
     guide.PROTECT: {"encoder": (4,)},
@@ -38,10 +43,11 @@ def reader(binaries, tmp_path):
 def test_placement_overload_and_a_drain_in_turn(reader):
     reader.do(guide.MEND)
     reader.do(guide.RELIEVE)
-    reader.do(guide.DRAIN, skip="1.")
+    reader.do(guide.DRAIN)
 
 
 def test_room_and_removal_in_turn(reader):
+    reader.assess += " --layout base"  # the extender reserves the room
     reader.do(guide.MAKE_ROOM)
     reader.remove()
 
@@ -59,17 +65,14 @@ def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
 
 def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     bring_about(reader.cluster, guide.DRAIN)
-    reader.checkout.run(*(guide.command(guide.MEND, words) for words in ("helm install", "mode=enforce")))
+    reader.checkout.run(older_commands.DESCHEDULER, older_commands.ENFORCE)
     reader.upgrade()
 
 
 @pytest.mark.long_installation
-def test_jobs_add_up_if_none_is_undone(reader):
-    reader.do(guide.DRAIN, skip="Undo")
-    reader.do(guide.RELIEVE, skip="Undo")
-    reader.do(guide.MAKE_ROOM, skip="Undo")
-    reader.do(guide.MEND, skip=("1.", "2.", "Undo"))  # it already enforces
-    reader.do(guide.FEWER_NODES, skip=("1.", "Undo"))
+def test_jobs_add_up_if_none_is_turned_off(reader):
+    for job in (guide.DRAIN, guide.RELIEVE, guide.MAKE_ROOM, guide.MEND, guide.FEWER_NODES):
+        reader.do(job, skip=OFF)
     assert reader.cluster.kubelets.running("webhook")
     reader.upgrade()
     reader.remove()
@@ -79,22 +82,31 @@ class Reader:
     """Somebody who types what the pages say."""
 
     def __init__(self, installation, patience=180):
-        self._patience = patience
+        self.assess, self._patience, self._installed = ASSESS, patience, False
         self.cluster, self.checkout = installation.cluster, installation.checkout
         self._installation, self._hurry = installation, Hurry(installation)
 
     def do(self, job, skip=()):
         """Bring about a job's trouble, and follow its page but for the sections to skip."""
+        if self._installed:
+            self._observe()
         bring_about(self.cluster, job)
         self.cure(job, skip)
 
     def cure(self, job, skip=()):
-        """Follow a job's page, and check what it leaves behind."""
+        """Follow a job's page, and check what it leaves behind. The shop is listed only after looking ahead."""
+        if not self._installed:
+            self._apply(self.assess, INSTALL)
+            self._installed = True
+        if f"## {AHEAD}" not in guide.section(job):
+            self._apply(ENFORCE)
         for heading in self._follow(job, skip):
-            if heading == "Undo":
-                self._check_undone()
-            elif heading.startswith("4."):
+            if heading == AHEAD:
+                self._apply(ENFORCE)
+            elif heading == WORKS:
                 self._check_cured(job)
+            elif heading == OFF:
+                self._check_off(job)
 
     def upgrade(self):
         """Upgrade to another tag and roll back. The policy must stay as it is."""
@@ -111,9 +123,20 @@ class Reader:
                 kinds = self.cluster.plane.kubectl("api-resources", "--verbs=deletecollection", "-o", "name").split()
                 kept = ",".join(kind for kind in kinds if not kind.startswith("events"))
                 assert [name for name in self._get(kept, "-A") if "bayplan" in name] == []
-        differing = re.compile(r"enforce|observe|  estimatePressure: true\n")  # as the page says
-        assert differing.sub("", self._policy()) == differing.sub("", policy)
+        self.checkout.run(INSTALL.replace("-f values.yaml", guide.command(guide.REMOVE, "-f bayplan-values.yaml")))
+        before, after = (load(text, file="policy.yaml").policy for text in (policy, self._policy()))
+        differing = {"enforce": True, "eviction": {"mode"}, "signals": {"estimate_pressure"}}  # as the page says
+        assert after.model_dump(exclude=differing) == before.model_dump(exclude=differing)
+        assert after.eviction.mode == "observe"
         assert self._get("pods", "-n", SHOP) == pods
+
+    def _apply(self, *commands):
+        self.checkout.run(*commands, guide.command("5.", "rollout status"))
+        self._installation.wait_for_policy()
+
+    def _observe(self):
+        self._apply(OBSERVE)
+        self._check_denied(f"create pods --subresource=eviction -n {SHOP}")
 
     def _follow(self, job, skip=()):
         """Run the commands of each section, and then yield its heading."""
@@ -121,8 +144,6 @@ class Reader:
             if not section.startswith(skip):
                 for sample in samples_in(section):
                     (self._look if READS_ONLY.match(sample.command) else self._change)(sample)
-                if "Wait two minutes" in section:
-                    self._installation.wait_for_policy()
                 yield section.partition("\n")[0]
 
     def _look(self, sample):
@@ -154,11 +175,16 @@ class Reader:
 
         wait_until(lambda: places() == wanted, str(wanted), interval=0.5, seen=places)
 
-    def _check_undone(self):
+    def _check_denied(self, right):
         account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
-        for right in (f"create pods --subresource=eviction -n {SHOP}", "patch nodes -A"):
-            assert self.checkout.attempt(f"kubectl auth can-i {right} {account}") == (1, "no\n")
-        assert self._get("validatingwebhookconfigurations") == []
+        assert self.checkout.attempt(f"kubectl auth can-i {right} {account}") == (1, "no\n")
+
+    def _check_off(self, job):
+        policy = load(self._policy(), file="policy.yaml").policy
+        assert policy.acts_in(SHOP), "the other jobs go on"
+        assert (policy.plan.trigger == "off") == (job == guide.MAKE_ROOM)
+        assert (self._get("validatingwebhookconfigurations") == []) == (job == guide.DRAIN)
+        self._check_denied("patch nodes -A")
         assert "bayplan" not in self.cluster.plane.kubectl("get", "nodes", "-o", "jsonpath={..taints}")
 
     def _get(self, *what):

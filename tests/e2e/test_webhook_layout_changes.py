@@ -6,17 +6,18 @@ import pytest
 
 from controlplane import objects
 from policies.values.steering import GATE, STEERED_TO
+from tests import older_commands
 from tests.e2e.hosting.cluster import CPU_HOT, SHOP, hosted_cluster
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.steered import PODS, Shop, gates_of
 from tests.e2e.test_as_shipped import carry_out_moves, pod_on
 from tests.e2e.versions import ENROLMENT
-from tests.nodes.guide import RELIEVE, REMOVE, Checkout, command
+from tests.nodes.guide import REMOVE, Checkout, command
 
 pytestmark = [pytest.mark.together, pytest.mark.timeout(600)]
 
-INSTALL, SWITCH = command(RELIEVE, "--install"), command("Switching", "helm upgrade")
-GATES_ON, GATES_OFF = command(RELIEVE, "gates=true"), command("Gates", "gates=false")
+INSTALL, SWITCH = older_commands.WEBHOOK, command("Switching", "helm upgrade")
+GATES_ON, GATES_OFF = "--set steering.gates=true", command("Gates", "gates=false")
 UNINSTALL = command(REMOVE, "helm uninstall")
 CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations"
 
@@ -57,7 +58,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
         cluster.deploy(SHOP, app, 1, objects.PodShape(node_selector={"pool": "none"}))
         wait_for_scheduler(app, "bayplan-scheduler")
 
-    notes = run(command(RELIEVE, "enroll=true"), f"{INSTALL} {replicas(1)} --set layout=base")
+    notes = run(older_commands.LABEL, f"{INSTALL} {replicas(1)} --set layout=base")
     assert "Two schedulers can give away the same room" in notes
     check_enrols("waiting")
     cluster.deploy(SHOP, "running", 1)
@@ -69,7 +70,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
     cluster.plane.kubectl("-n", SHOP, "delete", "deployment", "waiting")
     installation.wait_ready()
     before, leaving = Shop(cluster), {CPU_HOT: pod_on(cluster, CPU_HOT)}
-    run(command(RELIEVE, "mode=enforce"))
+    run(older_commands.ENFORCE)
     carry_out_moves(installation, leaving)
     before.check_steered("encoder", gated=True)
     assert [one for one in installation.ask("doctor")[1]["findings"] if one["severity"] != "note"] == []

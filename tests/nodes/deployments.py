@@ -1,6 +1,7 @@
 """Bayplan as pods on real nodes: the guide's steps for one layout, and what shows that the pods work."""
 
 import functools
+import json
 import re
 import secrets
 import shutil
@@ -16,6 +17,7 @@ import yaml
 from controlplane import objects
 from controlplane.waiting import wait_until
 from sources.kube.decode_fields import unix_seconds
+from tests import older_commands
 from tests.e2e.scenes import is_ready, node_of
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -45,7 +47,7 @@ class GuidedInstallation:
         self.run = self.checkout.run
         self.layout = layout
         self.base = layout == "base"
-        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section("Choose a layout"))[1]
+        self.path = re.search(rf"\| `{layout}` \| `(.+?)`", guide.section(guide.OLDER_OVERLAYS))[1]
         self.scheduler = "bayplan-scheduler" if self.base else "default-scheduler"
         self.doctor = "bayplan doctor"
         if not self.base:
@@ -55,12 +57,11 @@ class GuidedInstallation:
         self._helm = helm
 
     def install(self):
-        """Steps 3 and 4, with those on the control-plane host."""
-        copy, check = guide.commands("3.")
-        self.run(copy)
+        """Write the policy, apply it, and configure the control-plane host."""
+        self.run(older_commands.COPY_POLICY)
         if not self.base:
             self.checkout.set_policy(scope={"schedulerNames": [self.scheduler], "enrolment": False})
-        self.run(check)
+        self.run("bayplan policy check policy.yaml --live")
         overlay = guide.overlay().replace("deploy/overlays/recommended", self.path)
         (self.checkout.folder / "kustomization.yaml").write_text(overlay)
         for line in (f"- deploy/components/{name}" for name in self._components or ()):
@@ -78,11 +79,11 @@ class GuidedInstallation:
             self._reconfigure(yaml.safe_load((folder / self.path / "kubeadm-scheduler.yaml").read_text())["scheduler"])
 
     def apply(self):
-        """Step 4."""
+        """Install or upgrade."""
         if self._helm is None:
-            printed = self.run(guide.command("4.", "kubectl apply"))
+            printed = self.run(older_commands.APPLY)
         else:
-            printed = self.run(f"{guide.command('4.', 'helm upgrade')} --set {self._helm}")
+            printed = self.run(f"{older_commands.WITH_POLICY} --set {self._helm}")
         assert "Warning" not in printed
 
     def wait_rolled_out(self):
@@ -91,9 +92,17 @@ class GuidedInstallation:
         wait(lambda: not any("deletionTimestamp" in pod["metadata"] for pod in self.pods()), "old pods to end")
 
     def verify(self):
-        """Step 5; return what it printed."""
-        lines = [line.replace("bayplan doctor", self.doctor) for line in guide.commands("5.")]
-        return self.run(*(line if self.base else line.partition(" --overrides")[0] for line in lines))
+        """Step 5, with a pod that is placed and explained before `doctor` runs; return what it printed."""
+        *waits, doctor = guide.commands("5.")
+        overrides = json.dumps({"spec": {"schedulerName": self.scheduler}})
+        return self.run(
+            *waits,
+            f"kubectl run asks --image=registry.k8s.io/pause:3.10 --overrides='{overrides}'",
+            "kubectl wait pod/asks --for=condition=Ready --timeout=2m",
+            "bayplan explain pod default/asks",
+            "kubectl delete pod asks",
+            doctor.replace("bayplan doctor", self.doctor),
+        )
 
     def upgrade(self):
         """Upgrade to the same images under another tag."""

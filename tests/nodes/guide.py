@@ -19,6 +19,8 @@ from tests.samples import samples_in
 ROOT = DEPLOY.parent
 REGISTRY = "registry.invalid"
 OWN_SCHEDULER = "The cluster's own scheduler"
+OLDER_OVERLAYS = "Older overlays"
+PAGES = ("install.md", "reference/deployment.md", "reference/older-settings.md")
 JOBS = (PROTECT, MEND, RELIEVE, DRAIN, MAKE_ROOM, FEWER_NODES, UPGRADE, REMOVE) = (
     "protect-a-service",
     "mend-placement",
@@ -36,7 +38,7 @@ def section(heading):
     """Return the section whose heading begins like this, such as "5.", or a job's page, with the registry filled in."""
     if heading in JOBS:
         return (ROOT / f"docs/jobs/{heading}.md").read_text().replace("REGISTRY", REGISTRY)
-    pages = "".join((ROOT / "docs" / page).read_text() for page in ("install.md", "reference/deployment.md"))
+    pages = "".join((ROOT / "docs" / page).read_text() for page in PAGES)
     (found,) = [text for text in pages.split("\n## ") if text.startswith(heading)]
     return found.replace("REGISTRY", REGISTRY)
 
@@ -85,8 +87,8 @@ def images():
 
 
 def overlay():
-    """Return the kustomization of step 4."""
-    return _YAML.search(section("4."))[1]
+    """Return the kustomization for the older overlays."""
+    return _YAML.search(section(OLDER_OVERLAYS))[1]
 
 
 class Checkout:
@@ -129,7 +131,7 @@ class Checkout:
         (self.folder / name).write_text(text.replace(old, new))
 
     def set_policy(self, **sections):
-        """Set fields of policy.yaml. With `enforce`, the overlay loses the component `observing`, as in step 8."""
+        """Set fields of policy.yaml. With `enforce`, the overlay loses the component `observing`."""
         written = self.folder / "kustomization.yaml"
         if written.exists() and sections.get("eviction", {}).get("mode") == "enforce":
             written.write_text(re.sub(r"(?m)^- deploy/components/observing.*\n", "", written.read_text()))

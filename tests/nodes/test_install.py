@@ -1,4 +1,4 @@
-"""docs/install.md, followed on real nodes with the shipped images. Each class is one installation on one cluster."""
+"""`recommended` on real nodes with the shipped images, checked as in docs/install.md. A class is one installation."""
 
 # ruff: noqa: D101, D102, RUF012  # the classes only group tests
 
@@ -155,7 +155,7 @@ def enforce_until_moved(site, shop):
 
     (record,) = wait(moved, "a pod to be moved", timeout=600, seen=lambda: site.custom("deschedulerreports"))
     wait(lambda: shop.events("EvictionMoved"), "its event")
-    records, events = map(site.run, guide.commands("8."))
+    records, events = map(site.run, guide.commands("8.")[1:])
     assert re.search(r"encoder-.*Moved", records)
     assert "EvictionMoved" in events
     assert shop.evicted()[before:] == [record["spec"]["pod"]["name"]]
@@ -244,8 +244,11 @@ class TestBase(TwoReplicas):
     def test_observing_evicts_nobody(self, site, shop):
         wait(lambda: site.custom("evictionrecords") and shop.events("WouldEvict"), "an observed eviction", timeout=600)
 
-        with site.checkout.terminal(guide.command("6.", "port-forward"), http_ok("http://127.0.0.1:9090/-/ready")):
-            records, report, events, _, queue = map(site.run, guide.commands("6."))
+        forward = guide.command(guide.OLDER_OVERLAYS, "port-forward")
+        with site.checkout.terminal(forward, http_ok("http://127.0.0.1:9090/-/ready")):
+            records, report, events, _, queue = map(
+                site.run, guide.commands("6.") + guide.commands(guide.OLDER_OVERLAYS)
+            )
 
         assert "encoder-" in records
         assert "observe" in report

@@ -211,7 +211,7 @@ def empty_cluster(binaries, nodes):
         keep=bool(os.environ.get("E2E_KEEP")),
     )
     usage = Usage({name: network.address_of(11 + at) for at, name in enumerate(nodes)}, boot=time.time() - 3 * _DAY)
-    hosts = f"127.0.0.1 localhost\n{_PROMETHEUS} prometheus.monitoring\n"
+    hosts = f"127.0.0.1 localhost\n{_PROMETHEUS} prometheus.monitoring prometheus.monitoring.svc\n"
     with (
         network.bridged(),
         ControlPlane(binaries, options) as plane,

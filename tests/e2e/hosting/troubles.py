@@ -1,7 +1,7 @@
 """The cluster of the pages in docs/jobs/, and the trouble with which each job begins.
 
 The workers are reserved for the workloads, so that Bayplan's own pods take no room there, and each trouble has one
-best cure.
+best cure. No Deployment is piled up beside an empty worker, or it would be evened out too.
 """
 
 import contextlib
@@ -44,10 +44,11 @@ TROUBLES = {
     guide.MEND: (Workload("cart", (1, 3, 3)), Workload("chat", (2, 3, 3), namespace=INTERNAL)),
     guide.RELIEVE: (
         Workload("encoder", (2,), use=3),
-        Workload("search", (2, 2, 2, 2), use=1.2),
+        Workload("search", (2, 2), use=1.2),
+        Workload("suggest", (2, 2), use=1.2),
         Workload("api", (1, 3), use=5.4),
     ),
-    guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 1, 2, 2), requests=2)),
+    guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 2), requests=4)),
     guide.MAKE_ROOM: (
         Workload("web", (2, 4), requests=2.5),
         Workload("orders", (1, 1, 2, 2, 3, 3, 3), requests=2.5),
@@ -70,6 +71,7 @@ def jobs_cluster(binaries, *, monitored=False):
         for namespace in (SHOP, INTERNAL):
             cluster.api.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
         _reset_workers(cluster)
+        guide.add_kubelet_config(cluster.plane)
         if monitored:
             cluster.add_monitoring(_SYSTEM)
         cluster.start_scheduler()
