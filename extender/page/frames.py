@@ -81,7 +81,7 @@ class FrameReader:
         known = [*memory.cache.nodes.values()]
         nodes = [self._node(node, resources) for node in self._each(known)]
         records = sorted(memory.ledger.all(), key=attrgetter("at"))
-        states = Counter(record.state for record in records)
+        states = Counter(record.state for record in self._each(records) if not _is_listed_since(record, policy))
         plans = sorted(memory.plans.active_plan.known(), key=attrgetter("started_at"))[-MAX_PLANS:]
         objectives = self._objectives(records, now)
         slack = _lowest(workload["slack"] for workload in slacks.workloads)
@@ -181,6 +181,10 @@ class FrameReader:
 
     def _each(self, items: Iterable[T]) -> Iterable[T]:
         return _with_pauses(items) if self._paced else items
+
+
+def _is_listed_since(record: EvictionRecord, policy: Policy) -> bool:
+    return record.state is RecordState.OBSERVED and policy.observes_others and policy.lists(record.namespace)
 
 
 def _reach(policy: Policy, *, observing: bool) -> Json | None:

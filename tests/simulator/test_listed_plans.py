@@ -7,17 +7,22 @@ import yaml
 from click.testing import CliRunner
 
 from bayplan.cli import main
+from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.solver.opening import open_solver
+from extender.page.frames import FrameReader
 from policies.values.cluster import CLOSED_TAINT
 from policies.values.surges import DETACHED
 from policies.values.totals import Figure
-from simulator.cluster import deployment
+from simulator.cluster import deployment, node
 from simulator.loads import Profile
-from simulator.services import SimulatedDescheduler, SolvePace
+from simulator.prometheus import simulated_reader
+from simulator.services import OWN, SimulatedDescheduler, SolvePace
 from sources.kube.consolidation_report import decode_consolidation
 from sources.kube.custom_resources import decode_plan
 from sources.kube.totals import decode_daily_totals
 from sources.policy_file import PolicyFile
 from tests.raw import raw_dump
+from tests.simulator.handover import rights_with
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.steering.site import SHIPPED
 
@@ -35,14 +40,14 @@ class _Teams(RecommendedShop):
         super().__init__(nodes=2)
         self.path, self.settings = folder / "policy.yaml", {"preset": "recommended-v2", **LAYOUTS[layout]}
 
-    def add(self, name, node, *, cpu, uses=0.1, starts_in=0, **more):
+    def add(self, name, on, *, cpu, uses=0.1, starts_in=0, **more):
         namespace, app = name.split("/")
         spec = pod_spec(grace=2, requests={"cpu": str(cpu)})
         spec["containers"][0]["readinessProbe"]["initialDelaySeconds"] = starts_in
         self.use[app] = Profile(cores=uses, cache=0, bandwidth=0, sways=0)
         self.server.put(deployment(app, namespace=namespace, replicas=1, cores=cpu, spec=spec, **more))
-        if node:
-            self.server.bind(self.pods(app)[0]["metadata"]["name"], node, namespace)
+        if on:
+            self.server.bind(self.pods(app)[0]["metadata"]["name"], on, namespace)
 
     def scatter(self, **index):
         """n1 is free once `search/index` has left for n2."""
@@ -59,6 +64,8 @@ class _Teams(RecommendedShop):
         self.write(*listed)
         self.file, cluster = PolicyFile(self.path), self.cluster
         cluster.install_extender(self.file, page=page)
+        if cluster.extender is not None:
+            self.file.listen(cluster.extender.service.use_policy)
         pace = SolvePace(resident=False)
         cluster.descheduler = SimulatedDescheduler(self.server, cluster.scraper, self.file, pace=pace)
         self.run(20)
@@ -228,3 +235,48 @@ def test_commands_name_the_list_and_neither_label_nor_mode(teams, tmp_path, list
     assert "Bayplan only observes moves in search" in running
     assert "enforce" in ask("plan solve --consolidate")
     assert "observe" in ask("explain node n1 --snapshot")
+
+
+def test_real_and_observed_gains_are_counted_apart(tmp_path):
+    with _Teams(tmp_path) as teams:
+        teams.server.put(*(node(name, cores=8, gigabytes=32) for name in ("n3", "n4")))
+        for namespace, on in (("shop", "n1"), ("search", "n2")):
+            teams.add(f"{namespace}/hog{on}", on, cpu=2, uses=5.5, annotations=PINNED)
+            teams.add(f"{namespace}/web{on}", on, cpu=0.5, uses=2.3)
+        teams.start("shop", page=True)
+        teams.run(240)
+        frames = FrameReader(teams.cluster.extender.service.memory)
+
+        assert teams.totals(Figure.OVERLOADS_ENDED) == teams.totals(Figure.MOVES) == [1, 1]
+        assert frames.frame(now=teams.cluster.clock.now())["summary"]["observed"] == 1
+
+        _, observed = teams.totals(Figure.OVERLOAD_SECONDS)
+        teams.relist("shop", "search")
+        teams.run(45)
+
+        assert teams.totals(Figure.OVERLOAD_SECONDS)[1] == observed > 0
+        assert frames.frame(now=teams.cluster.clock.now())["summary"]["observed"] == 0
+
+
+def test_a_single_run_observes_the_plan_that_it_may_not_make(tmp_path):
+    with _Teams(tmp_path) as teams:
+        teams.scatter()
+        teams.add("shop/large", None, cpu=7)
+        RecommendedShop.wait(teams, 630)
+        teams.write("shop")
+        cluster = teams.cluster
+        config = DeschedulerConfig(
+            api=teams.server.connect("once", rights_with("surge")),
+            policy=PolicyFile(teams.path),
+            open_signals=lambda given, seen: simulated_reader(given, cluster.scraper, seen, cluster.clock),
+            namespace=OWN,
+            holder="once",
+            clock=cluster.clock,
+            open_solver=lambda section: open_solver(section, resident=False),
+        )
+
+        for _ in range(2):
+            Process(config).run_once()
+            assert NEEDS_SEARCH in teams.report()["status"]["noPlan"]["reason"]
+
+        assert [plan.observing for plan in teams.plans()] == [True]
