@@ -354,7 +354,7 @@ class Eviction(Section):
     )
     placeholder_room: Flag | None = Field(
         default=None,
-        description="Whether room held by placeholders (idle, unprotected pods of negative priority) counts as free "
+        description="Whether room taken by placeholders (idle, unprotected pods of negative priority) counts as free "
         "for evictions, plans and `plan.keepRoom`. Default: only for `plan.keepRoom`, where it saves moves; a move "
         "into such room would preempt a second pod.",
     )
@@ -480,12 +480,12 @@ class Steering(Section):
     by: Literal["extender", "webhook"] = Field(
         default="extender",
         description="What steers replacements. `webhook` needs no change to any scheduler, and serves the namespaces "
-        "labelled `bayplan.dev/enroll=true`; it leaves other new pods alone, and holds no room for plans. Default "
-        "`extender`.",
+        "in `enforce`, or without that list the labelled ones; it leaves other new pods alone, and reserves no room "
+        "for plans. Default `extender`.",
     )
     gates: Flag = Field(
         default=False,
-        description="Whether the webhook holds a surge's replacement by a scheduling gate until it has nominated the "
+        description="Whether the webhook delays a surge's replacement by a scheduling gate until it has nominated the "
         "checked node, which kube-scheduler may overlook above 100 nodes. Default false: a gated pod waits for "
         "Bayplan, and this needs the component `steering-gates`.",
     )

@@ -225,7 +225,7 @@ class ConsolidationSettings(Section):
     )
     prices: dict[LabelValue, Annotated[Number, Field(gt=0)]] = Field(
         default={},
-        description="A node's price by instance type. Unlisted types count as the cheapest. Default: none, and nodes "
+        description="A node's cost by instance type. Unlisted types count as the cheapest. Default: none, and nodes "
         "are weighed by their size and accelerators.",
     )
     keep_zones: Flag = Field(
@@ -285,7 +285,7 @@ class ConsolidationSettings(Section):
 
 
 class Plan(Section):
-    """Cross-node placement plans. The extender holds their room against the pods that it sees."""
+    """Cross-node placement plans. The extender reserves their room against the pods that it sees."""
 
     trigger: Literal["off", "periodic", "stable-queue", "scheduling-failure"] = Field(
         default="off",

@@ -164,8 +164,8 @@ class Scope(Section):
     )
     enrolment: bool = Field(
         default=False,
-        description="Whether the label `bayplan.dev/enroll=true` on a namespace assigns new pods of its ReplicaSets "
-        "and StatefulSets to `bayplan-scheduler`, and so brings their running pods into scope. Default: "
+        description="Whether new pods of ReplicaSets and StatefulSets get `bayplan-scheduler` in the namespaces of "
+        "`enforce`, or without that list in the labelled ones, which brings their running pods into scope. Default: "
         "false, because it needs the component `enrolment`. Ignored with `steering.by: webhook`.",
     )
     exclude_nodes: tuple[Selector, ...] = Field(

@@ -65,7 +65,7 @@ PER_CYCLE: Final = "victims-per-node"
 def check_per_cycle(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """At most `eviction.victimsPerNode` pods are evicted from a node per cycle; the rest wait for fresh samples.
 
-    This does not hold up `evenOut`.
+    This does not delay `evenOut`.
     """
     if candidate.evens_out:
         return None

@@ -32,7 +32,7 @@ destination, changed requests, or `eviction.coolDown.max` to pass |
 | `bystander` | evicting the pod, even with others evictable within an hour, would remove less than \
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
 | `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) \
-by less than the price of a move |
+by less than the cost of a move |
 | `unknown-load` | the nodes' signals were lost under five minutes ago, or a plan's query for its pods failed |
 | `resolved` | other moves already solve the problem |
 | `gone` | the pod no longer exists |
@@ -46,7 +46,7 @@ destinations, and only the node limit caps victims per node. These rails are add
 | name | meaning |
 |---|---|
 | `max-grace` | the pod's grace period exceeds `plan.maxGrace` and, if a pod waits, `plan.waitForSlowPods` |
-| `needs-surge` | no extender holds the room, and the pod cannot surge, so a move in vain could not be undone |
+| `needs-surge` | no extender reserves the room, and the pod cannot surge, so a move in vain could not be undone |
 | `failed-plan` | a plan that moved this workload off this node failed after validation, within \
 `plan.eviction.coolDown` |
 | `other-size` | the replacement could take the place of a pending sibling of another size |
