@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from functools import partial
 
-from bayplan.assess.mobility import describe_hold, sign_of
+from bayplan.assess.mobility import describe_hold
 from policies.eviction.context import EvictionContext
 from policies.eviction.obstacles import lasting_refusals
 from policies.eviction.rails import pod as pod_rails
@@ -31,7 +31,7 @@ def _remedy(refusal: Refusal, pod: Pod, context: EvictionContext) -> str | None:
         case rail if rail in LIFTED_BY_OPT_IN:
             return _opt_in(pod, context)
         case storage.LOCAL_STORAGE:
-            return None if seems_to_keep_data(pod, context) or sign_of(pod, context) else release_volumes(pod, ref)
+            return None if seems_to_keep_data(pod, context) else release_volumes(pod, ref)
         case pod_rails.VETOES:  # somebody has decided that
             return None
         case rail if rail in rails_with(Trait.LIFTED_BY_SURGE):

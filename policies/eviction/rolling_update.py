@@ -22,7 +22,7 @@ _LONGEST_GRACE: Final = 60.0  # seconds; twice the default, and enough to leave 
 _WAIT_WITHOUT_PROBE: Final = 4  # times `eviction.readyFor`: two minutes by default, in which most programs start
 
 
-def applies_to(workload: Workload | None, context: EvictionContext) -> bool:
+def _applies_to(workload: Workload | None, context: EvictionContext) -> bool:
     """Return whether the policy judges a workload by its signs of state."""
     return (
         context.policy.eviction.like_rolling_update and workload is not None and traits_of(workload.ref) is DEPLOYMENT
@@ -31,12 +31,12 @@ def applies_to(workload: Workload | None, context: EvictionContext) -> bool:
 
 def is_stateless(pod: Pod, workload: Workload | None, context: EvictionContext) -> bool:
     """Return whether a pod may be treated as its rolling update would treat it."""
-    return applies_to(workload, context) and find_sign(pod, workload, context) is None
+    return _applies_to(workload, context) and find_sign(pod, workload, context) is None
 
 
 def find_sign(pod: Pod, workload: Workload | None, context: EvictionContext) -> str | None:
     """Describe a pod's first sign of state. Return None if it has none, or is not judged by them."""
-    if workload is None or not applies_to(workload, context):
+    if workload is None or not _applies_to(workload, context):
         return None
     return (
         next(_signs_in_volumes(pod, context), None)
@@ -101,7 +101,7 @@ def unreleased_volumes(pod: Pod, owner_kind: str, context: EvictionContext) -> I
 def waits_instead_of_probe(pod: Pod, workload: Workload | None, context: EvictionContext) -> bool:
     """Return whether a longer wait may stand in for a pod's probe. One with replicas to spare moves without it."""
     few = workload is not None and (workload.wanted or 0) <= max(1, context.policy.eviction.min_ready_replicas)
-    return few and applies_to(workload, context) and lacks_probe(pod, context)
+    return few and _applies_to(workload, context) and lacks_probe(pod, context)
 
 
 def ready_wait(pod: Pod, workload: Workload | None, context: EvictionContext) -> float:

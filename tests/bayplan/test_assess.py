@@ -131,7 +131,7 @@ def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
     text = assess([single_replica("wiki", probe=True), single_replica("chat", probe=False)])
 
     assert "1 of 2 Ready pods may move" in text
-    assert "1 held by few replicas and no readiness probe, such as default/chat-0\n    add one, or set" in text
+    assert "1 held by no readiness probe and a sign of state, such as default/chat-0\n    see each sign" in text
 
 
 def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):

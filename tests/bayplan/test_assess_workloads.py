@@ -153,7 +153,7 @@ def test_a_cell_stays_text():
 @pytest.mark.slow
 def test_any_proposals_may_be_uncommented_and_free_what_they_say():
     save(mounting('/scratch/"#a\U0001f600', container=UNPROBED, more=[KEYS]))
-    text = json.loads(run("assess", "saved.json", "-ojson"))["policy"]
+    text = json.loads(run("assess", "saved.json", "-ojson", "--policy=recommended"))["policy"]
     lines = [one for one in text.splitlines() if "# frees 1 pod of shop/app (only with other lines)" in one]
 
     movable = []

@@ -128,7 +128,7 @@ PROPOSALS = {
 def test_only_settings_that_would_free_a_pod_are_proposed(given, proposed):
     save(**given)
 
-    found = mobility()
+    found = mobility("--policy=recommended")
 
     assert [one["rail"] for one in found["holds"]] == ["local-storage"]
     assert [one["settings"] for one in found["releases"]] == proposed
@@ -139,7 +139,7 @@ def test_the_proposal_frees_what_it_says_once_the_owner_takes_it():
     pod, file = save(injected=[AGENT]), Path("policy.yaml")
 
     assert "{injected: true} frees 1 pod, and discards agent" in run(
-        "assess", "saved.json", "--write-policy", str(file)
+        "assess", "saved.json", "--policy=recommended", "--write-policy", str(file)
     )
     assert "eviction.discardEmptyDirs.injected is true" in explain(pod)
     assert mobility("--policy", str(file))["movable"] == 0
