@@ -100,7 +100,7 @@ def parts_of(objects):
         "fence": ("Job", NAMESPACE, "bayplan-reattach") in objects,
         "drains": ("ValidatingWebhookConfiguration", None, "bayplan-drains") in objects,
         "plans": policy.plan.active,
-        "objectives": policy.has_objectives,
+        "objectives": policy.has_objectives and policy.protects_services,
         "page": ("Role", NAMESPACE, "bayplan-page") in objects,
         "loop": ("Deployment", NAMESPACE, "bayplan-descheduler") in objects,
     }
