@@ -1,20 +1,50 @@
 """Checks the lists `enforce` and `drains.enforce` against the rest of a policy, and derives the modes from them."""
 
-from collections.abc import Collection, Iterator
-from typing import TYPE_CHECKING, Final
+from collections.abc import Collection, Iterator, Mapping
+from typing import Any, Final, Protocol, Self, TypeVar
 
+from policies.model.drains import Drains
+from policies.model.eviction import Eviction
 from policies.model.fields import EVERYWHERE, Location, Remark
+from policies.model.plan import Plan
+from policies.model.scope import Scope
+from policies.model.signals import Signals
 from policies.values.formatting import name_some
-
-if TYPE_CHECKING:
-    from policies.model.policy import Policy
 
 SECTIONS_WITH_MODE: Final = ("eviction", "plan")
 _OWN_NAMESPACE: Final = "bayplan-system"
 _OF_DRAINS: Final = ("drains", "enforce")
 
 
-def barring_setting(policy: "Policy", namespace: str) -> tuple[Location, str] | None:
+class _Settings(Protocol):
+    """What is needed of a `Policy`, whose module imports this one."""
+
+    @property
+    def enforce(self) -> tuple[str, ...] | None: ...
+    @property
+    def drains(self) -> Drains: ...
+    @property
+    def eviction(self) -> Eviction: ...
+    @property
+    def plan(self) -> Plan: ...
+    @property
+    def scope(self) -> Scope: ...
+    @property
+    def signals(self) -> Signals: ...
+    @property
+    def reads_prometheus(self) -> bool: ...
+    @property
+    def moves_pods(self) -> bool: ...
+    @property
+    def observes_others(self) -> bool: ...
+    def why_observing(self) -> str: ...
+    def model_copy(self, *, update: Mapping[str, Any]) -> Self: ...
+
+
+_Policy = TypeVar("_Policy", bound=_Settings)
+
+
+def barring_setting(policy: _Settings, namespace: str) -> tuple[Location, str] | None:
     """Return the setting that keeps Bayplan from acting in a namespace, and how it does so. None if there is none."""
     if namespace in policy.eviction.protected_namespaces:
         return ("eviction", "protectedNamespaces"), "is in"
@@ -29,7 +59,7 @@ def barring_setting(policy: "Policy", namespace: str) -> tuple[Location, str] | 
     return None
 
 
-def conflicts(policy: "Policy") -> Iterator[Remark]:
+def conflicts(policy: _Settings) -> Iterator[Remark]:
     """Reject a name that could have no effect, and the list of drains without the main one."""
     for index, name in enumerate(policy.enforce or ()):
         if name != EVERYWHERE and (barred := barring_setting(policy, name)):
@@ -45,7 +75,7 @@ def conflicts(policy: "Policy") -> Iterator[Remark]:
             yield Remark(at=(*_OF_DRAINS, index), message=f"{name!r} is Bayplan's own namespace, which is never held")
 
 
-def warnings(policy: "Policy") -> Iterator[Remark]:
+def warnings(policy: _Settings) -> Iterator[Remark]:
     """Warn about the older switches that hold a list back."""
     if (policy.enforce or policy.drains.enforce) and policy.eviction.mode == "observe":
         message = "observe overrides the list enforce, so no pod is moved and no drain is held: remove eviction.mode"
@@ -57,7 +87,7 @@ def warnings(policy: "Policy") -> Iterator[Remark]:
         yield Remark(at=_OF_DRAINS, message="has no effect while drains.enabled is false")
 
 
-def with_modes(policy: "Policy", *, held_back: Collection[str] = ()) -> "Policy":
+def with_modes(policy: _Policy, *, held_back: Collection[str] = ()) -> _Policy:
     """Return the policy with the modes that its lists imply. The sections in `held_back` keep observing."""
     if policy.enforce is None:
         return policy
@@ -68,12 +98,12 @@ def with_modes(policy: "Policy", *, held_back: Collection[str] = ()) -> "Policy"
     return policy.model_copy(update=changes)
 
 
-def enforcing_in(policy: "Policy", *namespaces: str) -> "Policy":
+def enforcing_in(policy: _Policy, *namespaces: str) -> _Policy:
     """Return the policy with another list `enforce`, which no mode holds back."""
     return with_modes(policy.model_copy(update={"enforce": namespaces}))
 
 
-def describe_reach(policy: "Policy") -> str:
+def describe_reach(policy: _Settings) -> str:
     """Say where a policy with the list `enforce` acts, and where it observes."""
     if not policy.moves_pods:
         moves = f"Bayplan only observes moves: {policy.why_observing()}"
