@@ -214,7 +214,9 @@ class WorkloadTable:
         steps = ["add a node before the drain"] * (worst.with_drains.outcome is not Outcome.SURGES)
         if self._drains.why_off is not None:
             enabled = self._drains.enabled
-            steps.append("let Bayplan enforce" if enabled else "enforce with the chart value `drains.enabled=true`")
+            steps.append(
+                "list its namespace in `enforce`" if enabled else "enforce with the chart value `drains.enabled=true`"
+            )
         return f"To drain it without a gap: {', and '.join(steps)}" if steps else ""
 
 

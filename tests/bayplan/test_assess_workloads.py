@@ -37,7 +37,7 @@ def row(*options):
 
 
 ROWS = {  # how it moves, what a drain does, part of the change, and why it is to be reviewed
-    "a single replica": ({}, "surge", "gap", "drains.enabled=true", ""),
+    "a single replica": ({}, "surge", "gap", "its namespace in `enforce`", ""),
     "three without a probe": ({"spec": {"containers": [UNPROBED]}, "replicas": 3}, "eviction", "no-gap", "", ""),
     "one without a probe": ({"spec": {"containers": [UNPROBED]}}, "no", "gap", "a readiness probe", ""),
     "a pair with Recreate": ({"replicas": 2, "strategy": RECREATE}, "no", "no-gap", "run 3 or more replicas", ""),
