@@ -12,7 +12,7 @@ WEB = Service(
     tolerates=0.7,
     curve=(CurvePoint(0.4, -1.0, 20), CurvePoint(0.65, -0.2, 11), CurvePoint(0.85, 0.5, 4)),
 )
-WEB_TEXT = "p99 410 ms against 250; this service is well below 70% CPU"
+WEB_TEXT = "p99 410 ms against 250; this service does well on nodes below 70% CPU"
 EVIDENCE = "met at 40% to 65% CPU (31 samples), missed at 85% CPU (4 samples)"
 KNOWN = Tolerances(
     at=NOW,

@@ -157,7 +157,8 @@ def _requests(rows: Sequence[WorkloadRow]) -> Iterator[Section]:
     if low := [
         (f"{one.ref.namespace}/{one.ref.name}", one.requests.removeprefix("It")) for one in rows if one.requests
     ]:
-        yield Section("".join(low[0]), [Detail(*one) for one in low[1:]])
+        several = Section(f"{len(low)} workloads request too little", [Detail(*one) for one in low])
+        yield several if len(low) > 1 else Section("".join(low[0]))
 
 
 def _pods(assessment: Assessment) -> Iterator[Section]:
@@ -270,7 +271,7 @@ def _harm(pods: Mapping[str, int]) -> str:
 
 def _hold(hold: Hold) -> Detail:
     return Detail(
-        f"{hold.pods} held by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
+        f"{hold.pods} kept by {hold.reason}", f", such as {hold.example}", [hold.remedy] if hold.remedy else []
     )
 
 

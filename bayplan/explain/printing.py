@@ -10,6 +10,7 @@ from bayplan.explain.namespaced_printing import describe_moves, describe_past, d
 from policies.drains.preview import Outcome
 from policies.eviction.rails.cluster import READABLE
 from policies.model.fields import duration_text
+from policies.values.evictions import RecordState
 from policies.values.formatting import format_count, format_duration
 
 _NOT_PACKED: Final = "the pod is not packed: its peak is unknown, or no suitable node has room for that"
@@ -70,7 +71,7 @@ def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
     yield _headline(answer)
     if "mode" in answer:
         yield from filter(None, (_policy_line(answer), answer.get("enforce", {}).get("message")))
-    yield from _section("Why it is here", describe_moves(answer.get("moves", ())))
+    yield from _section("Why it is here", describe_moves(answer.get("moves") or _recorded_arrival(answer)))
     eviction, placement = answer.get("eviction"), answer.get("placement")
     if answer["kind"] == "node":
         yield from _section("Summary", columns([*_node_summary(answer)]))
@@ -112,6 +113,14 @@ def _in_full(answer: _Json, most: int | None) -> Iterator[str]:
     yield from _section("Descheduler", _descheduler(answer, most))
     list_records = _record_titles if answer["kind"] == "node" and most else _records
     yield from _section("Evictions", list_records(answer.get("records", ()), most))
+
+
+def _recorded_arrival(answer: _Json) -> Iterator[_Json]:
+    """Yield the move that a pod came by. The extender, unlike admission, leaves no mark on the pod."""
+    for one in answer.get("records", ()) if answer["kind"] == "pod" else ():
+        if one["landing"] and one["replacement"] == answer["name"].rpartition("/")[2]:
+            cause = f"moved off {one['node']} ({one['rule']}): {one['reason']}"
+            yield {"at": one["at"], "pod": one["replacement"], "replaces": one["pod"], "cause": cause}
 
 
 def _deferred_resize(found: _Json | None) -> list[str]:
@@ -256,6 +265,10 @@ def _headline(answer: _Json) -> str:
     subject = f"{answer['kind']} {answer['name']}"
     if hold := _own_hold(answer):
         return f"{subject} on {hold['node']}: {hold['caller']} is evicting it ({hold['state']})"
+    eviction = answer.get("eviction") or {}
+    states = {one["state"] for one in answer.get("records", ()) if one["pod"] == answer["name"]}
+    if RecordState.OBSERVED in states and eviction.get("observed") and eviction["verdict"] == "stays":
+        return f"{subject} on {answer['node']}: it stays; it would have left already, but is only observed"
     return _verdict_headline(answer, subject)
 
 

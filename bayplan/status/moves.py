@@ -18,13 +18,17 @@ _LANDINGS: Final = {
 }
 
 
-def describe_moves(records: Sequence[EvictionRecord]) -> dict[str, Any]:
-    """Return the moves under way, the last finished ones, and the outcomes of all that still have a record."""
+def describe_moves(records: Sequence[EvictionRecord], *, acting: bool = False) -> dict[str, Any]:
+    """Return the moves under way, the last finished ones, and the outcomes of all that still have a record.
+
+    While Bayplan is `acting`, real moves come first, or those observed in unlisted namespaces would crowd them out.
+    """
     newest = sorted(records, key=lambda one: one.at, reverse=True)
     finished = [one for one in newest if not _is_under_way(one)]
+    last = sorted(finished, key=lambda one: acting and one.state is RecordState.OBSERVED)
     return {
         "underWay": [_move(one, "under way", _progress(one)) for one in newest if _is_under_way(one)],
-        "last": [_move(one, *_outcome(one)) for one in finished[:_MOST_FINISHED]],
+        "last": [_move(one, *_outcome(one)) for one in last[:_MOST_FINISHED]],
         "outcomes": dict(Counter(_outcome(one)[0] for one in finished).most_common()),
         "since": rfc3339(finished[-1].at) if finished else None,
     }
@@ -90,4 +94,4 @@ def _outcome(record: EvictionRecord) -> tuple[str, str]:
         details = describe_effect(record, seen.benefit) + ("" if seen.benefit.final else " so far")
     elif not details and record.has_long_grace and seen.left_at is None:
         details = f"judged once the old pod has gone; its grace period ends at {rfc3339(record.gone_by)}"
-    return _OUTCOMES[verdict], details
+    return _OUTCOMES[verdict], details or "moved, but its effect is not measured so far"

@@ -116,7 +116,7 @@ class StatusReader:
             "mayAct": policy and self._powers(policy, paused=state["pause"] is not None) | fence,
             "load": policy and self._part("hot nodes", lambda: self._load(policy, report or {})),
             "objectives": _objectives(stored or {}, policy, records or (), now=now),
-            "moves": None if records is None else describe_moves(records),
+            "moves": None if records is None else describe_moves(records, acting=bool(policy and policy.moves_pods)),
             "plan": self._part("plans", self._plan) if policy is None or policy.plan.active else None,
             "heldEvictions": None if left_out else self._holds(policy, state),
             "noPlan": (report or {}).get("noPlan"),

@@ -110,7 +110,7 @@ def describe_effect(record: EvictionRecord, benefit: Benefit) -> str:
         return describe_benefit(benefit)
     if (slack := record.verification.after.get("slack")) is None:
         return "the service has not been measured again"
-    return f"the service {'is now within' if slack >= 0 else 'still misses'} its objective"
+    return f"the service {'is within' if slack >= 0 else 'still misses'} its objective"
 
 
 def _has_cut_overload(benefit: Benefit) -> bool:

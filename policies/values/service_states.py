@@ -27,7 +27,7 @@ def state_of(service: Service) -> ServiceState:
 
 
 def describe_service(service: Service) -> str:
-    """Describe the slowest replica and the limit: `p99 410 ms against 250; this service is well below 70% CPU`."""
+    """Describe the slowest replica and the limit: `p99 410 ms against 250; no limit is known yet`."""
     if state_of(service) is ServiceState.DISABLED:
         return service.problem
     reading = service.worst if service.measured else f"no replica is measured for {service.objective}"
@@ -40,7 +40,8 @@ def _limit(service: Service) -> str:
         return "no node is quiet enough" if service.missing and service.curve else "no limit is known yet"
     if service.tolerates >= _HIGH_USE:
         return "a busy node is not known to slow it"
-    return f"this service is {'well' if met else 'taken to be well'} below {format_share(service.tolerates)} CPU"
+    does = "does" if met else "is taken to do"
+    return f"this service {does} well on nodes below {format_share(service.tolerates)} CPU"
 
 
 def describe_evidence(service: Service) -> str:

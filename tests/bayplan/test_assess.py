@@ -111,7 +111,7 @@ def test_from_pods_alone_it_says_who_may_move_and_what_it_lacks(assess):
     text = assess([one for one in TROUBLED if one["kind"] == "Pod"])
 
     assert "Whether nodes are overloaded is not known" in text
-    assert "held by local volumes, such as default/db-0\n    list scratch paths in" in text
+    assert "kept by local volumes, such as default/db-0\n    list scratch paths in" in text
     assert "default/crash-0: CrashLoopBackOff, 9 restarts\n" in text
     assert "nodes: not in the files" in text
     assert "placement constraint" not in text
@@ -131,7 +131,7 @@ def test_from_pods_alone_a_single_replica_may_move_if_it_has_a_probe(assess):
     text = assess([single_replica("wiki", probe=True), single_replica("chat", probe=False)])
 
     assert "1 of 2 Ready pods may move" in text
-    assert "1 held by no readiness probe and a sign of state, such as default/chat-0\n    see each sign" in text
+    assert "1 kept by no readiness probe and a sign of state, such as default/chat-0\n    see each sign" in text
 
 
 def test_many_findings_still_fit_on_one_screen_with_every_headline(assess):

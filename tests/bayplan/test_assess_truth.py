@@ -145,3 +145,9 @@ def test_the_cause_of_overload_is_told_what_to_request(assess, cpu, others, advi
 
     assert [one["change"].partition(". ")[0] for one in rows] == [f"It {advice}", "", ""]
     assert f"\ndefault/hog {advice}\n" in assess(objects)
+
+
+def test_several_causes_of_overload_share_a_headline(assess):
+    apps = [App(name, ["n1"], cpu=500, uses=1900) for name in ("a", "b")]
+
+    assert "\n2 workloads request too little\n  default/a uses" in assess(Site(TWO, apps, measured=True).objects())

@@ -380,6 +380,17 @@ def test_verdicts_and_plans_of_a_workload_are_about_the_same_pending_pod(saved):
     assert (answer["pending"]["pod"], answer["placement"]["uid"]) == ("default/web-1", pods[1].uid)
 
 
+def test_a_replacement_without_marks_says_first_why_it_is_here(api):
+    uid = api.request("GET", "/api/v1/namespaces/default/pods/web-0").body["metadata"]["uid"]
+    landed = Verification(landing=Landing.MOVED, replacement="web-0", replacement_uid=uid, node="n1")
+    ref = WorkloadRef("Deployment", "default", "web")
+    moved = make_record("web-9", node="n3", state=RecordState.ACCEPTED, workload=ref, verification=landed, reason="hot")
+    api.server.put(encode_record(moved, OWN))
+
+    assert "web-0 replaces default/web-9, moved off n3 (buoyancy): hot" in explain("pod", "default/web-0")
+    assert "Why it is here" not in explain("pod", "default/web-1")
+
+
 def test_replacements_that_fail_in_other_workloads_are_named(api):
     for name in ("api", "cart"):
         api.server.put(*raw_workload(name, nodes=("n3", None)))

@@ -97,7 +97,7 @@ def test_json_has_the_curve_unless_the_policy_ignores_it():
     [
         ({"tolerates": None, "curve": WEB.curve[2:]}, "no node is quiet enough"),
         ({"tolerates": None, "curve": ()}, "no limit is known yet"),
-        ({"curve": WEB.curve[2:]}, "taken to be well below 70% CPU"),
+        ({"curve": WEB.curve[2:]}, "is taken to do well on nodes below 70% CPU"),
         ({"measured": 0, "missing": 0}, "no replica is measured for p99 <= 250ms"),
     ],
 )
@@ -144,7 +144,7 @@ def test_explain_agrees_with_the_real_descheduler(api, monkeypatch):
         monkeypatch.setattr("sources.signals.narrowing.narrow", lambda query, *_: query)  # no PromQL is evaluated
         text = explain("workload", "shop/web")
 
-    (limit,) = set(re.findall(r"well below \d+% CPU", text))
+    (limit,) = set(re.findall(r"well on nodes below \d+% CPU", text))
     assert re.search(rf"shop/web \(missed by 1 of 1\): p99 \d+ ms against 250; .*{limit}; shop/\S+ stays", text)
     assert re.search(rf"objectives wants it moved .*{limit}", text)
 

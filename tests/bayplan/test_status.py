@@ -364,6 +364,15 @@ def test_rights_for_gates_are_those_of_the_steering_webhook(api, account, line):
     assert f"rights {line} patch pods, patch pods/status cluster-wide for gates" in status()
 
 
+@pytest.mark.parametrize(("enforce", "first"), [("[default]", "helped"), ("[]", "only observed")])
+def test_observed_moves_do_not_crowd_out_real_ones_while_it_acts(api, enforce, first):
+    api.answers["configmaps"] = {"data": {"policy.yaml": f"preset: standalone\nenforce: {enforce}"}}
+    observed = {f"seen-{number}": {"state": RecordState.OBSERVED, "ended_at": NOW + 1} for number in range(25)}
+    put_moves(api, real=judged(Verdict.HELPED, {}), **observed)
+
+    assert status("-ojson")["moves"]["last"][0]["outcome"] == first
+
+
 def test_a_move_keeps_its_reason_whatever_became_of_it(api):
     landed = {"verification": Verification(landing=Landing.MOVED, node="n2", before={"headroom": 0})}
     moves = {"waits": {}, "new": landed, "good": judged(Verdict.HELPED, {}), "seen": {"state": RecordState.OBSERVED}}
@@ -371,7 +380,7 @@ def test_a_move_keeps_its_reason_whatever_became_of_it(api):
 
     text = status()
 
-    assert "not judged; reason: new uses 75%" in text
+    assert "not judged: moved, but its effect is not measured so far; reason: new uses 75%" in text
     assert [text.count(f"{name} uses 75%") for name in moves] == [1] * 4
 
 

@@ -30,7 +30,7 @@ def test_a_neighbours_move_is_judged_by_the_service_and_a_new_process_keeps_the_
         (record,) = shop.records()
         known = decode_tolerances(*shop.server.all("deschedulerreports")).services["shop/db"]
         assert (
-            "ms against 180; this service is well below 70% CPU, and n1 is at 81%; moving its neighbour"
+            "ms against 180; this service does well on nodes below 70% CPU, and n1 is at 81%; moving its neighbour"
             in record.reason
         )
         told = {(one["reason"], one["involvedObject"]["name"]) for one in shop.server.all("events")}

@@ -140,7 +140,7 @@ def test_explain_follows_a_move_and_says_what_keeps_the_next_from_being_steered(
     assert "would not be steered: no live replica" in run(*explain)
     site.server.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "shop"}})
     assert "would not be steered: out of scope: shop lacks the label" in run(*explain)
-    assert "held by a namespace without the label" in run("assess")
+    assert "kept by a namespace without the label" in run("assess")
     gated = {"metadata": {"annotations": {STEERED_TO: "calm"}}, "spec": {"schedulingGates": [{"name": GATE}]}}
     site.server.put(raw_pod("new", node=None, patch=gated))
     text = run("explain", "pod", "default/new")

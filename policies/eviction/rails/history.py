@@ -37,6 +37,8 @@ def check_recorded(candidate: Candidate, context: EvictionContext) -> Refusal | 
         return Refusal(RECORDED, f"{candidate.pod} was already chosen in this cycle")
     for record in context.view.pod_records(uid):
         if context.counts(record) or context.counts_as_clean_up(record) or (context.observing and record.hypothetical):
+            if record.state is RecordState.OBSERVED:
+                return Refusal(RECORDED, f"its move was observed already, in the record {record.name}")
             return Refusal(RECORDED, f"record {record.name} already exists for this pod: {record.state}")
     return None
 

@@ -109,7 +109,9 @@ def _judge_misses(
 def _why_not_crowded(replica: Replica, service: Service) -> str | None:
     if service.tolerates is None:
         return "no node would be quiet enough" if service.curve else "what this service tolerates is not known yet"
-    return None if replica.is_over(service.tolerates) else f"this service is usually well below {service.tolerates:.0%}"
+    if replica.is_over(service.tolerates):
+        return None
+    return f"this service usually does well on nodes below {service.tolerates:.0%}"
 
 
 def _limit(seen: SignalAnalysis, replica: Replica) -> float:
@@ -148,7 +150,7 @@ def _candidate(seen: SignalAnalysis, pod: Pod, sufferer: Replica, gain: CureGain
     elif limit is None:
         cause = f"{sufferer.node} is suspect, as several services miss there at {sufferer.use:.0%} CPU"
     else:
-        cause = f"this service is well below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
+        cause = f"this service does well on nodes below {limit:.0%} CPU, and {sufferer.node} is at {sufferer.use:.0%}"
     reason = f"{sufferer.pod} has {sufferer}; {cause}"
     candidate = replace(build_candidate(seen, pod, rule="", reason=reason, slack=sufferer.slack), gain=gain)
     return candidate.noting(for_services=service_keys(workload_of(sufferer.pod)), tolerated_use=limit)

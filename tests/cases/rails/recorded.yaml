@@ -9,7 +9,7 @@
 - name: an observing run has reported the pod
   observing: true
   records: [{pod: web-0, ago: 5000, state: Observed}]
-  refused: "already exists for this pod: Observed"
+  refused: "its move was observed already"
 - name: what an observing run reported does not bind an enforcing one
   records: [{pod: web-0, ago: 5000, state: Observed}]
 - name: a record of another pod
