@@ -56,6 +56,12 @@ def quick_start():
     return _indented(block.replace("REGISTRY", REGISTRY))
 
 
+def readme_commands():
+    """Return the README's commands, from its blocks and its sentences."""
+    text = (ROOT / "README.md").read_text().replace("REGISTRY", REGISTRY)
+    return [*_indented(text), *re.findall(r"`(bayplan [^`]+)`", text)]
+
+
 def readme_yaml(words):
     """Return the README's one block of YAML that has these words."""
     (found,) = [one for one in _YAML.findall((ROOT / "README.md").read_text()) if words in one]

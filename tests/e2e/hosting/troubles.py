@@ -33,6 +33,7 @@ class Workload(NamedTuple):
     requests: float = 0.5
     use: float = 0.2
     namespace: str = SHOP
+    priority_class: str | None = None
 
 
 TROUBLES = {
@@ -91,7 +92,7 @@ def bring_about(cluster, job):
     cluster.kubelets.usage.forget(keep=NAMESPACE)
     _reset_workers(cluster, tainted=WORKERS[:2] if job == guide.MEND else ())
     for workload in TROUBLES[job]:
-        _place(cluster, workload)
+        place(cluster, workload)
     _forget_the_past(cluster)
 
 
@@ -101,11 +102,11 @@ def _reset_workers(cluster, tainted=()):
         cluster.api.patch(f"/api/v1/nodes/{name}", {"spec": spec})
 
 
-def _place(cluster, workload):
+def place(cluster, workload, pool=_POOL):
     """Create the pods on their nodes, where no scheduler has a say, and then the Deployment that adopts them."""
-    app, workers, requests, use, namespace = workload
-    spec = {"tolerations": [RESERVED]}
-    shape = objects.PodShape(cpu=str(requests), memory="1Gi", annotations=uses(use), node_selector=_POOL, spec=spec)
+    app, workers, requests, use, namespace, priority_class = workload
+    spec = {"tolerations": [RESERVED], "priorityClassName": priority_class}
+    shape = objects.PodShape(cpu=str(requests), memory="1Gi", annotations=uses(use), node_selector=pool, spec=spec)
     cluster.deploy(namespace, app, 0, shape)
     sets = f"/apis/apps/v1/namespaces/{namespace}/replicasets"
     (owner,) = wait_until(lambda: cluster.api.items(sets, labelSelector=f"app={app}"), f"the ReplicaSet of {app}")

@@ -1,0 +1,224 @@
+"""A reader with only the README goes from nothing to all that it promises, within the times that it gives.
+
+The cluster has every trouble from the start, each in a pool of its own. Once Bayplan is installed, nothing is
+back-dated, restarted or labelled.
+"""
+
+import contextlib
+import re
+import textwrap
+import time
+
+import pytest
+import yaml
+
+from controlplane import objects
+from controlplane.observer import Observer
+from controlplane.waiting import wait_until
+from tests.e2e.drain_trials import gaps_in
+from tests.e2e.hosting.cluster import CONTROL, INTERNAL, SHOP, empty_cluster
+from tests.e2e.hosting.installation import Installation
+from tests.e2e.hosting.troubles import RESERVED, Workload, place
+from tests.e2e.hosting.usage import SERVICE
+from tests.manifests import NAMESPACE
+from tests.nodes import guide
+
+pytestmark = [pytest.mark.long_installation, pytest.mark.alone, pytest.mark.timeout(1800)]
+
+SYSTEM = "kube-system"
+# By the numbers of a pool's nodes.
+POOLS = {
+    (1, 2): (Workload("encoder", (1,), use=3), Workload("search", (1,), use=2.4), Workload("api", (1,), use=2.4)),
+    (3, 4, 5): (
+        Workload(SERVICE, (3, 4), requests=5, use=2.4),
+        Workload("thumbnails", (4,), use=4),
+        Workload("reports", (5,), requests=4),
+    ),
+    (6, 7): (Workload("web", (6,), requests=3), Workload("orders", (7,), requests=3), Workload("trainer", (), 6)),
+    (8, 9): tuple(Workload(app, (8,), use=2.6, namespace=INTERNAL) for app in ("chat", "wiki", "mail")),
+    (10, 11): (
+        Workload("checkout", (10,)),
+        Workload("coredns", (11, 11), namespace=SYSTEM, priority_class="system-cluster-critical"),
+    ),
+}
+OVERLOADED, SLOW, UNLISTED, WITH_CHECKOUT, WITH_DNS = (f"node-{number}" for number in (1, 4, 8, 10, 11))
+ASSESS, INSTALL, ENFORCE = guide.quick_start()
+STATUS, DOCTOR = "bayplan status", "bayplan doctor"
+TO_OBSERVE, TO_ACT, TO_CURE = 180, 120, 300  # the README's minutes
+_CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
+
+
+@pytest.fixture
+def reader(layout, binaries, tmp_path):
+    managed = layout == "webhook"
+    provider = {"eks.amazonaws.com/nodegroup": "main"} if managed else {}
+    workers = {f"node-{number}": pool_label(pool) for pool in POOLS for number in pool}
+    with (
+        empty_cluster(binaries, ["system", *workers, *([] if managed else [CONTROL])]) as cluster,
+        contextlib.ExitStack() as stack,
+    ):
+        stack.callback(setattr, cluster.kubelets, "grace_seconds", 0)
+        cluster.kubelets.add_node("system", provider)
+        for name, labels in workers.items():
+            add_tainted_node(cluster, name, provider | labels, RESERVED)
+        if not managed:
+            add_static_scheduler(cluster)
+        add_workloads(cluster)
+        stack.enter_context(cluster.prometheus())
+        pods = stack.enter_context(Observer(cluster.api, "/api/v1/pods"))
+        yield Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)), pods)
+
+
+def pool_label(pool):
+    return {"pool": f"from-{pool[0]}"}
+
+
+def add_tainted_node(cluster, name, labels, taint):
+    cluster.kubelets.add_node(name, labels)
+    cluster.api.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": [taint]}})
+
+
+def add_static_scheduler(cluster):
+    """Add a control-plane host with kube-scheduler's mirror pod, as kubeadm leaves it."""
+    add_tainted_node(cluster, CONTROL, {_CONTROL_ROLE: ""}, {"key": _CONTROL_ROLE, "effect": "NoSchedule"})
+    marks = {"kubernetes.io/config.mirror": "1", "kubernetes.io/config.source": "file"}
+    shape = objects.PodShape(annotations=marks, spec={"nodeName": CONTROL})
+    cluster.api.create(f"/api/v1/namespaces/{SYSTEM}/pods", objects.pod(f"kube-scheduler-{CONTROL}", shape))
+
+
+def add_workloads(cluster):
+    for namespace in (SHOP, INTERNAL):
+        cluster.api.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
+    cluster.add_monitoring("system")
+    cluster.start_scheduler()
+    for pool, workloads in POOLS.items():
+        for workload in workloads:
+            place(cluster, workload, pool_label(pool))
+
+
+@pytest.mark.parametrize("layout", ["webhook", "control-plane-host"])
+def test_from_nothing_to_every_promise(reader, layout, subtests):
+    at_first = {namespace: reader.pods_in(namespace) for namespace in (SHOP, INTERNAL, SYSTEM)}
+
+    reader.install(layout)
+    with subtests.test("it shows what would move, and moves nothing"):
+        observed = (rf"{node} -> .*only observed" for node in (OVERLOADED, UNLISTED, "node-[67]"))
+        reader.look(STATUS, "State: observing", *observed, within=TO_OBSERVE)
+        assert {namespace: reader.pods_in(namespace) for namespace in at_first} == at_first
+    with subtests.test("doctor is clean while it observes"):
+        reader.check_doctor()
+
+    with subtests.test("the third command lets it act"):
+        assert f"Bayplan acts in {SHOP}," in reader.run(ENFORCE)
+        reader.look(STATUS, "State: acting", within=TO_ACT)
+    reader.run(in_readme("annotate"))
+    with subtests.test("a Pending pod gets a node"):
+        reader.look(in_readme("placementplans"), "Completed .* every wanted pod is bound")
+        assert reader.cluster.nodes_of(SHOP, "trainer") in (["node-6"], ["node-7"])
+    with subtests.test("an overloaded node is relieved"):
+        reader.look(STATUS, rf"Overloaded nodes: 1 of .*\n +{UNLISTED} ", rf"Last moves: .*\n.* {SHOP}/(?!.*observed)")
+        assert reader.cluster.kubelets.usage.sample(OVERLOADED, time.time()).pressure == 0
+    with subtests.test("a service is protected"):
+        reader.look(STATUS, "Objectives: 1 met", f"moved its neighbour {SHOP}/thumbnails")
+        assert reader.cluster.nodes_of(SHOP, "thumbnails") != [SLOW]
+    with subtests.test("a drain leaves no gap"):
+        reader.drain(WITH_CHECKOUT, f"{SHOP} +checkout")
+    with subtests.test("the closer looks and the pause work"):
+        reader.look_closer()
+    with subtests.test("an unlisted namespace is observed, and untouched"):
+        assert any("would have left already" in reader.explain(INTERNAL, one.app) for one in POOLS[8, 9])
+        assert [reader.pods_in(one) for one in (INTERNAL, SYSTEM)] == [at_first[INTERNAL], at_first[SYSTEM]]
+    with subtests.test("doctor is clean while it acts"):
+        reader.check_doctor()
+    with subtests.test("CoreDNS is drained without a gap, and without the right to evict it"):
+        reader.drain_add_on()
+    with subtests.test("no workload was ever without a Ready pod"):
+        assert reader.gaps() == {}
+    assert [line for line in reader.installation.warnings() if "state: paused" not in line] == []
+
+
+def in_readme(words):
+    """Return the README's one command that has these words."""
+    (found,) = {one for one in guide.readme_commands() if words in one}
+    return found
+
+
+class Reader:
+    """Somebody who types what the README and `assess` say. `pods` watches all pods."""
+
+    def __init__(self, installation, pods):
+        self.installation, self.cluster, self.run = installation, installation.cluster, installation.checkout.run
+        self._pods, self._doctor = pods, DOCTOR
+
+    def install(self, layout):
+        """Run the first two commands, and give kube-scheduler the lines that `assess` prints, if any."""
+        screen = self.run(ASSESS).replace(f"{guide.ROOT}/", "")  # it names the chart that came with the command
+        assert INSTALL in screen
+        assert ENFORCE.replace(SHOP, "NAMESPACE") in screen
+        assert yaml.safe_load(self.run("cat values.yaml"))["layout"] == layout
+
+        assert "Bayplan only observes" in self.run(INSTALL)
+        lines = re.search(r"(?ms)^ *apiVersion: kubescheduler.*?ignorable.*?$", screen)
+        assert bool(lines) == (layout != "webhook")
+        if lines:
+            configuration = yaml.safe_load(textwrap.dedent(lines[0]))
+            assert configuration == yaml.safe_load(guide.readme_yaml("KubeSchedulerConfiguration"))
+            self.cluster.start_scheduler(configuration)
+            (self.installation.checkout.folder / "scheduler.yaml").write_text(textwrap.dedent(lines[0]))
+            self._doctor = in_readme("--scheduler-config")
+
+    def look(self, command, *patterns, within=TO_CURE):
+        """Repeat a command until it succeeds and shows all the patterns."""
+
+        def is_shown():
+            code, printed = self.installation.checkout.attempt(command)
+            return code == 0 and all(re.search(one, printed) for one in patterns)
+
+        wait_until(is_shown, f"{patterns}", timeout=within, interval=10, seen=self.installation.log_tails)
+
+    def check_doctor(self):
+        """Check that `doctor` has at most notes."""
+        assert "No problems found" in self.run(self._doctor)
+
+    def drain(self, node, held):
+        """Drain a node, see that a pod was held, and open the node again."""
+        assert "a replacement starts first" in self.run(in_readme("kubectl drain").replace("NODE", node))
+        self.look(in_readme("evictionholds"), rf"{held}\S+ +{node} +Done +0 ", within=60)
+        self.run(f"kubectl uncordon {node}")
+
+    def drain_add_on(self):
+        """Name kube-system for drains alone, and drain the node with both replicas of CoreDNS."""
+        self.run(f"{ENFORCE} --set 'drains.enforce={{{SYSTEM}}}'")
+        self.installation.wait_for_policy()
+        self.drain(WITH_DNS, f"{SYSTEM} +coredns")
+
+        assert self.cluster.nodes_of(SYSTEM, "coredns") == [WITH_CHECKOUT] * 2
+        account = f"--as=system:serviceaccount:{NAMESPACE}:bayplan-descheduler"
+        may_evict = f"kubectl auth can-i create pods --subresource=eviction -n {SYSTEM} {account}"
+        assert self.installation.checkout.attempt(may_evict) == (1, "no\n")
+        self.run(STATUS)
+        self.check_doctor()
+
+    def explain(self, namespace, app):
+        """Return what the README's command says about an app's only pod."""
+        (pod,) = self.cluster.pods(namespace, app)
+        return self.run(in_readme("explain pod").replace("NAMESPACE/NAME", f"{namespace}/{pod['metadata']['name']}"))
+
+    def look_closer(self):
+        """Run the README's last commands."""
+        assert "Why it is here" in self.explain(SHOP, "thumbnails")
+        report = self.run(in_readme("bayplan report"))
+        gains = ("ended 1 overload", "restored 1 objective", "made room for 1", "prevented 1 outage", "made 3 moves")
+        assert [one for one in gains if f"Bayplan {one}" not in report] == []
+        assert "State: paused" in self.run(in_readme("bayplan pause"), STATUS)
+        assert "State: paused" not in self.run(in_readme("bayplan resume"), STATUS)
+        assert {OVERLOADED, SLOW} <= {one.get("node") for one in self.installation.page()["decisions"]}
+
+    def pods_in(self, namespace):
+        """Return all that a move would change of a namespace's pods."""
+        pods = self.cluster.api.items(f"/api/v1/namespaces/{namespace}/pods")
+        return [(*map(pod["metadata"].get, ("uid", "labels", "annotations")), pod["spec"]) for pod in pods]
+
+    def gaps(self):
+        """Return the seconds for which workloads have had no Ready pod."""
+        return gaps_in(one for one in self._pods.changes if "app" in one.body["metadata"].get("labels", {}))
