@@ -66,6 +66,7 @@ from sources.kube.tolerances import decode_tolerances
 _NOT_RUNNING: Final = "not-running"
 _Part = TypeVar("_Part")
 _NODES_WITH_USERS: Final = 3  # each one costs a list of its pods
+_FIRST_CYCLE: Final = 120.0  # seconds after installing, in which the lack of a report is no fault
 _DENIED: Final = re.compile(r'cannot (\w+) resource "([^"]+)"')
 
 
@@ -203,10 +204,19 @@ class StatusReader:
         return {
             "state": state,
             "cause": cause,
-            "starting": why_starting(self._installation, known) if services and state == State.BLIND else None,
+            "starting": self._why_starting(report, state) if services else None,
             "pause": pause and str(pause),
             "lastRun": run and _last_run(run),
         }
+
+    def _why_starting(self, report: Json | None, state: str | None) -> str | None:
+        installation = self._installation
+        if report != {}:
+            return why_starting(installation, report or {}) if state == State.BLIND else None
+        workloads = (one.workload for one in installation.containers if one.service == DESCHEDULER)
+        created = (unix_seconds_or_none(one["metadata"].get("creationTimestamp")) for one in workloads)
+        is_new = any(at and installation.clock.now() - at < _FIRST_CYCLE for at in created)
+        return "has just been installed, and has not finished a cycle yet" if is_new else None
 
     def _load(self, policy: Policy, report: Json) -> Json:
         load = self._hot_nodes(policy)

@@ -400,6 +400,16 @@ def test_a_fresh_start_is_no_fault(api, kind, once, starts):
     assert status("-ojson")["state"] == "blind"
 
 
+@pytest.mark.parametrize(("age", "starts"), [(30, True), (180, False)])
+def test_a_new_installation_has_time_for_its_first_cycle(api, age, starts):
+    new = merged(DEPLOYMENT, {"metadata": {"creationTimestamp": rfc3339(NOW - age)}, "status": {"readyReplicas": 0}})
+    api.answers |= {"deschedulerreports": {}, "cronjobs": listed(), "deployments": listed(new)}
+
+    text = status()
+
+    assert ("State: starting" in text, "bayplan doctor" in text) == (starts, not starts)
+
+
 @pytest.mark.parametrize("reviews", [{"status": {"allowed": True}}, denied("create", "subjectaccessreviews")])
 @pytest.mark.parametrize(("fence", "said"), [(NotFound(404), "not to undoing"), (denied("get", "it"), "not checked")])
 def test_the_rights_of_an_observer_never_stand_without_a_word_on_the_fence(api, reviews, fence, said):
