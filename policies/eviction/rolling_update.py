@@ -51,6 +51,8 @@ def _signs_in_volumes(pod: Pod, context: EvictionContext) -> Iterator[str]:
             yield f"it has the host path {volume.name}"
         elif may_hold_data(volume):
             yield f"the name or path of its volume {volume.name} suggests data"
+        elif SAFE_VOLUMES in pod.annotations and not volume.memory:  # those in memory are mostly injected
+            yield f"its list of volumes that may be lost leaves out {volume.name}"
     yield from (f"it uses PVC {name}" for name in pod.claims)
     yield from (f"it has the disk {one.volume}" for one in pod.disks)
     inline = sorted({*pod.local_storage} - {one.name for one in pod.node_volumes})

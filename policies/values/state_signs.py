@@ -6,6 +6,7 @@ A false sign costs a move and a missed one may cost data, so one word of a name 
 import re
 from collections.abc import Mapping
 from functools import lru_cache
+from itertools import pairwise
 from typing import Final
 
 from policies.values.data_stores import DATA_STORES
@@ -15,7 +16,11 @@ SOME_STATE: Final = "stateful"
 """Stands in for a sign that masking or a replay cannot carry over."""
 NO_PORT: Final = "no-port"
 """The weakest sign, which counts only for a single replica without a probe."""
-MESH_PROXIES: Final = frozenset({"istio-proxy", "linkerd-proxy"})  # their ports say nothing about the program
+CLIENT_SIDECARS: Final = frozenset(
+    {"istio-proxy", "linkerd-proxy", "consul-dataplane", "daprd", "vault-agent", "openbao-agent", "consul-template"}
+    | {"cloud-sql-proxy", "cloudsql-proxy", "alloydb-auth-proxy", "pgbouncer", "jaeger-agent"}
+)
+"""Containers that connect a program to something else. Their names, images and ports say nothing about its state."""
 
 _WORDS: Final[Mapping[str, str]] = {
     "a store": f"{SOME_STATE} db database datastore storage sql sqlite pg cache queue broker mq ldap registry eureka "
@@ -24,8 +29,9 @@ _WORDS: Final[Mapping[str, str]] = {
     "a program that keeps files or sessions": "grafana wordpress drupal joomla ghost mediawiki nextcloud owncloud "
     "typo3 cms wiki dokuwiki moodle magento prestashop matomo redmine odoo strapi directus "
     "gitea gogs forgejo gitlab nexus artifactory chartmuseum sonarqube keycloak dex vaultwarden n8n nodered metabase "
+    "homeassistant uptimekuma jellyfin plex syncthing filebrowser "
     "mlflow pgadmin portainer ollama minecraft game vpn openvpn wireguard wiremock gripmock toxiproxy",
-    "work in progress": "runner jenkins buildkit buildkitd buildkite dind builder atlantis "
+    "work in progress": "runner jenkins buildkit buildkitd buildkite dind builder atlantis codeserver "
     "jupyter jupyterhub jupyterlab notebook rstudio zeppelin vscode workspace desktop ssh sshd bastion "
     "worker celery sidekiq consumer job batch spark flink jobmanager taskmanager airflow trainer training "
     "selenium locust jmeter k6 gatling backup migration compactor",
@@ -36,6 +42,8 @@ _MEANINGS: Final = dict.fromkeys(DATA_STORES, "a store") | {
 }
 # As a name's last word, these say that the program only talks to what the other words name.
 _CLIENTS: Final = frozenset({"exporter", "operator", "controller", "webhook", "injector", "adapter", "ui", "frontend"})
+# As a name's last word, these say that the program answers requests, even if it declares no port.
+_SERVERS: Final = frozenset({"nginx", "httpd", "caddy", "api", "web", "ui", "frontend", "webhook"})
 _WORD: Final = re.compile(r"[a-z0-9]+")
 
 STORE_PORTS: Final[Mapping[int, str]] = {
@@ -76,19 +84,36 @@ DATA_WORDS: Final = re.compile(
 _DOUBTFUL_WORDS: Final = re.compile(
     r"(?<![a-z])(datadir|\w*db|\w*store|state|persist\w*|pvc?|journal|queue|spool|buffer|audit|session|checkpoint|"
     r"snapshot|index|media|file|content|download|output|result|report|artifact|repo|model|work|workdir|workspace|build|"
-    r"html|htdocs|www)s?(?![a-z])"
-    r"|^/(srv|mnt|bitnami)(/|$)|^/(config|root|home(/[^/]+)?)$|^/var/(?!(log|run|tmp|cache)(/|$))"
+    r"html|htdocs|www|image|photo|picture|video|recording|document|attachment|archive|export|import|\w*dump|"
+    r"inbox|outbox|incoming|mail|message|save|instance|repositor(y|ie)|(bin|commit|tx)log)s?(?![a-z])"
+    r"|upload|backup|storage|sqlite|data(base|set|file|vol)"
 )
+_DOUBTFUL_PLACES: Final = re.compile(
+    r"/(srv|mnt|bitnami)(/|$)|/(config|root|home(/[^/]+)?)$|/var/(?!(log|run|tmp|cache)(/|$))"
+)
+_SCRATCH: Final = frozenset({"log", "logs", "plugins", "scratch", "tmp", "temp"})
+_CONSUL_VOLUME: Final = "consul-connect-inject-data"  # its proxy's token and configuration
+
+
+def _words_of(name: str) -> list[str]:
+    return _WORD.findall(name.partition("@")[0].rpartition("/")[2].partition(":")[0].lower())
 
 
 @lru_cache(maxsize=16384)
 def sign_in_name(name: str) -> str:
     """Return the member of `SIGNS` in the name of an image, a container or a workload, or an empty string."""
-    words = _WORD.findall(name.partition("@")[0].rpartition("/")[2].partition(":")[0].lower())
-    if not words or words[-1] in _CLIENTS:
+    words = _words_of(name)
+    if not words or (words[-1] in _CLIENTS and words[-2:] != ["jenkins", "controller"]):  # which is Jenkins itself
         return ""
+    words += [joined for pair in pairwise(words) if (joined := "".join(pair)) in _MEANINGS]  # as in node-red
     forms = (form for word in words for form in (word, word.rstrip("0123456789"), word.removesuffix("s")))
     return next((one for one in forms if one in _MEANINGS), "db" if any(one.endswith("db") for one in words) else "")
+
+
+@lru_cache(maxsize=16384)
+def names_server(name: str) -> bool:
+    """Return whether a workload's name says that it answers requests."""
+    return not _SERVERS.isdisjoint(_words_of(name)[-1:])
 
 
 def describe_sign(sign: str) -> str:
@@ -100,7 +125,15 @@ def describe_sign(sign: str) -> str:
 
 @lru_cache(maxsize=4096)
 def may_hold_data(volume: NodeVolume) -> bool:
-    """Return whether an emptyDir's name or one of its mount paths suggests data."""
+    """Return whether an emptyDir's name or one of its mount paths suggests data.
+
+    A mere place, such as a home folder, does not count for a volume that is in memory or named as scratch space.
+    """
+    if volume.name == _CONSUL_VOLUME:
+        return False
     texts = [one.lower() for one in (volume.name, *volume.mounts)]
     names_store = any(word in DATA_STORES for one in texts for word in _WORD.findall(one))
-    return names_store or any(DATA_WORDS.search(one) or _DOUBTFUL_WORDS.search(one) for one in texts)
+    if names_store or any(DATA_WORDS.search(one) or _DOUBTFUL_WORDS.search(one) for one in texts):
+        return True
+    disposable = volume.memory or not _SCRATCH.isdisjoint(_words_of(volume.name))
+    return not disposable and any(map(_DOUBTFUL_PLACES.match, texts))

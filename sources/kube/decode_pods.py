@@ -29,7 +29,7 @@ from policies.values.resources import (
     total,
     whole,
 )
-from policies.values.state_signs import MESH_PROXIES, NO_PORT, STORE_PORTS, sign_in_name
+from policies.values.state_signs import CLIENT_SIDECARS, NO_PORT, STORE_PORTS, names_server, sign_in_name
 from policies.values.steering import STEERED_TO
 from policies.values.surges import DETACHED, MOVE, MOVE_DEADLINE, Detachment
 from policies.values.workload_kinds import MARKS, REPLICA_SET, find_mark, kind_by_hash
@@ -301,16 +301,16 @@ def _data_store(spec: _Raw) -> str:
 
 def _state_sign(spec: _Raw, owner: Owner | None) -> str:
     """Find a sign of state in a container, a sidecar, or the name of a ReplicaSet without its hash."""
-    otherwise = NO_PORT
-    for one in _running_containers(spec):
+    running, listens = _running_containers(spec), False
+    for one in [one for one in running if one.get("name") not in CLIENT_SIDECARS] or running:
         if sign := sign_in_name(one.get("image") or "") or sign_in_name(one.get("name") or ""):
             return sign
         for port in one.get("ports") or ():
             if port.get("containerPort") in STORE_PORTS:
                 return str(port["containerPort"])
-            if one.get("name") not in MESH_PROXIES:
-                otherwise = ""
-    return sign_in_name(owner.name.rpartition("-")[0] if owner else "") or otherwise
+            listens = True
+    workload = owner.name.rpartition("-")[0] if owner else ""
+    return sign_in_name(workload) or ("" if listens or names_server(workload) else NO_PORT)
 
 
 def decode_lean_pod(raw: _Raw) -> Pod:

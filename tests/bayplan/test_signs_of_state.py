@@ -9,18 +9,20 @@ import pytest
 from bayplan.assess.inputs import read_saved
 from bayplan.assess.mobility import find_mobility
 from policies.model.loading import load_preset
-from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES
-from policies.values.state_signs import sign_in_name
+from policies.values.pods import SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume
+from policies.values.state_signs import NO_PORT, may_hold_data, sign_in_name
 from policies.values.surges import SURGE
 from simulator.kube.encoding import encode_pod
 from sources.kube.decode_pods import decode_pod
 from sources.snapshots.masking import mask
 from tests.bayplan.test_assess_workloads import row
 from tests.bayplan.test_state import CLAIM, MAIN, run, save
+from tests.sources.kube.raw import raw_pod
 
 V2 = ("--policy", "recommended-v2")
 WEB = {"name": "main", "image": "shop", "ports": [{"containerPort": 8080}]}
 PROXY = {"name": "istio-proxy", "image": "proxyv2", "ports": [{"containerPort": 15090}]}
+SQL_PROXY = {"name": "cloud-sql-proxy", "image": "cloud-sql-proxy:2", "ports": [{"containerPort": 5432}]}
 LOSES = "the emptyDir extra at /plugins; requests sent before the new pod listens (no readiness probe)"
 
 
@@ -32,6 +34,21 @@ def _in_own_folder(tmp_path, monkeypatch):
 def app(path="/plugins", *, volume="extra", more=(), **container):
     main = WEB | {"volumeMounts": [{"name": volume, "mountPath": path}]} | container
     return {"containers": [main], "volumes": [{"name": volume, "emptyDir": {}}, *more]}
+
+
+def with_vault(spec):
+    """Add what Vault's injector adds."""
+
+    def agent(name, home):
+        mounts = [{"name": home, "mountPath": "/home/vault"}, {"name": "vault-secrets", "mountPath": "/vault/secrets"}]
+        return {"name": name, "image": "hashicorp/vault:1.20", "volumeMounts": mounts}
+
+    added = [{"name": one, "emptyDir": {"medium": "Memory"}} for one in ("home-init", "home-sidecar", "vault-secrets")]
+    return {
+        "initContainers": [agent("vault-agent-init", "home-init")],
+        "containers": [*spec["containers"], agent("vault-agent", "home-sidecar")],
+        "volumes": [*spec["volumes"], *added],
+    }
 
 
 def annotated(key, value):
@@ -72,6 +89,7 @@ KEPT = {
     "its volume site suggests data": {"spec": app("/usr/share/nginx/html", volume="site")},
     "it has the host path socket": {"spec": app(more=[{"name": "socket", "hostPath": {"path": "/run"}}])},
     "it uses PVC data": {"spec": app(more=[CLAIM]), "replicas": 3},
+    "may be lost leaves out extra": {"spec": app(), **annotated(SAFE_VOLUMES, "other")},
     "it runs redis": {"spec": app(image="redis:7"), "replicas": 3},
     "its port 5432 suggests PostgreSQL": {"spec": app(ports=[{"containerPort": 5432}])},
     '"runner" in its name or image suggests work in progress': {"spec": app(image="ci.invalid:5000/actions-runner:2")},
@@ -120,6 +138,11 @@ def test_allowing_a_second_copy_discards_no_data():
         (app(), 1),
         (app(volume="istio-data"), 1),
         (app("/run", **MAIN | {"name": "worker"}), 1),  # it needs neither permission
+        (with_vault(app()), 1),
+        (with_vault(app(image="hashicorp/vault")), 0),
+        (with_vault(app("/data")), 0),
+        ({"containers": [WEB, SQL_PROXY]}, 1),
+        ({"containers": [SQL_PROXY]}, 0),
         (app("/data"), 0),
         (app("/data", **MAIN, ports=[]), 0),
         (app(image="jenkins"), 0),
@@ -150,6 +173,8 @@ def test_an_older_snapshot_frees_nothing():
         ("ordersdb", "db"),
         ("Mail_Sender", "mail"),
         ("shop-workers", "worker"),
+        ("nodered/node-red:4", "nodered"),
+        ("jenkins-controller", "jenkins"),
         ("redis-exporter", ""),
         ("registry.invalid/db/shop:master", ""),
         ("robot-shop", ""),
@@ -157,3 +182,37 @@ def test_an_older_snapshot_frees_nothing():
 )
 def test_a_sign_is_a_word_of_the_name_itself(name, sign):
     assert sign_in_name(name) == sign
+
+
+@pytest.mark.parametrize(
+    "folder", ["photos", "attachments", "userUploads", "uploaded", "databases", "sqlite", "heapdumps", "outbox"]
+)
+def test_what_users_made_stays_even_in_memory_and_under_a_harmless_name(folder):
+    assert may_hold_data(NodeVolume(name="tmp", memory=True, mounts=(f"/app/{folder}",)))
+
+
+@pytest.mark.parametrize(
+    ("name", "path", "kept"),
+    [
+        ("app-logs", "/var/log/shop", False),
+        ("logs", "/srv/shop/log", False),
+        ("plugins-home", "/home/argocd", False),
+        ("scratch", "/mnt/scratch", False),
+        ("consul-connect-inject-data", "/consul/connect-inject", False),
+        ("home", "/home/shop", True),
+        ("logs", "/var/lib/shop/log", True),
+        ("logs", "/var/log/audit", True),
+    ],
+)
+def test_logs_plugins_and_scratch_space_may_go_unless_a_word_suggests_data(name, path, kept):
+    assert may_hold_data(NodeVolume(name=name, mounts=(path,))) == kept
+
+
+@pytest.mark.parametrize(("name", "sign"), [("shop-api", ""), ("pdf-exporter", NO_PORT), ("wiki-web", "wiki")])
+def test_a_server_need_not_declare_its_port(name, sign):
+    owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": f"{name}-5f7c", "uid": "u", "controller": True}
+
+    assert (
+        decode_pod(raw_pod(metadata__ownerReferences=[owner], spec__containers=[WEB | {"ports": []}])).state_sign
+        == sign
+    )

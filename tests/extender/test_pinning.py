@@ -194,6 +194,22 @@ def test_the_extender_decodes_enough_to_tell_a_pin_and_takes_nothing_unknown_for
     assert [immovable.rail_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [rail] * 2
 
 
+@pytest.mark.parametrize(
+    ("kind", "volume", "rail"),
+    [
+        ("ReplicaSet", {"name": "logs", "emptyDir": {}}, None),
+        ("ReplicaSet", {"name": "data", "emptyDir": {}}, "local-storage"),
+        ("ReplicaSet", {"name": "logs", "hostPath": {"path": "/var/log"}}, "local-storage"),
+        ("StatefulSet", {"name": "logs", "emptyDir": {}}, "local-storage"),
+    ],
+)
+def test_what_a_rolling_update_discards_is_no_pin(kind, volume, rail):
+    policy = load("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, eviction: {likeRollingUpdate: true}}", file="p")
+    raw = raw_pod(metadata__ownerReferences=owned_by(kind), spec__volumes=[volume])
+    immovable = ImmovablePods(policy.policy, "bayplan")
+    assert [immovable.rail_of(decode(raw)) for decode in (decode_lean_pod_with_protections, decode_pod)] == [rail] * 2
+
+
 def test_with_enrolment_the_scheduler_pins_no_pod():
     policy = load("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, scope: {enrolment: true}}", file="p").policy
     assert ImmovablePods(policy, "bayplan").rail_of(make_pod(scheduler_name="default-scheduler")) is None
