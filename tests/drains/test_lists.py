@@ -16,6 +16,7 @@ DNS = {
 BY_NODE = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "dns"}}}
 BY_ZONE = BY_NODE | {"topologyKey": "zone"}
 HARD = {"maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
+SOFT = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway"}
 ON_HOST = {"name": "main", "ports": [{"containerPort": 53, "hostPort": 53}]}
 
 
@@ -59,6 +60,7 @@ def test_listed_namespaces_are_held_and_the_others_observed(new_site):
         {"replicas": 2, "pdb": {"maxUnavailable": 1}},
         {"pdb": {"minAvailable": "50%"}},
         {"pod": {"topologySpreadConstraints": [BY_NODE | HARD]}},
+        pytest.param({"pod": {"topologySpreadConstraints": [BY_NODE | HARD, BY_ZONE | SOFT]}}, id="k3s"),
         {"pod": apart(BY_NODE)},
     ],
 )
