@@ -63,6 +63,7 @@ _NUMBER: Final = re.compile(r"-?[0-9]{0,18}\.[0-9]+|-?[0-9]{1,18}")
 _Root = TypeVar("_Root", bound=Section)
 
 _LATER_SETTINGS: Final = (
+    ("adapt_to_single_runs",),
     ("drains", "exempt_callers"),
     ("drains", "full_capacity"),
     ("drains", "held_callers"),
@@ -237,7 +238,7 @@ class LoadedPolicy:
     @property
     def left_out_of_single_runs(self) -> str | None:
         """A line on what a single run leaves out, or None if it takes the policy as it is."""
-        return single_runs.describe_left_out(self.policy) if single_runs.adapts(self.policy, self.preset) else None
+        return single_runs.describe_left_out(self.policy) if self.policy.adapt_to_single_runs else None
 
     def for_single_run(self) -> "LoadedPolicy":
         """Return the policy as a single run follows it. The hash stays the file's, which the other services report."""
@@ -255,7 +256,7 @@ def load(text: str, *, file: str) -> LoadedPolicy:
     _restore_types(merged)
     policy = enforcing.with_modes(validate_document(document, Policy), held_back=_told_to_observe(document))
     remarks = [*all_warnings(policy), *_mistaken_units(policy, document)]
-    if single_runs.adapts(policy, merged.preset):
+    if policy.adapt_to_single_runs:
         remarks = [one for one in remarks if one.only_with != "single-run"]
     return LoadedPolicy(
         policy=policy,

@@ -66,6 +66,11 @@ class Policy(Section):
         "`observe` that you write in `eviction.mode` or `plan.mode` still wins. Default: not set, so that those modes "
         "and the label `bayplan.dev/enroll` decide.",
     )
+    adapt_to_single_runs: bool = Field(
+        default=False,
+        description="Whether `--once` and the CronJob [leave out](descheduler.md#single-runs) what needs a living "
+        "process. Default `false`: a run that lacks the history of its load warns, and exits with 7.",
+    )
     scope: Scope = Field(default_factory=Scope, description="Which pods Bayplan places and evicts.")
     scheduler: Scheduler = Field(default_factory=Scheduler, description="How kube-scheduler is configured.")
     signals: Signals = Field(default_factory=Signals, description="Where metrics come from and how they are scored.")

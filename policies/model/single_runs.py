@@ -1,18 +1,6 @@
-"""What a single run, as a CronJob's, leaves out of a preset that is written for a process that lives on."""
-
-from typing import Final
+"""What a single run, as a CronJob's, leaves out of a policy with `adaptToSingleRuns`."""
 
 from policies.model.policy import Policy
-
-_PRESET: Final = "recommended-v2"
-
-
-def adapts(policy: Policy, preset: str | None) -> bool:
-    """Return whether a single run does what it can. Under earlier presets, it warns and fails instead.
-
-    A copy of the preset does not name it, and is known by `signals.calmStep`, which no other one sets.
-    """
-    return preset == _PRESET or bool(policy.signals.calm_step)
 
 
 def for_single_run(policy: Policy) -> Policy:

@@ -95,7 +95,7 @@
   body: |
     zzz: 1
   errors:
-  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, drains, preset"
+  - "p.yaml:3: zzz: unknown key; valid keys: apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, drains, preset"
 
 - name: another kind of value than a section, a list, a mapping
   body: |

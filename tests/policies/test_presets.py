@@ -124,7 +124,7 @@ def test_recommended_is_kubelet_psi_with_the_settings_for_ordinary_workloads() -
 def test_recommended_v2_is_recommended_with_objectives() -> None:
     added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
     added |= {"drains": {"enabled"}, "plan": True, "rules": {"objectives", "evenOut"}}
-    added |= {"eviction": {"like_rolling_update"}}
+    added |= {"eviction": {"like_rolling_update"}, "adapt_to_single_runs": True}
 
     assert policy("recommended-v2").model_dump(exclude=added) == policy("recommended").model_dump(exclude=added)
     assert [name for name in preset_names() if policy(name).protects_services] == ["recommended-v2"]

@@ -1,12 +1,13 @@
 """`recommended-v2` as a CronJob, with each source of load."""
 
+import json
 import logging
 from dataclasses import replace
 
 import pytest
 
 from descheduler.process.service import Process
-from policies.model.loading import load
+from policies.model.loading import load, policy_to_dict
 from policies.scope import protected_namespaces
 from policies.values.status import State
 from simulator.services import OWN
@@ -116,7 +117,14 @@ def test_a_run_keeps_the_hash_and_protects_prometheus():
 
 
 def test_an_earlier_preset_is_taken_as_it_is():
-    loaded = load("preset: recommended\nsignals: {source: kubelet}", file="p")
+    loaded = load("preset: recommended\nsignals: {source: kubelet, calmStep: 1m}", file="p")
 
     assert loaded.for_single_run() is loaded
     assert [one.only_with for one in loaded.warnings] == ["single-run"]
+
+
+def test_a_copy_of_the_preset_adapts_too():
+    named = load("preset: recommended-v2\nsignals: {source: kubelet, calmStep: 0s}", file="p")
+    copied = load(json.dumps(policy_to_dict(named.policy)), file="p")
+
+    assert (copied.preset, copied.for_single_run().policy.signals.source) == (None, "none")

@@ -16,7 +16,7 @@ RESOURCES = "signals:\n  resources:\n    cpu: {node: a, age: b, pod: c, podAge: 
 OTHER = "buoyancy: {filterBelow: 0.2}\n"
 WRONG = "buoyancy: {filterBelow: high}\nmode: observe\n"
 KEYS = (
-    "apiVersion, kind, enforce, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
+    "apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
     "eviction, steering, plan, drains, preset"
 )
 

@@ -224,7 +224,7 @@ def test_replacing_a_list_that_the_preset_takes_from_the_defaults_is_a_warning()
 def test_changes_to_a_derived_preset_reach_the_settings_of_its_base(changes: str) -> None:
     added = {"objectives": True, "signals": {"calm_step"}, "steering": {"sample_nodes"}}
     added |= {"drains": True, "plan": True, "rules": {"objectives", "evenOut"}}
-    added |= {"eviction": {"like_rolling_update"}}
+    added |= {"eviction": {"like_rolling_update"}, "adapt_to_single_runs": True}
 
     base, derived = (loaded(f"preset: {name}\n{changes}") for name in ("recommended", "recommended-v2"))
 

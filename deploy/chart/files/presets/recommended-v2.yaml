@@ -5,6 +5,7 @@
 # Needs what recommended needs, and the component drains. A CronJob says what it leaves out.
 # For all settings, run `bayplan policy check recommended-v2 --effective`.
 preset: recommended  # only what differs follows
+adaptToSingleRuns: true  # a CronJob leaves out what needs a living process, instead of failing
 signals:  # where values come from
   calmStep: 1m  # ask Prometheus at every step only about nodes that are near a threshold, or whose load has just risen
 rules:  # besides those of recommended
