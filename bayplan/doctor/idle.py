@@ -51,6 +51,7 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
                 unaided = installation.serves_drains or any(not one.needs_signals for one in rules_for(policy))
                 about = " about load" * (idle.only_load and unaided)
                 how = "" if _release(installation) else " (without Helm, see docs/kustomize.md)"
+                how += ", and without checking the kubelets' certificates" * ("kubelets=unverified" in command)
                 message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{how}: {command}"
                 return {"reason": idle.reason, "command": command, "message": message}
     return None

@@ -69,6 +69,7 @@ def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metr
     idle = find_idle(fake.reader())
 
     assert idle["message"].startswith("Bayplan can do nothing: no pod uses bayplan-scheduler. To switch")
+    assert ("without checking the kubelets' certificates" in idle["message"]) == ("unverified" in idle["command"])
     assert idle["command"].startswith("helm upgrade mine ")
     assert idle["command"].endswith(f"{SWITCH} --set {flags}")
 

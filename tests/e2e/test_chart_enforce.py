@@ -32,7 +32,7 @@ def rendered(chart, sets, *flags, values=None):
         ("enforce=[],policy.eviction.mode=enforce", {}, [], "observe"),
         ("policy.enforce={}", {}, [], "observe"),
         ("enforce=shop,preset=recommended", {}, ["shop"], "enforce"),
-        ("enforce={*},policy.plan.mode=observe", {}, ["*"], "enforce"),
+        ('enforce=["*"],policy.plan.mode=observe', {}, ["*"], "enforce"),
         ("enforce={shop, search,2024,007}", {}, ["shop", "search", "2024", "007"], "enforce"),
         ("", {"enforce": [20240101]}, ["20240101"], "enforce"),
         ("enforce={shop},policy.eviction.mode=observe", {}, ["shop"], "observe"),

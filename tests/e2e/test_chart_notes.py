@@ -2,6 +2,7 @@
 
 import json
 import shlex
+import shutil
 
 import pytest
 
@@ -16,6 +17,7 @@ pytestmark = [pytest.mark.together, pytest.mark.timeout(300)]
 V2 = "preset=recommended-v2,layout=webhook,kubelets=verified"
 QUICK_START = "kubelets=unverified,surge.fence=extended"
 IN_SHOP = "policy.eviction.mode=enforce,policy.scope.namespaces.include={shop}"
+QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
 UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
 SWITCH = f"{UPGRADE} --reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={{}}'"
 OBSERVES = f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --reuse-values --set 'enforce={{NAME}}'"
@@ -24,8 +26,8 @@ OBSERVES = f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --re
 class Server:
     """An API server without nodes, so that Helm waits for no Job."""
 
-    def __init__(self, plane):
-        self.plane = plane
+    def __init__(self, plane, only_notes):
+        self.plane, self.only_notes = plane, only_notes
 
     def helm(self, *words):
         """Run Helm."""
@@ -33,16 +35,16 @@ class Server:
 
     def upgrade(self, values, *flags, chart=CHART):
         """Install or upgrade, and return the release."""
-        return json.loads(self.helm("upgrade", "--install", "bayplan", chart, "-ojson", f"--set={values}", *flags))
+        return json.loads(self.helm("upgrade", "--install", "bayplan", chart, *QUICK, f"--set={values}", *flags))
 
-    def notes(self, values, chart=CHART):
+    def notes(self, values, chart=None):
         """Return the lines that an installation would print."""
-        return lines_of(self.upgrade(values, "--dry-run=server", chart=chart))
+        return lines_of(self.upgrade(values, "--dry-run=server", chart=chart or self.only_notes))
 
     def follow(self, line):
         """Run the command with which a line ends, and return the release."""
         command = line.partition(": helm ")[2].replace("NAME", "shop").replace("CHART", str(CHART))
-        return json.loads(self.helm(*shlex.split(command), "-ojson"))
+        return json.loads(self.helm(*shlex.split(command), *QUICK))
 
 
 def lines_of(release):
@@ -63,9 +65,18 @@ def plane(binaries):
         yield started
 
 
+@pytest.fixture(scope="module")
+def only_notes(tmp_path_factory):
+    """Return a copy of the chart without objects, since a dry run asks the server about each."""
+    copy = shutil.copytree(CHART, tmp_path_factory.mktemp("notes") / "chart")
+    for template in copy.glob("templates/*.yaml"):
+        template.unlink()
+    return copy
+
+
 @pytest.fixture
-def server(plane):
-    found = Server(plane)
+def server(plane, only_notes):
+    found = Server(plane, only_notes)
     yield found
     found.helm("uninstall", "bayplan", "--no-hooks", "--ignore-not-found")
 
@@ -96,6 +107,7 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
 
     assert "\n".join(lines).startswith(start)
     assert len(lines) <= 16
+    assert ("accepts any certificate" in str(lines)) == ("--set kubelets=unverified" in str(lines))
 
 
 @pytest.mark.parametrize("kind", ["pod", "deployment"])
@@ -133,7 +145,7 @@ def test_notes_say_what_a_cron_job_leaves_out(server, values):
 
 
 def test_notes_say_that_the_installed_preset_was_kept(server, tmp_path):
-    copy = copy_with_installed(CHART, tmp_path, "preset: standalone")
+    copy = copy_with_installed(server.only_notes, tmp_path, "preset: standalone")
 
     text = "\n".join(server.notes("valuesVersion=null,preset=kubelet-psi,layout=descheduler", copy))
 
@@ -169,6 +181,44 @@ def test_last_release_upgrades_unchanged_and_switches_by_the_printed_command(ser
     objects = by_identity(acting["manifest"])
     assert lines_of(acting)[0] == "Bayplan acts in shop, and observes the other namespaces in scope."
     assert (evicting(objects), installed_policy(objects).policy.holds_drains_in("shop")) == ({"shop"}, True)
+
+
+def test_forgotten_list_is_named_and_never_widens(server):
+    server.upgrade("layout=descheduler,enforce={shop}")
+
+    assert "This upgrade took shop off enforce." in str(server.notes("layout=descheduler,enforce={}"))
+    assert server.notes(f"layout=descheduler,{IN_SHOP}", CHART)[0] == "Bayplan acts in shop."
+    with pytest.raises(RuntimeError, match=r"act in every namespace .* Add --set 'enforce=\{shop\}'"):
+        server.upgrade("layout=descheduler,policy.eviction.mode=enforce")
+
+
+def test_namespace_that_was_deleted_stops_no_upgrade(server):
+    admin, names = server.plane.admin, ("gone", "going")
+    for name in names:
+        admin.create("/api/v1/namespaces", {"metadata": {"name": name}})
+    server.upgrade("layout=descheduler,enforce={shop,gone,going}")
+    for name in names:
+        admin.delete(f"/api/v1/namespaces/{name}")
+    gone = admin.get("/api/v1/namespaces/gone") | {"spec": {}}
+    admin.call("PUT", "/api/v1/namespaces/gone/finalize", body=gone)
+    assert not admin.find("/api/v1/namespaces/gone")
+
+    release = server.upgrade("policy.eviction.paused=true", "--reuse-values")
+
+    assert evicting(by_identity(release["manifest"])) == {"shop"}
+    assert "The namespace gone does not exist." in release["info"]["notes"]
+    with pytest.raises(RuntimeError, match="enforce: the namespace shpo does not exist"):
+        server.upgrade("enforce={gone,shpo}", "--reuse-values")
+
+
+def test_printed_command_does_not_replace_a_parent_chart(server, tmp_path):
+    shutil.copytree(CHART, tmp_path / "charts/bayplan")
+    (tmp_path / "Chart.yaml").write_text("{apiVersion: v2, name: platform, version: 1.0.0}")
+    (tmp_path / "values.yaml").write_text("bayplan: {layout: descheduler, enforce: [shop]}")
+    assert evicting(by_identity(server.upgrade("", chart=tmp_path)["manifest"])) == {"shop"}
+
+    with pytest.raises(RuntimeError, match=f"subchart of platform, .* kubectl -n {NAMESPACE} annotate"):
+        server.follow(f": {SWITCH}")
 
 
 def test_no_hook_stands_in_the_way_of_a_narrower_list(server):

@@ -56,6 +56,20 @@
   {{- end -}}
 {{- end -}}
 
+{{/* The name of the release's chart, if this one is its subchart. */}}
+{{- define "bayplan.parent" -}}
+  {{- if contains "/charts/" .Template.BasePath }}{{ splitList "/" .Template.BasePath | first }}{{ end -}}
+{{- end -}}
+
+{{/* Fails if this chart is about to replace its parent, as the commands in `bayplan status` and the manual would. */}}
+{{- define "bayplan.checkParent" -}}
+  {{- if and .Release.IsUpgrade (not (include "bayplan.parent" .)) -}}
+    {{- with lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "metadata" "annotations" "bayplan.dev/parent-chart" "" -}}
+      {{- fail (printf "Bayplan is a subchart of %[1]s, whose other objects this upgrade would delete. Upgrade with the chart %[1]s, and put these values under Bayplan's key. To replace it all the same: kubectl -n %s annotate configmap bayplan-policy bayplan.dev/parent-chart-" . $.Release.Namespace) -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
 {{/* "true" if the preset is recommended or builds on it, by `policyText` or else by `preset`. */}}
 {{- define "bayplan.recommended" -}}
   {{- $name := include "bayplan.preset" . | default .Values.preset | default "" -}}

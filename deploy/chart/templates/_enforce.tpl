@@ -7,7 +7,7 @@
     {{- if kindIs "string" $value }}{{ $value = trimAll "[]{}" $value | splitList "," }}{{ end -}}
     {{- $names := list -}}
     {{- range ternary $value (list $value) (kindIs "slice" $value) -}}
-      {{- $names = append $names (ternary (int64 .) . (kindIs "float64" .) | toString | trim) -}}
+      {{- $names = append $names (ternary (int64 .) . (kindIs "float64" .) | toString | trim | trimAll `"'`) -}}
     {{- end -}}
     {{- $_ := set .of .key (compact $names | uniq) -}}
   {{- end -}}
@@ -16,7 +16,7 @@
 {{/* Gives .policy, which has the list, the modes that policies/model/enforcing.py does, in place. */}}
 {{- define "bayplan.resolveModes" -}}
   {{- range list .policy .policy.drains | compact -}}
-    {{- if not (kindIs "slice" (dig "enforce" list .)) }}{{ fail (printf "enforce: expected a list such as [shop], got %s" (toJson .enforce)) }}{{ end -}}
+    {{- if not (kindIs "slice" (dig "enforce" list .)) }}{{ fail (printf "enforce: expected a list such as [shop] or [], got %s" (toJson .enforce)) }}{{ end -}}
     {{- range .enforce -}}
       {{- if not (kindIs "string" .) }}{{ fail (printf "enforce: Helm reads a name as %v; put it in quotes" .) }}{{ end -}}
     {{- end -}}
@@ -85,10 +85,28 @@
   {{- dict "lists" $lists "mode" $mode "rest" $rest | toJson -}}
 {{- end -}}
 
+{{/* The same of the installed policy. */}}
+{{- define "bayplan.installedLists" -}}
+  {{- include "bayplan.listsAndRest" (lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "") -}}
+{{- end -}}
+
+{{/* Fails if .policy has lost the installed list, and an eviction.mode from before it would act beyond it. */}}
+{{- define "bayplan.checkListKept" -}}
+  {{- $reach := include "bayplan.reach" . | fromJson -}}
+  {{- if not (or $reach.listed $reach.observing) -}}
+    {{- $was := include "bayplan.installedLists" .root | fromJson | dig "lists" "enforce" (list "*") -}}
+    {{- $scope := $reach.namespaces | default (list "*") -}}
+    {{- range $scope -}}
+      {{- if not (or (has . $was) (has "*" $was)) -}}
+        {{- fail (printf "enforce: [%s] is installed, but these values have no list, so their eviction.mode would let Bayplan act in %s. Add --set 'enforce={%[1]s}'. To do without the list, first upgrade with --set policy.eviction.mode=observe" (join "," $was) (include "bayplan.where" $scope)) -}}
+      {{- end -}}
+    {{- end -}}
+  {{- end -}}
+{{- end -}}
+
 {{/* "true" if the policy differs from the installed one only by narrower lists. That must work when no pod can start. */}}
 {{- define "bayplan.onlyNarrows" -}}
-  {{- $text := lookup "v1" "ConfigMap" .Release.Namespace "bayplan-policy" | dig "data" "policy.yaml" "" -}}
-  {{- $old := include "bayplan.listsAndRest" $text | fromJson -}}
+  {{- $old := include "bayplan.installedLists" . | fromJson -}}
   {{- $new := include "bayplan.listsAndRest" (print (include "bayplan.policy" .) "\n") | fromJson -}}
   {{- $narrows := and (hasKey $new.lists "enforce") (deepEqual $old.rest $new.rest) (not (deepEqual $old.lists $new.lists)) -}}
   {{- $acted := dig "enforce" (ternary (list "*") list (eq $old.mode "enforce")) $old.lists -}}

@@ -117,6 +117,22 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
   {{- end -}}
 {{- end -}}
 
+{{/* Names what has left the lists of .policy, or the cluster. Each line begins with a line break. */}}
+{{- define "bayplan.listNotes" -}}
+  {{- $was := (include "bayplan.installedLists" .root | fromJson).lists -}}
+  {{- $acts := .policy.enforce | default list -}}
+  {{- range $key, $names := dict "enforce" $acts "drains" (concat $acts ((.policy.drains).enforce | default list)) -}}
+    {{- $dropped := get $was $key | default list -}}
+    {{- range $names }}{{ $dropped = without $dropped . }}{{ end -}}
+    {{- if and $dropped (not (and (eq $key "enforce") (has "*" $names))) }}
+This upgrade took {{ join ", " $dropped }} off {{ if eq $key "drains" }}drains.{{ end }}enforce. If you did not mean that, write the whole list into your values file: with -f, Helm forgets an earlier --set.
+    {{- end -}}
+  {{- end -}}
+  {{- range include "bayplan.deletedNamespaces" . | fromJsonArray }}
+The namespace {{ . }} does not exist. Take it off the list, or create it and upgrade again to grant the rights there.
+  {{- end -}}
+{{- end -}}
+
 {{/* The line of policies/model/single_runs.py on what a CronJob leaves out of a policy. */}}
 {{- define "bayplan.singleRunsNote" -}}
   {{- $parts := list "holding drains" -}}

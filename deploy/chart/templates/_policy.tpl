@@ -185,6 +185,11 @@ The policy as the services will see it, as JSON. The chart only reads this, to d
 mistakes; it is never deployed.
 */}}
 {{- define "bayplan.effectivePolicy" -}}
+  {{- if not (hasKey . "effectivePolicy") }}{{ $_ := set . "effectivePolicy" (include "bayplan.mergePolicy" .) }}{{ end -}}
+  {{- .effectivePolicy -}}
+{{- end -}}
+
+{{- define "bayplan.mergePolicy" -}}
   {{- $policy := dict -}}
   {{- with include "bayplan.preset" . -}}
     {{- $policy = include "bayplan.presetSettings" (dict "root" $ "name" .) | fromJson -}}

@@ -5,7 +5,10 @@ A hook gives its own .account and .annotations.
 {{- define "bayplan.grant" -}}
   {{- $group := "rbac.authorization.k8s.io" -}}
   {{- $account := dict "kind" "ServiceAccount" "name" (.account | default "bayplan-descheduler") "namespace" .root.Release.Namespace -}}
+  {{- $context := dict "root" .root "policy" (include "bayplan.effectivePolicy" .root | fromJson) -}}
+  {{- $deleted := include "bayplan.deletedNamespaces" $context | fromJsonArray -}}
   {{- range .namespaces | default (list "") | uniq -}}
+    {{- if has . $deleted }}{{ continue }}{{ end -}}
     {{- $kind := ternary "ClusterRole" "Role" (empty .) -}}
     {{- $head := dict "apiVersion" (print $group "/v1") "metadata" (dict "name" $.name) -}}
     {{- with . }}{{ $_ := set $head.metadata "namespace" . }}{{ end -}}

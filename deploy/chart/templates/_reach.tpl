@@ -1,15 +1,21 @@
 {{/*
 Where .policy lets Bayplan act, as JSON: nowhere while `observing`, else in `namespaces` (all if empty) but not in
 the `protected` ones. If it is `listed`, then only in `enforced`, and for drains in `drained`; these may have "*".
-Roles, selectors and the fence bayplan-reach follow this.
+The cluster lacks the `absent` ones. Roles, selectors and the fence bayplan-reach follow this.
 */}}
 {{- define "bayplan.reach" -}}
+  {{- if not (hasKey .root "reach") }}{{ $_ := set .root "reach" (include "bayplan.deriveReach" .) }}{{ end -}}
+  {{- .root.reach -}}
+{{- end -}}
+
+{{- define "bayplan.deriveReach" -}}
   {{- $default := (.root.Files.Get "policy.schema.json" | fromJson).definitions.Eviction.properties.protectedNamespaces.default -}}
   {{- $named := dig "eviction" "protectedNamespaces" $default .policy | toStrings -}}
   {{- $reach := dict
     "observing" (ne (dig "eviction" "mode" "" .policy | toString) "enforce")
     "namespaces" (dig "scope" "namespaces" "include" list .policy)
     "protected" (concat $named (list .root.Release.Namespace (include "bayplan.prometheusNamespace" .policy)) | compact | uniq | sortAlpha)
+    "absent" list
     "listed" (kindIs "slice" .policy.enforce) -}}
   {{- if $reach.listed -}}
     {{- $drains := and (.policy.drains).enabled .policy.drains.enforce | default list -}}
@@ -21,25 +27,36 @@ Roles, selectors and the fence bayplan-reach follow this.
       {{- end -}}
       {{- $_ := set $reach $key (uniq $names | sortAlpha) -}}
     {{- end -}}
+    {{- if and (not $reach.observing) (lookup "v1" "Namespace" "" "kube-system") -}}
+      {{- range without (concat $reach.enforced $reach.drained) "*" | uniq -}}
+        {{- if ne (lookup "v1" "Namespace" "" . | dig "status" "phase" "") "Active" }}{{ $_ := set $reach "absent" (append $reach.absent .) }}{{ end -}}
+      {{- end -}}
+    {{- end -}}
   {{- end -}}
   {{- toJson $reach -}}
 {{- end -}}
 
-{{/* Fails if a list names a namespace that the cluster lacks. A parent chart may be about to create it. */}}
+{{/* The namespaces that were deleted while on a list, as JSON. They get no Role, and stop no upgrade. */}}
+{{- define "bayplan.deletedNamespaces" -}}
+  {{- $deleted := list -}}
+  {{- with (include "bayplan.reach" . | fromJson).absent -}}
+    {{- $was := (include "bayplan.installedLists" $.root | fromJson).lists -}}
+    {{- range . }}{{ if or (has . $was.enforce) (has . $was.drains) }}{{ $deleted = append $deleted . }}{{ end }}{{ end -}}
+  {{- end -}}
+  {{- toJson $deleted -}}
+{{- end -}}
+
+{{/* Fails if a list gains a namespace that the cluster lacks. A parent chart may be about to create it. */}}
 {{- define "bayplan.checkListed" -}}
   {{- $reach := include "bayplan.reach" . | fromJson -}}
-  {{- $alone := not (contains "/charts/" .root.Template.BasePath) -}}
-  {{- if and $reach.listed (not $reach.observing) $alone (lookup "v1" "Namespace" "" "kube-system") -}}
-    {{- $problems := list -}}
-    {{- range $setting, $names := dict "enforce" $reach.enforced "drains.enforce" $reach.drained -}}
-      {{- range without $names "*" -}}
-        {{- if not (lookup "v1" "Namespace" "" .) -}}
-          {{- $problems = append $problems (printf "%s: the namespace %s does not exist. Create it, or take it off the list" $setting .) -}}
-        {{- end -}}
-      {{- end -}}
-    {{- end -}}
-    {{- with $problems }}{{ fail (join "\n" .) }}{{ end -}}
+  {{- $deleted := include "bayplan.deletedNamespaces" . | fromJsonArray -}}
+  {{- $problems := list -}}
+  {{- range $reach.absent -}}
+    {{- if or (has . $deleted) (include "bayplan.parent" $.root) }}{{ continue }}{{ end -}}
+    {{- $setting := ternary "enforce" "drains.enforce" (has . $reach.enforced) -}}
+    {{- $problems = append $problems (printf "%s: the namespace %s does not exist. Create it, or take it off the list" $setting .) -}}
   {{- end -}}
+  {{- with $problems }}{{ fail (join "\n" .) }}{{ end -}}
 {{- end -}}
 
 {{/* The terms of a namespaceSelector for a list of names, as JSON. `In` takes no empty list. */}}

@@ -8,6 +8,7 @@
   {{- if eq $name "bayplan-policy" -}}
     {{- /* Lets bayplan.reusedPreset see that the value has changed. */ -}}
     {{- $_ := set $metadata "annotations" (dict "bayplan.dev/preset-value" ($.Values.preset | default "")) -}}
+    {{- with include "bayplan.parent" $ }}{{ $_ := set $metadata.annotations "bayplan.dev/parent-chart" . }}{{ end -}}
     {{- with (include "bayplan.policyCheck" $ | fromJson).passed }}{{ $_ := set $metadata.annotations "bayplan.dev/checked" . }}{{ end -}}
   {{- end -}}
   {{- include "bayplan.print" (dict "root" $ "object" (dict "apiVersion" "v1" "kind" "ConfigMap" "metadata" $metadata "data" $data)) -}}

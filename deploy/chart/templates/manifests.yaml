@@ -5,6 +5,8 @@
 {{- include "bayplan.checkComponents" . -}}
 {{- include "bayplan.checkSteering" (dict "root" . "policy" $policy) -}}
 {{- include "bayplan.checkListed" (dict "root" . "policy" $policy) -}}
+{{- include "bayplan.checkListKept" (dict "root" . "policy" $policy) -}}
+{{- include "bayplan.checkParent" . -}}
 {{- $folders := list "common" (ternary "base" (print "overlays/" .Values.layout) (eq .Values.layout "base")) -}}
 {{- $omitted := list -}}{{/* kinds */}}
 {{- $skipped := list -}}{{/* the beginnings of paths */}}
