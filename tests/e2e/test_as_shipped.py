@@ -165,6 +165,7 @@ def expected_notes(way):
         "policy": way.source == "kubelet",
         "steering": isinstance(way, Webhook),
         "pressure": way.source == "metrics-server" or (way.source and not PRESSURE.present),
+        "drains": way.holds_drains,
     }
     return [check for check, expected in notes.items() if expected]
 

@@ -21,6 +21,7 @@ class Way:
     source = "prometheus"
     marks = ()
     doctor_options = ()
+    holds_drains = False
     named_scheduler = None  # what the shop's workloads must ask for, where no label can enrol them
 
     def __init__(self, cluster, checkout):
@@ -62,6 +63,7 @@ class MetricsServer(SecondScheduler):
     """The same switches under `recommended-v2`, with load from metrics-server."""
 
     source = "metrics-server"
+    holds_drains = True
 
     def install(self):
         flags = "--set preset=recommended-v2 --set policy.signals.source=metrics-server"
@@ -144,6 +146,7 @@ class QuickStart(Webhook):
     """The README's three commands. Here, `assess` chooses the layout `webhook` and the kubelets."""
 
     marks = ()
+    holds_drains = True
 
     def install(self):
         guide.add_kubelet_config(self.cluster.plane)
