@@ -3,6 +3,7 @@
 import json
 import shlex
 import shutil
+from functools import partial
 
 import pytest
 
@@ -26,8 +27,8 @@ OBSERVES = f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --re
 class Server:
     """An API server without nodes, so that Helm waits for no Job."""
 
-    def __init__(self, plane, only_notes):
-        self.plane, self.only_notes = plane, only_notes
+    def __init__(self, plane, small_chart):
+        self.plane, self.small_chart = plane, small_chart
 
     def helm(self, *words):
         """Run Helm."""
@@ -39,7 +40,7 @@ class Server:
 
     def notes(self, values, chart=None):
         """Return the lines that an installation would print."""
-        return lines_of(self.upgrade(values, "--dry-run=server", chart=chart or self.only_notes))
+        return lines_of(self.upgrade(values, "--dry-run=server", chart=chart or self.small_chart))
 
     def follow(self, line):
         """Run the command with which a line ends, and return the release."""
@@ -66,17 +67,18 @@ def plane(binaries):
 
 
 @pytest.fixture(scope="module")
-def only_notes(tmp_path_factory):
-    """Return a copy of the chart without objects, since a dry run asks the server about each."""
+def small_chart(tmp_path_factory):
+    """Return a copy of the chart with only the notes, the policy and its hook: each object costs Helm time."""
     copy = shutil.copytree(CHART, tmp_path_factory.mktemp("notes") / "chart")
     for template in copy.glob("templates/*.yaml"):
-        template.unlink()
+        if template.stem not in {"configmaps", "check-policy"}:
+            template.unlink()
     return copy
 
 
 @pytest.fixture
-def server(plane, only_notes):
-    found = Server(plane, only_notes)
+def server(plane, small_chart):
+    found = Server(plane, small_chart)
     yield found
     found.helm("uninstall", "bayplan", "--no-hooks", "--ignore-not-found")
 
@@ -145,7 +147,7 @@ def test_notes_say_what_a_cron_job_leaves_out(server, values):
 
 
 def test_notes_say_that_the_installed_preset_was_kept(server, tmp_path):
-    copy = copy_with_installed(server.only_notes, tmp_path, "preset: standalone")
+    copy = copy_with_installed(server.small_chart, tmp_path, "preset: standalone")
 
     text = "\n".join(server.notes("valuesVersion=null,preset=kubelet-psi,layout=descheduler", copy))
 
@@ -222,22 +224,24 @@ def test_printed_command_does_not_replace_a_parent_chart(server, tmp_path):
 
 
 def test_no_hook_stands_in_the_way_of_a_narrower_list(server):
+    upgrade = partial(server.upgrade, chart=server.small_chart)
+
     def waits(*flags):
-        release = server.upgrade("hooks.checkPolicy=true", "--reuse-values", "--dry-run=server", *flags)
+        release = upgrade("hooks.checkPolicy=true", "--reuse-values", "--dry-run=server", *flags)
         return any(one["kind"] == "Job" and "pre-upgrade" in one["events"] for one in release.get("hooks", ()))
 
     def text(names):
         return f"--set-literal=policyText=preset: standalone\nenforce: [{names}]\n"
 
-    server.upgrade(f"layout=descheduler,{IN_SHOP}")
+    upgrade(f"layout=descheduler,{IN_SHOP}")
     assert not waits("--set=enforce={}")
 
-    server.upgrade("layout=descheduler", text("shop, search"))
+    upgrade("layout=descheduler", text("shop, search"))
     assert not waits(text("shop"))
     assert not waits("--set=enforce={},policy.eviction.paused=true")
     assert waits(text("'*'"))
 
-    server.upgrade("layout=descheduler,preset=recommended-v2,enforce={*},drains.enforce={kube-system}")
+    upgrade("layout=descheduler,preset=recommended-v2,enforce={*},drains.enforce={kube-system}")
     assert not waits("--set=enforce={shop}")
     assert not waits("--set=drains.enforce={}")
     assert waits("--set=enforce={shop},policy.eviction.minPodAge=1m")
