@@ -207,9 +207,8 @@ class Reader:
     def look_closer(self):
         """Run the README's last commands."""
         assert "Why it is here" in self.explain(SHOP, "thumbnails")
-        report = self.run(in_readme("bayplan report"))
         gains = ("ended 1 overload", "restored 1 objective", "made room for 1", "prevented 1 outage", "made 3 moves")
-        assert [one for one in gains if f"Bayplan {one}" not in report] == []
+        self.look(in_readme("bayplan report"), *(f"Bayplan {one}" for one in gains))
         assert "State: paused" in self.run(in_readme("bayplan pause"), STATUS)
         assert "State: paused" not in self.run(in_readme("bayplan resume"), STATUS)
         assert {OVERLOADED, SLOW} <= {one.get("node") for one in self.installation.page()["decisions"]}
