@@ -76,7 +76,7 @@ def require_solver(policy: Policy) -> GuardedSolver:
             raise
         raise NotInstalled(
             f"solver {policy.plan.solver} needs OR-Tools, which is not installed; get it with "
-            "`pip install '.[optimiser]'` in a checkout of Bayplan, or choose --solver command"
+            "`pipx install --force '.[optimiser]'` in a checkout of Bayplan, or choose --solver command"
         ) from missing
 
 

@@ -11,7 +11,7 @@ class Drains(Section):
 
     enabled: Flag = Field(
         default=False,
-        description="Whether a drain's evictions wait for their replacements; while `eviction.mode` is `observe`, "
+        description="Whether a drain's evictions wait for their replacements; where Bayplan observes, "
         "they are only recorded. It does not depend on `eviction.surge.enabled`. Default: false, since it needs the "
         "component `drains`.",
     )

@@ -64,11 +64,11 @@ _HEAD: Final = """\
 The policy holds all settings of both services. Name a preset, and write only what differs:
 
 ```yaml
-preset: recommended
+preset: recommended-v2
+enforce: [shop]
 signals:
   prometheus: {{url: http://prometheus.observability:9090}}
   resources: {{io: off}}
-eviction: {{mode: enforce}}
 ```
 
 ## The fields that people set
@@ -117,20 +117,20 @@ exceptions under "Upgrading": they are corrections, such as reading `safe-to-evi
 # What the guides, the overlays and the remedies of `assess` and `doctor` ask for most, in the order of need.
 COMMON_FIELDS: Final = (
     "enforce",
-    "scope.namespaces.include",
     "scope.namespaces.exclude",
     "scope.schedulerNames",
     "signals.source",
     "signals.prometheus.url",
     "rules",
-    "slos",
+    "objectives.latency",
     "buoyancy.filterBelow",
     "buoyancy.descheduleBelow",
     "buoyancy.descheduleAfter",
     "eviction.limits",
+    "eviction.protectedNamespaces",
     "eviction.minReadyReplicas",
     "eviction.surge.enabled",
-    "eviction.surge.withoutProbe",
+    "eviction.likeRollingUpdate",
     "eviction.discardEmptyDirs.matching",
     "drains.enabled",
     "drains.enforce",
@@ -213,8 +213,8 @@ def _parts(path: str, schema: dict[str, Any], definitions: dict[str, Any]) -> It
 
 def _common_fields(parts: list[_Part]) -> Iterator[str]:
     """Yield the table of `COMMON_FIELDS`, each with the first sentence of its description."""
-    recommended, sections = policy_to_dict(load_preset("recommended").policy), {part.path: part for part in parts}
-    yield "| field | meaning | in `recommended` |\n|---|---|---|"
+    recommended, sections = policy_to_dict(load_preset("recommended-v2").policy), {part.path: part for part in parts}
+    yield "| field | meaning | in `recommended-v2` |\n|---|---|---|"
     for path in COMMON_FIELDS:
         section, _, key = path.rpartition(".")
         meaning = sections[section].fields[key]["description"].partition(". ")[0]
@@ -228,7 +228,7 @@ def _brief(value: object) -> str:
     """Return a value as it fits a table's cell: a mapping by its names, limits in words, other sections counted."""
     match value:
         case dict():
-            return ", ".join(f"`{name}`" for name in value)
+            return ", ".join(f"`{name}`" for name in value) or "none"
         case [{"window": _}, *_]:
             return ", ".join(_limit_text(one) for one in value if isinstance(one, dict))
         case [dict(), *_]:

@@ -14,8 +14,8 @@ from policies.model.reference import json_schema
 from sources.policy_file import read_policy
 
 KEYS = (
-    "apiVersion, kind, scope, scheduler, signals, slos, objectives, buoyancy, rules, eviction, steering, plan, "
-    "drains, preset"
+    "apiVersion, kind, enforce, adaptToSingleRuns, scope, scheduler, signals, slos, objectives, buoyancy, rules, "
+    "eviction, steering, plan, drains, preset"
 )
 HEAD = "apiVersion: bayplan.dev/v1alpha1\nkind: Policy\n"
 
