@@ -53,6 +53,8 @@ def test_recommended_v2_gets_the_objects_rights_and_adaptations_of_recommended(k
         "objectives": True,
         "signals": {"calm_step"},
         "steering": {"sample_nodes"},
+        "eviction": {"like_rolling_update"},
+        "adapt_to_single_runs": True,
     }
     added, values = added | {"plan": True}, BARE | values | {"descheduler": {"kind": "Deployment"}}
 
