@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from bayplan.assess.assessment import PRESET, Assessment, preset_to_write
+from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.assess.fitting.distribution import minor_of
 from bayplan.assess.fitting.series import nested, resource_lines
 from bayplan.assess.fitting.signals import SignalsChoice, is_local
 from bayplan.assess.layout import STEERED_BY_DEFAULT, Layout, LayoutChoice
-from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command, is_published
+from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, helm_command, is_published
 from bayplan.options import DEFAULT_NAMESPACE
 from policies.model.loading import load_preset
 from policies.model.metrics_server import KEEPING_PRESET
@@ -57,13 +57,13 @@ def setup_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterat
     if layout.name is Layout.ALONE:
         yield f"preset: standalone  # {layout.why}"
         return
-    minor, preset = minor_of(layout.version), preset_to_write(assessment.judged_by)
-    if layout.signals.metrics_server or assessment.waiting:  # it also makes room
-        preset = KEEPING_PRESET
+    minor, preset = minor_of(layout.version), assessment.writes
     yield f"preset: {preset}" + (f"  # adapted below to this cluster, on Kubernetes 1.{minor}" if minor else "")
+    if preset != PRESET:
+        yield f"# For the newer preset, which may do more, write this file with --policy {PRESET}."
     yield "# The chart adds the layout's settings. For Kustomize, copy them from the overlay's policy.yaml."
     yield from scope_lines(layout)
-    source = _lines_without_prometheus(layout) if layout.signals.url is None else ()
+    source = _lines_without_prometheus(layout, preset) if layout.signals.url is None else ()
     yield from nested("signals", [*source, *prometheus_lines(layout.signals, prometheus)])
 
 
@@ -83,8 +83,8 @@ def gains_from_drains(assessment: Assessment) -> bool:
     )
 
 
-def _lines_without_prometheus(layout: LayoutChoice) -> Iterator[str]:
-    if layout.signals.metrics_server:
+def _lines_without_prometheus(layout: LayoutChoice, preset: str) -> Iterator[str]:
+    if layout.signals.metrics_server and (preset == KEEPING_PRESET or not layout.signals.or_kubelets):
         yield f"# {printable(layout.signals.why_kubelets)}, so load is read from metrics-server."
         yield "source: metrics-server"
         return
@@ -120,7 +120,9 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
     layout, chosen, namespace = assessment.layout, assessment.judged_by, given.namespace
     flags = [f"-f {shlex.quote(str(given.values))}", given.cluster_options(context_flag="--kube-context")]
     flags += [shlex.join(["--set-file", f"policyText={written}"])] * bool(written)
-    if written and (layout.name is Layout.ALONE or preset_to_write(chosen) != PRESET):  # older presets bring neither
+    has_mode = written is not None and assessment.writes != PRESET
+    if has_mode or (written and layout.name is Layout.ALONE):  # older presets bring none of these
+        flags += ["--set descheduler.kind=Deployment"] * (layout.signals.metrics_server and layout.name.has_extender)
         flags += ["--set surge.fence=extended"] * (layout.name is not Layout.ALONE)
         flags += ["--set drains.enabled=true"] * gains_from_drains(assessment)
     verb = "upgrade" if chosen.installed or namespace in chosen.installations else "install"
@@ -131,7 +133,7 @@ def next_commands(assessment: Assessment, written: Path | None, given: Invocatio
         helm_command(verb, *flags, namespace=namespace),
         *_scheduler_step(layout, given),
         f"# it now observes; when `bayplan status` looks right, name where it may act{examples}",
-        helm_command("upgrade", *flags, ENFORCE_FLAG, namespace=namespace),
+        helm_command("upgrade", *flags, ENFORCE_FLAG, MODE_FLAG * has_mode, namespace=namespace),
     ]
 
 

@@ -40,6 +40,7 @@ from sources.runtime import COLLECTOR
 from sources.signals.past_use import RESOURCES, NodeUse, PresentUse
 
 PRESET: Final = "recommended-v2"
+EARLIER_PRESET: Final = "recommended"
 _ALONE_PRESET: Final = "standalone"
 _EXPLAINED: Final = 20  # overloads whose causes are looked up
 
@@ -50,9 +51,9 @@ def default_choice() -> ChosenPolicy:
 
 
 def preset_to_write(chosen: ChosenPolicy) -> str:
-    """Return the preset of the advised policy: the user's own if it is a recommended one, else the default."""
+    """Return the preset of the advised policy: the user's own if it is a recommended one, else the earlier one."""
     name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
-    return name if name and builds_on(name, "recommended") else PRESET
+    return name if name and builds_on(name, EARLIER_PRESET) else EARLIER_PRESET
 
 
 _MOST_PODS_FOR_GAINS: Final = 5_000  # they take another search, which `plan solve` has time for
@@ -100,6 +101,7 @@ class Assessment:
     unsized: int = 0
     saving_doubt: str | None = None
     input_doubt: str | None = None
+    writes: str = PRESET  # the preset of the advised policy
 
     @property
     def lacks(self) -> str | None:
@@ -128,14 +130,18 @@ def assess_cluster(
     chosen: ChosenPolicy | None = None,
     namespace: str = DEFAULT_NAMESPACE,
     asked: Layout | None = None,
+    writes: str | None = None,
 ) -> Assessment:
     """Assess a cluster over the last `past` seconds. What cannot be read on the way is noted, and left out.
 
     The installed policy is applied to the cluster as it is, and any other as if all namespaces were enrolled,
     in the layout that suits the cluster or that is `asked` for.
     """
+    chosen = chosen or default_choice()
     with COLLECTOR.paused():  # each full collection would search the whole cluster
-        return _Assessor(inputs, chosen or default_choice(), namespace=namespace, asked=asked).assess(past)
+        return _Assessor(inputs, chosen, namespace=namespace, asked=asked).assess(
+            past, writes or preset_to_write(chosen)
+        )
 
 
 class _Assessor:
@@ -155,14 +161,14 @@ class _Assessor:
         policy, url = policy_of(chosen, self._inputs), self._layout.signals.latency_url
         return with_prometheus(policy, url=url) if url and chosen.origin is Origin.PRESET else policy
 
-    def assess(self, past: float) -> Assessment:
+    def assess(self, past: float, writes: str) -> Assessment:
         """Run all steps."""
         inputs, cluster, has_all_pods = self._inputs, self._cluster, not self._inputs.partial
         use = self._read_nodes(past)
         with progress("checking the pods"):
             # Nodes that were only inferred from the pods have no labels, which would break every constraint on them.
             misplaced = [*find_misplaced(cluster, has_all_pods=self._knows_room)] if inputs.has_nodes else []
-            mobility, proposals = self._verdicts.count(), self._propose_settings()
+            mobility, proposals = self._verdicts.count(), self._propose_settings(writes)
             drains = self._preview_drains()
         overloads = find_overloads(use) if use.step or inputs.hot_now is None else [*inputs.hot_now]
         estimated_for = self._chosen if _is_modelled(self._policy) else default_choice()
@@ -209,6 +215,7 @@ class _Assessor:
             workloads=table.rows(self._workloads, samples),
             requests=sum_requests(self._occupancy.view, use.nodes, has_all_pods=has_all_pods),
             proposals=proposals,
+            writes=writes,
             knows_budgets=inputs.snapshot is None or PDBS not in inputs.snapshot.lacks,
             price=sum(settings.price_of(one.labels) for one in cluster.nodes.values()) if settings.prices else None,
         )
@@ -231,9 +238,9 @@ class _Assessor:
         cluster = with_missing_nodes(self._cluster) if self._inputs.missing_nodes else self._cluster
         return PodVerdicts(cluster, policy, namespace=self._namespace, enrolled=enrolled, served=served)
 
-    def _propose_settings(self) -> Proposals:
+    def _propose_settings(self, writes: str) -> Proposals:
         """Propose for the preset of the policy that is written, whichever policy the cluster is judged by."""
-        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else preset_to_write(self._chosen)
+        name = _ALONE_PRESET if self._layout.name is Layout.ALONE else writes
         if (self._chosen.origin, self._chosen.name) == (Origin.PRESET, name):
             return propose_settings(self._verdicts)
         return propose_settings(self._judge_pods(ChosenPolicy(load_preset(name), Origin.PRESET, name)))

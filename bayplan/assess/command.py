@@ -15,7 +15,7 @@ import click
 from click.core import ParameterSource
 
 from bayplan.assess.advice import Invocation, next_commands
-from bayplan.assess.assessment import PRESET, Assessment, assess_cluster, preset_to_write
+from bayplan.assess.assessment import EARLIER_PRESET, PRESET, Assessment, assess_cluster
 from bayplan.assess.export import as_csv, as_json
 from bayplan.assess.fewer_nodes import DEFAULT_PAST_DAYS
 from bayplan.assess.inputs import AssessInputs
@@ -47,6 +47,7 @@ from bayplan.policy import checked_prometheus_url
 from bayplan.policy_choice import ChosenPolicy, given_policy
 from bayplan.terminal import echo, echo_document
 from policies.model.fields import duration_text
+from policies.model.loading import load_preset
 from policies.model.signals import Prometheus
 from sources.output_files import write_whole
 from sources.prometheus.responses import QueryError
@@ -104,7 +105,8 @@ def _registry(_context: click.Context, _option: click.Parameter, value: str | No
     "--write-policy",
     type=click.Path(dir_okay=False, path_type=Path),
     callback=in_writable_folder,
-    help="Write a policy for this cluster to a new file, for tuning or Kustomize.",
+    help=f"Write a policy for this cluster to a new file. It builds on {EARLIER_PRESET}, or on {PRESET} if that is "
+    "installed, named by --policy, or written by --write-values.",
 )
 @click.option(
     "--policy",
@@ -171,7 +173,11 @@ def assess(  # noqa: PLR0913  # one argument an option, as click has it
         whence = ClusterAccess(kubeconfig=kubeconfig, namespace=namespace)
         inputs, chosen = _read(files, whence, stack, prometheus=prometheus, given=given, whole=whole)
         asked = None if layout is None else Layout(layout)
-        assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked)
+        writes = PRESET if write_values else None
+        if not (given or write_values or chosen.installed) and (write_policy or output == "json"):
+            writes = EARLIER_PRESET  # scripts install this policy, and must not gain the newer preset's powers
+            chosen = replace(chosen, loaded=load_preset(writes), name=writes) if write_policy else chosen
+        assessment = assess_cluster(inputs, past=past, chosen=chosen, namespace=namespace, asked=asked, writes=writes)
     invocation = replace(
         _invocation(files, prometheus, past=past, layout=layout, namespace=namespace),
         registry=registry,
@@ -233,12 +239,13 @@ def _answer(
             write_whole(render_report(assessment, **advice).encode(), html)
     finally:
         _print(assessment, output, advice, wrote_values=given.wrote_values)
-    for warning in _warnings(assessment.judged_by, given, wrote_policy=write_policy is not None, installs=not looking):
+    for warning in _warnings(assessment, given, wrote_policy=write_policy is not None, installs=not looking):
         echo(f"warning: {warning}", err=True)
 
 
-def _warnings(chosen: ChosenPolicy, given: Invocation, *, wrote_policy: bool, installs: bool) -> Iterator[str]:
-    if wrote_policy and chosen.name != preset_to_write(chosen):
+def _warnings(assessment: Assessment, given: Invocation, *, wrote_policy: bool, installs: bool) -> Iterator[str]:
+    chosen = assessment.judged_by
+    if wrote_policy and chosen.name != assessment.writes:
         yield f"this assessment is for {chosen}, but --write-policy writes another policy"
     elif installs and not wrote_policy and chosen.name != PRESET:
         yield f"this assessment is for {chosen}, but --write-values writes the preset {PRESET}"

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 import yaml
 
 from bayplan.assess.advice import gains_from_drains, setup_lines
-from bayplan.assess.assessment import Assessment
+from bayplan.assess.assessment import PRESET, Assessment
 from bayplan.assess.layout import Layout
 from bayplan.assess.proposals import WITHOUT_PROBE, Proposal, Proposals
 from policies.model.scratch import MountMatch
@@ -21,7 +21,8 @@ def write_policy_text(assessment: Assessment, prometheus: Prometheus | None) -> 
 
 def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iterator[str]:
     yield from setup_lines(assessment, prometheus)
-    yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
+    if assessment.writes == PRESET:
+        yield "# enforce: [NAMESPACE]  # where Bayplan acts; until this or the chart's value says so, it only observes"
     if assessment.layout.name is not Layout.ALONE:
         if apart := sum(one.kind == "affinity" for one in assessment.misplaced):
             yield f"rules: {{podAffinity: {{enabled: true}}}}  # for {format_count(apart, 'pod')} with broken affinity"
@@ -32,24 +33,28 @@ def _policy_lines(assessment: Assessment, prometheus: Prometheus | None) -> Iter
         yield f"drains: {{enabled: true}}  # spares {pods} a gap or a hang; needs the drains' webhook"
     elif assessment.layout.autoscalers.against_drains:
         yield "drains: {enabled: false}  # this version of Karpenter would buy nodes for held drains"
-    yield from _eviction_lines(assessment.proposals)
+    yield from _eviction_lines(assessment.proposals, with_mode=assessment.writes != PRESET)
 
 
 def _plan_lines(assessment: Assessment) -> Iterator[str]:
-    if assessment.waiting:
+    if assessment.waiting and (assessment.writes == PRESET or assessment.layout.name.has_extender):
         yield f"  trigger: scheduling-failure  # looks for room for {format_count(len(assessment.waiting), 'pod')}"
+        yield from ["  mode: observe  # review the plans, then set enforce"] * (assessment.writes != PRESET)
     if (fewer := assessment.consolidation) is not None and fewer.moves:
         gain = f"{format_count(len(fewer.nodes), 'node')} with {format_count(len(fewer.moves), 'move')}"
         yield f"  consolidation: {{mode: observe}}  # would free {gain}"
 
 
-def _eviction_lines(proposals: Proposals) -> Iterator[str]:
+def _eviction_lines(proposals: Proposals, *, with_mode: bool) -> Iterator[str]:
     """Write the proposals as comments, since only the owners know what a volume holds or when a pod can serve."""
     movable = f"{proposals.movable} of {format_count(proposals.pods, 'Ready pod')}"
-    if not proposals.settings:
+    if not (proposals.settings or with_mode):
         yield from [f"# The preset lets {movable} move."] * bool(proposals.pods)
         return
-    yield f"eviction:  # the preset lets {movable} move"
+    yield f"eviction:  # the preset lets {movable} move" if proposals.pods else "eviction:"
+    yield from ["  mode: observe  # review the records, then set enforce"] * with_mode
+    if not proposals.settings:
+        return
     yield f"  # These lines free {proposals.more} more. Uncomment those that the workloads' owners agree to."
     for one in proposals.settings:
         if one.setting == WITHOUT_PROBE:

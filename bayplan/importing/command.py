@@ -6,7 +6,7 @@ from typing import Final
 import click
 
 from bayplan.exits import Exit
-from bayplan.helm import ENFORCE_FLAG, VALUES_FILE, helm_command
+from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, VALUES_FILE, helm_command
 from bayplan.importing.finding import FoundPolicy, find_policies
 from bayplan.importing.settings import CannotImportError, Outcome
 from bayplan.importing.translation import Translation, translate
@@ -16,7 +16,7 @@ from policies.model.loading import load, yaml_text
 from policies.model.policy import Policy
 from sources.input_files import LARGEST_SETTINGS, InputError, read_input
 
-_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until `enforce` names a namespace.\n"
+_HEAD: Final = "# Imported from kubernetes-sigs/descheduler. It evicts nothing until eviction.mode is enforce.\n"
 _FOR_CONSOLIDATION: Final = (
     "Install it with the chart: --set-file policyText=FILE --set descheduler.kind=Deployment,surge.enabled=true",
     "Consolidation needs its replacements steered: --set layout=control-plane-host, service or webhook.",
@@ -73,7 +73,7 @@ def _report(found: FoundPolicy, translation: Translation, policy: Policy) -> lis
         "Install it, observe, and then name where it may act:",
         f"  bayplan assess --layout descheduler --write-values {VALUES_FILE}",
         f"  {helm_command('install', flags)}",
-        f"  {helm_command('upgrade', flags, ENFORCE_FLAG)}",
+        f"  {helm_command('upgrade', flags, ENFORCE_FLAG, MODE_FLAG)}",
     ]
     if policy.needs_extender:
         settings = "descheduler.kind=Deployment and surge.enabled=true"

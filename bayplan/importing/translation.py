@@ -64,7 +64,7 @@ def translate(found: FoundPolicy, *, interval: float | None = None) -> Translati
     result |= _signals(policy, preset)
     result["scope"] = {"schedulerNames": [DEFAULT_SCHEDULER]} | _nodes(policy) | _shared_selector(rules)
     result["rules"] = {name: {key: one for key, one in rule.items() if one != {}} for name, rule in rules.items()}
-    result["eviction"] = {"minReadyReplicas": 1, "surge": {"enabled": True}}
+    result["eviction"] = {"mode": "observe", "minReadyReplicas": 1, "surge": {"enabled": True}}
     if any(RULE_TYPES[rule.get("type", name)].must_last for name, rule in rules.items()):
         result["eviction"]["misplacedFor"] = "0s"  # the original acts at first sight, and may run only once a day
     result["eviction"] |= _limits(

@@ -185,6 +185,24 @@ def test_the_written_policy_is_valid_and_observes_and_is_never_overwritten(asses
     assert "mine.yaml exists" in assess(TROUBLED, "--write-policy", "mine.yaml", code=2)
 
 
+@pytest.mark.parametrize("options", [[], ["--write-policy=p.yaml"], ["--layout=base", "--policy=kubelet-psi"]])
+def test_a_script_that_enforces_the_advised_policy_gains_no_newer_power(assess, options):
+    text = assess(TROUBLED, "-ojson", *options)["policy"]
+
+    loaded = load(text.replace("mode: observe", "mode: enforce"), file="p")
+
+    assert (loaded.preset, loaded.policy.moves_pods) == ("recommended", True)
+
+
+@pytest.mark.parametrize("option", ["--policy=recommended-v2", "--write-values=v.yaml"])
+def test_the_newer_preset_is_written_on_request_and_needs_only_the_list(assess, option):
+    assess(TROUBLED, "--write-policy=p.yaml", option)
+
+    loaded = load(Path("p.yaml").read_text() + "enforce: [shop]\n", file="p")
+
+    assert (loaded.preset, loaded.policy.acts_in("shop")) == ("recommended-v2", True)
+
+
 def test_the_next_command_writes_the_preset_that_was_assessed(assess):
     again, *_ = assess(HEALTHY, "-ojson", "--registry=r.example")["next"]
 

@@ -49,6 +49,17 @@ def test_the_values_of_each_platform_render_and_the_list_alone_lets_bayplan_act(
     assert "r.example/bayplan-descheduler:" in text
 
 
+def test_the_printed_commands_let_the_earlier_policy_act(assess):  # noqa: F811
+    found = assess(PLATFORMS["EKS"], "--write-policy=p.yaml")
+    assess(PLATFORMS["EKS"], "--write-values=values.yaml")
+    flags = shlex.split(found["next"].splitlines()[-1].replace("NAMESPACE", "shop"))[4:]
+
+    policy = render(found, *flags)[2]
+
+    assert (policy.acts_in("shop"), policy.acts_in("search")) == (True, False)
+    assert not policy.eviction.like_rolling_update
+
+
 def test_queries_that_were_adapted_pass_through_helm_unchanged(assess, monkeypatch):  # noqa: F811
     missing = frozenset(Needed) - {Needed.POD_CPU, Needed.POD_MEMORY}
     monkeypatch.setattr("bayplan.assess.fitting.signals.find_missing", lambda *_: missing)

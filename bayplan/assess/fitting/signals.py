@@ -52,6 +52,7 @@ class SignalsChoice:
     warnings: Sequence[str] = ()
     metrics_server: bool = False
     latency_url: str | None = None
+    or_kubelets: bool = False  # whether they might do in place of metrics-server
 
 
 def choose_signals(inputs: AssessInputs, api: KubeApi, preset: Policy) -> SignalsChoice:
@@ -93,7 +94,7 @@ def _kubelets(inputs: AssessInputs, api: KubeApi, why: str) -> SignalsChoice:
         return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[*unanswered, _LOST, _OPENSHIFT_CA])
     found = find_kubelet_certificates(api, inputs.cluster, inputs.server_version)
     if has_metrics and found.signed is None:  # it is known to work, whereas the kubelets might be refused
-        return SignalsChoice(why_kubelets=why, metrics_server=True, warnings=[_LOST])
+        return SignalsChoice(why_kubelets=why, metrics_server=True, or_kubelets=True, warnings=[_LOST])
     risk = (
         f"going by {found.evidence}, the kubelets' certificates are self-signed; "
         "with kubelets=unverified, whoever impersonates a kubelet can falsify its load"

@@ -424,7 +424,7 @@ MEASURED = profile(**{TAINTS: {}, LOW: THRESHOLDS | {"metricsUtilization": {"sou
 @pytest.mark.slow
 @pytest.mark.parametrize("values", [{}, {"profiles": [MEASURED]}], ids=["default", "with metrics"])
 def test_an_imported_policy_mends_a_pod_of_the_default_scheduler_without_the_extender(values):
-    text = run({"deschedulerPolicy": values}).stdout + "enforce: [shop]\n"
+    text = run({"deschedulerPolicy": values}).stdout.replace("mode: observe", "mode: enforce")
     cluster = SimulatedCluster()
     cluster.server.put(node("n1"), deployment("web", namespace="shop", replicas=2, cores=1))
     cluster.run(10)
