@@ -86,7 +86,7 @@ def answer_lines(answer: Consolidation, policy: Policy) -> Iterator[str]:
 
 def describe_gain(gain: PinGain, answer: Consolidation, *, priced: bool) -> str:
     """Say in one sentence how many nodes could go now, and how many if some workloads may move."""
-    now, then = (f" (price {format_number(one.saving)})" if priced and one.nodes else "" for one in (answer, gain))
+    now, then = (f" (cost {format_number(one.saving)})" if priced and one.nodes else "" for one in (answer, gain))
     names = [f"{ref.namespace}/{ref.name}" for ref in gain.workloads[:_NAMED]]
     more = f" and {len(gain.workloads) - _NAMED} more" if len(gain.workloads) > _NAMED else ""
     today = f"{format_count(len(answer.nodes), 'node') if answer.nodes else 'No node'} could go now{now}"
@@ -118,13 +118,13 @@ def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
 
 def _summary(answer: Consolidation, *, priced: bool) -> Iterator[str]:
     if priced and answer.nodes:
-        yield f"Their price is {format_number(answer.saving)}"
+        yield f"Their cost is {format_number(answer.saving)}"
     if answer.proven:
         yield from ["This is optimal"] * bool(answer.nodes)
     elif answer.bound <= answer.saving:
         yield from ["No more can be freed, but fewer moves might do"] * bool(answer.nodes)
     else:
-        most = f"a price of {format_number(answer.bound)}" if priced else format_count(answer.nodes_bound, "node")
+        most = f"a cost of {format_number(answer.bound)}" if priced else format_count(answer.nodes_bound, "node")
         yield f"This may not be the best answer, but none frees more than {most}"
     if answer.free:
         free = " and ".join(

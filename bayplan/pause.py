@@ -83,7 +83,7 @@ def pause(*, reason: str, kubeconfig: Path | None, namespace: str, wait: float =
         elif target is None or refusal is not None:
             also = " or run with --once" if namespace in found.former else ""
             kept = (
-                f". The pause is stored in {namespace}, and holds for a descheduler that is later installed there"
+                f". The pause is stored in {namespace}, and applies to a descheduler that is later installed there"
                 f"{also}; `bayplan resume -n {namespace}` removes it"
             )
             raise _NoInstallation(f"nothing was paused: {_describe_miss(found, namespace)}{'' if refusal else kept}")

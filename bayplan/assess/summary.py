@@ -142,7 +142,7 @@ def _no_saving(fewer: Consolidation) -> Statement:
 def _worth(fewer: Consolidation, assessment: Assessment) -> str:
     if assessment.price:
         prices = f"{format_number(fewer.saving)} of {format_number(assessment.price)}"
-        return f"{format_share(fewer.saving / assessment.price)} of the cost: {prices} at your prices"
+        return f"{format_share(fewer.saving / assessment.price)} of the cost: {prices} by your node costs"
     cores = assessment.requests[CPU].allocatable
     spare = float(np.nansum(cores[np.isin(assessment.use.nodes, fewer.names)]))
     return f"{format_share(spare / np.nansum(cores))} of the cores"

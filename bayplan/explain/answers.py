@@ -252,7 +252,7 @@ def _plans_for(inputs: Inputs, pod: Pod, placement: Json | None) -> list[str]:
         plans = inputs.planning(pod)
         if pod.node is None and is_unheld(pod, policy, scope):
             rivals = "a keeper closes the node meanwhile" if policy.plan.keeper else "plan.keeper would keep rivals out"
-            plans.append(f"no extender holds room for it, so its plans move pods only by surges; {rivals}")
+            plans.append(f"no extender reserves room for it, so its plans move pods only by surges; {rivals}")
         if inputs.controls.pause is not None:
             plans.append(f"plans are {inputs.controls.pause}")
         if policy.eviction.paused:

@@ -102,7 +102,7 @@ class SavedInputs:
         if self.loaded.policy.steers_by_webhook:
             pod = None
         else:
-            self.missing["extender state"] = "a snapshot has no active plan and no holds"
+            self.missing["extender state"] = "a snapshot has no active plan and no reservations"
         standings, nodes = self.snapshot.standings, self.snapshot.cluster.nodes
         if not standings:
             self.missing["node scores"] = (
@@ -202,4 +202,4 @@ class SavedInputs:
 
     def plan(self, _name: str) -> Plan | None:
         """Raise an error, because a snapshot has no plans."""
-        raise click.UsageError("a snapshot holds no plans; `bayplan plan solve SNAPSHOT` computes one")
+        raise click.UsageError("a snapshot has no plans; `bayplan plan solve SNAPSHOT` computes one")

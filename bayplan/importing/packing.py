@@ -115,7 +115,7 @@ def _conflict(rules: Rules, excluded: list[str], selector: Raw | None) -> str | 
         if rule.get("type", name) == "lowNodeUtilization":
             return "LowNodeUtilization evens out the same nodes; give it and plan.consolidation a nodeSelector each"
         if not {*excluded} <= {*rule["scope"].get("namespaces", {}).get("exclude", ())}:
-            return f"its evictableNamespaces would have to hold for rules.{name} too (eviction.protectedNamespaces)"
+            return f"its evictableNamespaces would have to apply to rules.{name} too (eviction.protectedNamespaces)"
         if selector and rule["scope"].get("podSelector") != selector:
-            return f"its labelSelector would have to hold for rules.{name} too (scope.podSelector)"
+            return f"its labelSelector would have to apply to rules.{name} too (scope.podSelector)"
     return None

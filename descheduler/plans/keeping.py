@@ -50,7 +50,7 @@ class PlanKeepers:
 
     def _note_missing(self, why: str) -> None:
         self.why_missing = why
-        _LOG.warning("nothing holds the room of the plan %s: %s", self._plan.name, why)
+        _LOG.warning("nothing reserves the room of the plan %s: %s", self._plan.name, why)
 
     def end(self) -> None:
         """Open the nodes."""

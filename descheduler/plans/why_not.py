@@ -26,7 +26,7 @@ from policies.values.pods import Pod
 
 _NO_SURGES: Final = (
     "there is too little room, or it is occupied by pods that cannot surge to a node with room, "
-    "which is the only way where no extender holds it"
+    "which is the only way where no extender reserves it"
 )
 _NOT_YET: Final = "there is too little room, or it is occupied by pods that cannot move now"
 _FOR_NOW: Final = frozenset({FAILED_PLAN, COOL_DOWN, JUST_MOVED, REFUSED_LATELY})

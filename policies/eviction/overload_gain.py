@@ -1,4 +1,4 @@
-"""Weighs the move of a pod by the expected overload that it removes from both nodes, against the price of a move."""
+"""Weighs the move of a pod by the expected overload that it removes from both nodes, against the cost of a move."""
 
 import weakref
 from collections.abc import Callable, Iterable, Mapping, Sequence, Sized
@@ -59,7 +59,7 @@ class OverloadGain:
     resource: str
     model: RiskModel
     pressure: Mapping[str, float] = field(default_factory=dict, repr=False)
-    otherwise: str = "too little gain for the price of a move"
+    otherwise: str = "too little gain for the cost of a move"
 
     def nodes(self, forecast: "ClusterForecast") -> NodeLoads:
         """Return the expected use of all nodes once the chosen and in-flight moves are complete."""

@@ -320,7 +320,7 @@ class Policy(Section):
             )
 
     def _plans_that_hold_room(self) -> Iterator[Remark]:
-        message = "these plans need the extender to hold room for them, but steering.by is webhook"
+        message = "these plans need the extender to reserve room for them, but steering.by is webhook"
         for key in self._plans_asked_for():
             if key != "consolidation" and not (key == "trigger" and self.plan.also_for):
                 hint = "; add other-schedulers to plan.alsoFor" if key == "trigger" else ""

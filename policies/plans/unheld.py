@@ -47,7 +47,7 @@ def why_out_of_reach(pod: Pod, policy: Policy, scope: PodScope) -> str | None:
     if "other-schedulers" in policy.plan.also_for:
         return scope.explained(pod, any_scheduler=True) or _why_unknown_scheduler(pod, policy)
     if policy.steers_by_webhook:
-        return "no extender would hold its room, and plan.alsoFor lacks other-schedulers"
+        return "no extender would reserve its room, and plan.alsoFor lacks other-schedulers"
     return scope.explained(pod)
 
 
@@ -73,7 +73,7 @@ def left_out_of_turn(
     for pod in pending:
         if is_unheld(pod, policy, scope) != context.unheld:
             holder = "the extender" if context.unheld else "no extender"
-            yield pod.uid, Refusal(OTHER_TURN, f"{pod}: is planned separately, as {holder} holds its room")
+            yield pod.uid, Refusal(OTHER_TURN, f"{pod}: is planned separately, as {holder} reserves its room")
         elif soon and (why := _has_room(pod, soon) or _rests(pod, context, resting) or _cannot_surge(pod, context)):
             yield pod.uid, why
 
@@ -110,5 +110,5 @@ def _rests(pod: Pod, context: EvictionContext, resting: Mapping[WorkloadOnNode, 
 def _cannot_surge(pod: Pod, context: EvictionContext) -> Refusal | None:
     why = why_plans_would_miss(context)
     if not context.policy.eviction.surge.enabled:
-        why = "no extender holds its room, so pods move only by surges, but eviction.surge.enabled is false"
+        why = "no extender reserves its room, so pods move only by surges, but eviction.surge.enabled is false"
     return None if why is None else Refusal(UNHELD, f"{pod}: {why}")

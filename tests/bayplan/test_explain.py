@@ -181,7 +181,7 @@ def test_a_node_begins_with_its_load_its_top_users_and_what_protects_its_pods(sa
         ("node n0", "there is no node n0"),
         ("workload default/web --kind=Job", "there is no Job default/web"),
         ("eviction x", "get evictionrecords"),
-        ("plan x", "a snapshot holds no plans"),
+        ("plan x", "a snapshot has no plans"),
     ],
 )
 def test_a_wrong_name_is_a_usage_error(saved, arguments, words):

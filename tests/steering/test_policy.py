@@ -16,10 +16,10 @@ from tests.steering.site import policy_text
     [
         ({"steering": {"by": "extender", "gates": True}}, "only the webhook sets gates"),
         ({"steering": {"reserveDestination": False}}, "needs steering.reserveDestination: true"),
-        ({"plan": {"trigger": "scheduling-failure"}}, "need the extender to hold room"),
-        ({"plan": {"relief": True}}, "need the extender to hold room"),
-        ({"plan": {"violations": True}}, "need the extender to hold room"),
-        ({"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}}, "need the extender to hold room"),
+        ({"plan": {"trigger": "scheduling-failure"}}, "need the extender to reserve room"),
+        ({"plan": {"relief": True}}, "need the extender to reserve room"),
+        ({"plan": {"violations": True}}, "need the extender to reserve room"),
+        ({"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}}, "need the extender to reserve room"),
     ],
 )
 def test_setting_that_cannot_work_is_an_error(changes, message):

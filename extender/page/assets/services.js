@@ -44,7 +44,7 @@ function NodeServices({ pods }) {
   const lowest = Math.min(...[...names].map((name) => objectives.limits[name] ?? Infinity));
   const setters = [...names].filter((name) => objectives.limits[name] === lowest).sort();
   const services = objectives.services.filter((one) => names.has(one.name));
-  const floor = lowest < objectives.sharedUpTo && ` (which needs ${share(lowest)}, but may not claim a node)`;
+  const floor = lowest < objectives.sharedUpTo && ` (which needs ${share(lowest)}, but gets no node to itself)`;
   return (services.length > 0 || lowest < 1) && html`<h3>Services</h3>
     ${lowest < 1 &&
     html`<p class="node-limit">Limit: ${share(Math.max(lowest, objectives.sharedUpTo))} CPU use, set by ${setters.join(", ")}${floor}</p>`}

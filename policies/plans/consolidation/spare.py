@@ -126,7 +126,7 @@ def kept_places(context: EvictionContext) -> Iterator[tuple[str, Resources, str]
     room = kept_room(context)
     for entry, places in zip(room.entries, room.places, strict=True):
         pod = placeholder(entry, room.node_terms)
-        yield from ((node, pod.requests, f"it holds the room that is kept for {pod}") for node in places)
+        yield from ((node, pod.requests, f"it has the room that is kept for {pod}") for node in places)
         if len(places) < entry.count:
             suitable = (name for name, node in context.cluster.nodes.items() if suits(node, _as_if_open(pod)))
             yield from ((node, NOTHING, f"it could provide the room that is missing for {pod}") for node in suitable)

@@ -137,9 +137,9 @@ def test_each_kind_of_pin_has_its_gain_with_its_price_and_then_all_have():
     answer, gains = gains_in(cluster, consolidation={"prices": {"any": 0.5}})
 
     assert [describe_gain(gain, answer, priced=True) for gain in gains] == [
-        "1 node could go now (price 0.5); 3 (price 1.5) if default/dns may move",
-        "1 node could go now (price 0.5); 3 (price 1.5) if default/tmp may move",
-        "1 node could go now (price 0.5); 5 (price 2.5) if default/dns, default/tmp may move",
+        "1 node could go now (cost 0.5); 3 (cost 1.5) if default/dns may move",
+        "1 node could go now (cost 0.5); 3 (cost 1.5) if default/tmp may move",
+        "1 node could go now (cost 0.5); 5 (cost 2.5) if default/dns, default/tmp may move",
     ]
     assert gains[0].changes[1] == "give Deployment default/dns a PDB with maxUnavailable: 1"
     assert gains[1].changes[0].endswith(f'template of Deployment default/tmp with {SAFE_VOLUMES}: "x"')
