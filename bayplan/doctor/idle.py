@@ -7,16 +7,18 @@ import math
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Final, NamedTuple
+from urllib.parse import urlsplit
 
 from bayplan.doctor.enrolment import is_installed
 from bayplan.doctor.findings import CannotCheckError
 from bayplan.doctor.installation import EXTENDER, SCHEDULER, InstallationReader, Raw
 from bayplan.doctor.scheduler import lacks_entry
 from bayplan.doctor.versions import lacks_enrolment
-from bayplan.helm import ENFORCE_FLAG, cluster_flags, helm_command
+from bayplan.helm import ENFORCE_FLAG, MODE_FLAG, cluster_flags, helm_command
 from policies.eviction.rules.registry import rules_for
+from policies.model.document import PolicyErrors
 from policies.model.fields import EVERYWHERE
-from policies.model.loading import load_preset
+from policies.model.loading import load, load_preset
 from policies.model.presets import builds_on
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.messages import RemarkCause, cause_of
@@ -50,11 +52,21 @@ def find_idle(installation: InstallationReader) -> dict[str, str] | None:
                 policy, command = installation.policy, _upgrade(installation, idle.flags)
                 unaided = installation.serves_drains or any(not one.needs_signals for one in rules_for(policy))
                 about = " about load" * (idle.only_load and unaided)
-                how = "" if _release(installation) else " (without Helm, see docs/kustomize.md)"
+                how = _caveat(installation, idle)
                 how += ", and without checking the kubelets' certificates" * ("kubelets=unverified" in command)
                 message = f"Bayplan can do nothing{about}: {idle.reason}. {idle.purpose}{how}: {command}"
                 return {"reason": idle.reason, "command": command, "message": message}
     return None
+
+
+def _caveat(installation: InstallationReader, idle: _Idle) -> str:
+    if not _release(installation):
+        return " (without Helm, see docs/kustomize.md)"
+    preset, text = installation.loaded.preset, installation.policy_file.text or ""
+    is_own = text.partition("\n---")[0].strip() != f"preset: {preset}"  # the chart then ignores its value `preset`
+    if is_own and preset != _PRESET and _PRESET in idle.flags:
+        return f" (also write `preset: {_PRESET}` into your policy, and add --set-file policyText=FILE)"
+    return ""
 
 
 def next_steps(installation: InstallationReader) -> Iterator[str]:
@@ -64,8 +76,17 @@ def next_steps(installation: InstallationReader) -> Iterator[str]:
             yield f"kube-scheduler has not called the extender yet. If you have not configured it: {_OWN_SCHEDULER}"
     with suppress(*_UNREADABLE):
         if installation.policy.enforce == ():
-            by_helm = _release(installation) and _upgrade(installation, f"--reuse-values {ENFORCE_FLAG}")
+            flags = f"--reuse-values {ENFORCE_FLAG} {MODE_FLAG * _says_observe(installation)}"
+            by_helm = _release(installation) and _upgrade(installation, flags)
             yield f"To let it act in a namespace: {by_helm or 'add it to `enforce` (docs/kustomize.md)'}"
+
+
+def _says_observe(installation: InstallationReader) -> bool:
+    """Return whether the policy would still observe with a list, by a mode that the user wrote."""
+    text = f"{installation.policy_file.text}\n---\n{{kind: PolicyPatch, enforce: ['{EVERYWHERE}']}}"
+    with suppress(PolicyErrors):
+        return not load(text, file="").policy.moves_pods
+    return False
 
 
 def absent_namespaces(installation: InstallationReader, names: tuple[str, ...]) -> list[str]:
@@ -89,8 +110,8 @@ def _held_back(installation: InstallationReader) -> _Idle | None:
     policy = installation.policy
     if not (policy.enforce or policy.drains.enforce) or policy.eviction.mode == "enforce":
         return None
-    reason, flags = "eviction.mode is observe, which overrides the list enforce", "--set policy.eviction.mode=enforce"
-    return _Idle(reason, f"--reuse-values {flags}", "To let it act where the list says", only_load=False)
+    reason = "eviction.mode is observe, which overrides the list enforce"
+    return _Idle(reason, f"--reuse-values {MODE_FLAG}", "To let it act where the list says", only_load=False)
 
 
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
@@ -189,11 +210,12 @@ def _lacks_metrics(installation: InstallationReader) -> bool:
 
 
 def _lacks_prometheus(installation: InstallationReader) -> bool:
-    """Only the presets' address and those in `.svc` are known to mean a Service."""
+    """Only the presets' address and those in `.svc` are known to mean a Service; `.svc.clusterset.local` is not."""
     signals, usual = installation.policy.signals, load_preset(_PRESET).policy.signals.prometheus.url
     if signals.source != "prometheus" or not signals.resources or signals.prometheus.namespace is None:
         return False
-    is_service = signals.prometheus.url == usual or ".svc" in signals.prometheus.url
+    host = urlsplit(signals.prometheus.url).hostname or ""
+    is_service = signals.prometheus.url == usual or host.endswith((".svc", ".svc.cluster.local"))
     return is_service and not find_service(installation.api, signals.prometheus, own_namespace=installation.namespace)
 
 
@@ -237,4 +259,5 @@ def _has_placed_pods(installation: InstallationReader) -> bool:
     own = (decode_pod(raw) for raw in installation.pods if raw["metadata"]["name"] in names)
     since = max((pod.ready_since or math.inf for pod in own), default=math.inf) + _MARGIN
     pods = map(decode_pod, _some_pods(installation, installation.policy.scope.scheduler_names[0], _SAMPLED_PODS))
-    return any(since < (pod.bound_at or 0) < installation.clock.now() - _MARGIN for pod in pods if not pod.static)
+    placed = (pod for pod in pods if pod.owner and not pod.static)  # bare pods often name their node, as for debugging
+    return any(since < (pod.bound_at or 0) < installation.clock.now() - _MARGIN for pod in placed)

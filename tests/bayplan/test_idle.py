@@ -74,6 +74,28 @@ def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metr
     assert idle["command"].endswith(f"{SWITCH} --set {flags}")
 
 
+@pytest.mark.parametrize("own", ["", "eviction: {mode: observe}\n"])
+def test_the_switch_says_when_the_users_file_decides_the_preset(own):
+    text = f"preset: kubelet-psi\n{own}---\nkind: PolicyPatch\neviction: {{minPodAge: 1h}}\n"
+    (fake := unused()).named("ConfigMap", "bayplan-policy")["data"]["policy.yaml"] = text
+
+    assert ("policyText=FILE" in find_idle(fake.reader())["message"]) == bool(own)
+
+
+@pytest.mark.parametrize("own", [{}, {"eviction": {"mode": "observe"}}])
+def test_the_command_to_act_also_lifts_the_users_mode(own):
+    (step,) = next_steps(Fake(**V2, enforce=[], **own).reader())
+
+    assert step.endswith("'enforce={NAMESPACE}'" + " --set policy.eviction.mode=enforce" * bool(own))
+
+
+@pytest.mark.parametrize(("domain", "idle"), [("cluster.local", True), ("clusterset.local", False)])
+def test_another_clusters_prometheus_is_not_said_to_be_missing(domain, idle):
+    fake = Fake(preset="kubelet-psi", signals={"prometheus": {"url": f"http://thanos.monitoring.svc.{domain}:9090"}})
+
+    assert bool(find_idle(fake.reader())) == idle
+
+
 def test_what_cannot_be_read_is_no_reason():
     (fake := unused()).forbidden = {"pods", "services"}
 
@@ -116,6 +138,10 @@ def test_a_scheduler_is_said_not_to_call_only_once_it_has_placed_a_pod():
     pod["status"]["conditions"] = [{"type": "PodScheduled", "status": "True", "lastTransitionTime": rfc3339(NOW - 90)}]
     assert find_idle(fake.reader())["reason"] == "kube-scheduler does not call the extender"
 
+    owners = pod["metadata"].pop("ownerReferences")  # as from `kubectl debug node`, which passes no scheduler
+    assert find_idle(fake.reader()) is None
+
+    pod["metadata"]["ownerReferences"] = owners
     fake.metrics += 'bayplan_extender_request_seconds_count{verb="filter"} 1\n'
     assert (find_idle(fake.reader()), [*next_steps(fake.reader())]) == (None, [])
 
