@@ -50,7 +50,7 @@ def default_choice() -> ChosenPolicy:
     return ChosenPolicy(load_preset(PRESET), Origin.PRESET, PRESET)
 
 
-def preset_to_write(chosen: ChosenPolicy) -> str:
+def _preset_to_write(chosen: ChosenPolicy) -> str:
     """Return the preset of the advised policy: the user's own if it is a recommended one, else the earlier one."""
     name = chosen.name if chosen.origin is Origin.PRESET else chosen.loaded.preset
     return name if name and builds_on(name, EARLIER_PRESET) else EARLIER_PRESET
@@ -138,10 +138,9 @@ def assess_cluster(
     in the layout that suits the cluster or that is `asked` for.
     """
     chosen = chosen or default_choice()
+    writes = writes or _preset_to_write(chosen)
     with COLLECTOR.paused():  # each full collection would search the whole cluster
-        return _Assessor(inputs, chosen, namespace=namespace, asked=asked).assess(
-            past, writes or preset_to_write(chosen)
-        )
+        return _Assessor(inputs, chosen, namespace=namespace, asked=asked).assess(past, writes)
 
 
 class _Assessor:
