@@ -4,11 +4,16 @@ from collections import Counter
 
 import pytest
 
+from controlplane.holds import DrainRequest
+from controlplane.observer import AuditedRequest, ObjectRevision
+from controlplane.soak.unlisted import Unlisted
 from evaluation.soak.comparison import SoakPair, totals
 from evaluation.soak.runs import Relief, Soak, run
 from evaluation.soak.setting import _OPTIONAL
 from evaluation.stage import recommended
 from policies.model.rules.catalog import RULE_TYPES
+from policies.values.enrolment import ENROLLED
+from policies.values.steering import STEERED_TO
 from simulator.services import policy_file
 
 
@@ -34,6 +39,23 @@ def test_all_features_keep_their_promises_under_v2():
     assert not found.findings, "\n".join((*found.story, *found.findings))
     assert found.counts["moves by plan"] > 0
     assert found.counts["moves by evenOut"] > 0
+
+
+@pytest.mark.parametrize("namespace", ["shop", "search"])
+def test_each_way_to_touch_an_unlisted_pod_is_a_finding(namespace):
+    def pod(name, **more):
+        return {"metadata": {"namespace": namespace, "name": name, **more}}
+
+    pods = pod("a"), pod("b", annotations={STEERED_TO: "n1"}), pod("c", labels={ENROLLED: "true"}), pod("spared")
+    changes = [ObjectRevision(at, "Pod", one, gone=False) for at, one in enumerate(pods)]
+    where = {"verb": "create", "group": "", "resource": "pods", "subresource": "eviction", "namespace": namespace}
+    calls = [AuditedRequest(user=one, name=one, code=201, **where) for one in ("own", "drainer")]
+    drains = [DrainRequest(pod=pod(one), revision=0, at=0, answer=one) for one in ("held", "granted")]
+
+    found = Unlisted(namespaces={"search"}, users={"own"}, written={0}).audit(changes, calls, drains)
+
+    names = [one.text.partition("/")[2].partition(",")[0] for one in found]
+    assert names == (["a", "b", "c", "own", "held"] if namespace == "search" else [])
 
 
 def test_soak_has_every_rule():

@@ -15,6 +15,7 @@ from controlplane.soak.audit import AUDITED_KINDS, SoakRules, audit_soak
 from controlplane.soak.headroom import UseSample, overloading
 from controlplane.soak.leftovers import is_open
 from controlplane.soak.moves import AuditedMove, clock
+from controlplane.soak.unlisted import Unlisted
 from evaluation.crashes.autoscalers import MemoryAutoscalers
 from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.fences import Fence
@@ -23,13 +24,14 @@ from evaluation.crashes.processes import RequestLog
 from evaluation.crashes.webhooks import Webhooks
 from evaluation.known.causes import KnownFinding, triage
 from evaluation.known.evidence import Evidence
-from evaluation.soak.achievements import count_plans, node_minutes
+from evaluation.soak.achievements import count_observed, count_plans, node_minutes
 from evaluation.soak.disturbances import Disturbances, Emergency
 from evaluation.soak.replicas import UnevenReplicas
 from evaluation.soak.setting import (
     HEADROOM,
     HOLDS,
     LIMITS,
+    NAMESPACES,
     RULE_LIMITS,
     V1,
     V2,
@@ -37,8 +39,10 @@ from evaluation.soak.setting import (
     V2_LIMITS,
     add_crowded_apps,
     autoscale,
+    enforcing,
     policy,
     populate,
+    unlisted_in,
 )
 from evaluation.stage import Stage, app_of
 from simulator.clock import START
@@ -153,7 +157,9 @@ def run(
     Every fourth seed has the basic fence, under which drains cannot be held.
     """
     extended = (seed + 1) % 4 != 0
-    holding = optional and extended
+    holding, unlisted = optional and extended, unlisted_in(seed, preset)
+    alone = enforcing(preset, unlisted)
+    text = policy(alone, optional=optional, drains=holding, steering=steering, full_capacity=full_capacity)
     dice = random.Random(seed)  # noqa: S311  # repeatable by design
     with closing(Stage(seed)) as stage:
         stage.cluster.scraper.noise = 0.0  # or it would decide which run first sees a node pass its limit
@@ -162,7 +168,7 @@ def run(
         stage.on_call = partial(log.meet, clock=stage.clock, timeout=0.0)
         for user in (DRAIN, GIVE_BACK):
             stage.server.faults.add(log, user=user, times=math.inf)
-        apps = populate(stage, dice)
+        apps = populate(stage, dice, labelled=unlisted if preset == V2 else NAMESPACES)  # the list heeds no label
         disturbances = Disturbances(stage, apps, drainer)
         disturbances.schedule(dice, first=_AGE + _HEAD_START, last=_AGE + 60 * minutes, waiting=preset == V2)
         for app in dice.sample(apps, _AUTOSCALED):
@@ -170,10 +176,7 @@ def run(
         add_crowded_apps(stage, dice)
         UnevenReplicas(stage, apps, dice)
         kubelets = MemoryEnforcer(stage.server, stage.cluster.memory)
-        stage.install(
-            policy(optional=optional, drains=holding, steering=steering, full_capacity=full_capacity, preset=preset),
-            after=_AGE,
-        )
+        stage.install(text, after=_AGE)
         if holding:
             drainer.webhooks = Webhooks(stage.server, stage.policy, dice, failing=_FAILING_NOTES)
         autoscale(stage)
@@ -182,19 +185,16 @@ def run(
         ends = stage.clock.now() + _LONGEST_CALM
         while (history.unfinished or not _is_at_rest(stage)) and stage.clock.now() < ends:
             stage.run(CYCLE)
-        rules = SoakRules(
-            limits=V2_LIMITS if preset == V2 else LIMITS,
-            apart=V2_APART if preset == V2 else {},
-            rule_limits=RULE_LIMITS if optional else {},
-            users=frozenset({*stage.users, GIVE_BACK}),
-            outsiders=frozenset({DRAIN}),
-            held=held_pods(drainer.requests),
-        )
+        rules = _rules(stage, drainer, preset=preset, optional=optional)
         audit = audit_soak(history.changes, log.requests, rules, until=stage.clock.now())
-    holds = audit_holds(history.changes, drainer.requests, replace(HOLDS, full_capacity=full_capacity))
+    written = {one.revision for one in log.writes if one.user in rules.users}
+    outside = Unlisted(namespaces=unlisted, users=rules.users, written=written)
+    touched = outside.audit(history.changes, log.requests, drainer.requests)
+    served = [one for one in drainer.requests if one.pod["metadata"]["namespace"] not in unlisted]
+    holds = audit_holds(history.changes, served, replace(HOLDS, full_capacity=full_capacity))
     evidence = Evidence(history.changes, log.writes, audit.moves, disturbances.extender_down)
     overloads = overloading(audit.moves, history.samples, HEADROOM)
-    findings, known = triage((*audit.violations, *overloads, *holds.findings), evidence)
+    findings, known = triage((*audit.violations, *overloads, *holds.findings, *touched), evidence)
     acute = (one for one in disturbances.emergencies if math.isfinite(one.since))
     story = sorted([*disturbances.story, *history.story, *((move.began, _tell(move)) for move in audit.moves)])
     # Not until the run ends, since that depends on the policy.
@@ -206,11 +206,23 @@ def run(
         lost=tuple(dict.fromkeys((*kubelets.evicted, *kubelets.killed))),
         counts=Counter(f"moves by {move.rule}" if move.done else "surges undone" for move in audit.moves)
         + count_plans(history.changes)
+        + count_observed(history.changes)
         + Counter({"node-minutes": paid})
         + autoscalers.counts
         + disturbances.counts
         + (holds.counts + drainer.counts + drainer.webhooks.counts if drainer.webhooks else Counter()),
         story=tuple(f"{clock(at)} {text}" for at, text in story if at > START),
+    )
+
+
+def _rules(stage: Stage, drainer: Drainer, *, preset: str, optional: bool) -> SoakRules:
+    return SoakRules(
+        limits=V2_LIMITS if preset == V2 else LIMITS,
+        apart=V2_APART if preset == V2 else {},
+        rule_limits=RULE_LIMITS if optional else {},
+        users=frozenset({*stage.users, GIVE_BACK}),
+        outsiders=frozenset({DRAIN}),
+        held=held_pods(drainer.requests),
     )
 
 

@@ -77,11 +77,20 @@ HEADROOM: Final = HeadroomRules(
 HOLDS: Final = HoldRules(deadline=90, long_deadline=300, longest_stall=60)
 
 
-def policy(
-    *, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False, preset: str = V1
-) -> str:
-    """Return a preset as it is shipped but enforcing, with or without every optional feature."""
-    alone = {"preset": preset, "eviction": {"mode": "enforce"}}
+def unlisted_in(seed: int, preset: str) -> Sequence[str]:
+    """Return the namespaces that a run only observes. Never `shop`, whose pods relieve the emergencies."""
+    return (("search",), (), ("billing",), ())[seed % 4] if preset == V2 else ()
+
+
+def enforcing(preset: str, unlisted: Sequence[str]) -> Raw:
+    """Return a preset as its users switch it on."""
+    if preset == V1:
+        return {"preset": preset, "eviction": {"mode": "enforce"}}
+    return {"preset": preset, "enforce": [name for name in NAMESPACES if name not in unlisted]}
+
+
+def policy(alone: Raw, *, optional: bool, drains: bool, steering: str = "extender", full_capacity: bool = False) -> str:
+    """Return the text of a policy, with or without every optional feature."""
     chosen = merged(merged(alone, _OPTIONAL) if optional else alone, STEERINGS[steering])
     return yaml.safe_dump(chosen | {"drains": {"enabled": drains, "fullCapacity": drains and full_capacity}})
 
@@ -106,10 +115,10 @@ def autoscale(stage: Stage) -> None:
     autoscaler = stage.autoscale(NodeGroup(template=template, threshold=0.01, max_size=2 * _NODES))
 
 
-def populate(stage: Stage, dice: random.Random) -> list[str]:
+def populate(stage: Stage, dice: random.Random, *, labelled: Sequence[str]) -> list[str]:
     """Let kube-scheduler place workloads that request about half of the nodes, and return the Deployments' names."""
     stage.server.put(*(_node(f"node-{number}", number) for number in range(1, _NODES + 1)))
-    for namespace in NAMESPACES:
+    for namespace in labelled:
         stage.cluster.enrol(namespace)
     stage.deploy("db", FIXED_NODES, cores=1, pinned=True, kind="StatefulSet", spec={"nodeSelector": {"pool": "fixed"}})
     for app in ("queue", "index"):
