@@ -8,7 +8,7 @@ from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.order import PLAN_RAILS, Reads
 from policies.eviction.rolling_update import unreleased_volumes
 from policies.model.policy import Policy
-from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS
+from policies.plans.consolidation.last_pods import IGNORED_BY_DRAINS, is_only_observed
 from policies.scope import PodScope, owners
 from policies.values.cluster import Cluster
 from policies.values.evictions import Candidate
@@ -65,7 +65,8 @@ class ImmovablePods:
         for check in self._checks:
             if (refusal := check(candidate, self._context)) is not None:
                 return refusal.rail
+        by_drain = self._ignored and not is_only_observed(pod, self._context)
         # With enrolment, the replacement of another scheduler's pod may be in scope.
-        if not self._ignored and self._scope.exemption(pod, any_scheduler=self._scope.scope.enrolment) is not None:
+        if not by_drain and self._scope.exemption(pod, any_scheduler=self._scope.scope.enrolment) is not None:
             return pod_rails.SCOPE
         return pod_rails.POD_GROUP if any(group.singly is False for group in pod.groups) else None

@@ -8,6 +8,7 @@ from policies.eviction.rails import order
 from policies.eviction.rails import pod as pod_rails
 from policies.eviction.rails.surge import runs_alone
 from policies.feasibility.preferences import ZONE, preferences_of
+from policies.model.enforcing import barring_setting
 from policies.values.cluster import Node, WorkloadRef, is_closed
 from policies.values.formatting import format_duration, format_share
 from policies.values.handover import NODE_POOL, OWN_LABEL
@@ -33,9 +34,19 @@ def is_bayplan(pod: Pod, context: EvictionContext) -> bool:
     return pod.namespace == context.own_namespace and OWN_LABEL in pod.labels.items()
 
 
+def is_only_observed(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a pod's namespace could be in `enforce`, but is not. No node is then closed to have it drained."""
+    policy, namespace = context.policy, pod.namespace
+    if policy.enforce is None or context.observing or namespace == context.own_namespace:
+        return False
+    return not policy.lists(namespace) and barring_setting(policy, namespace) is None
+
+
 def find_drain_obstacles(pod: Pod, context: EvictionContext) -> Iterator[DrainObstacle]:
     """Yield why a drain might harm a pod's workload, or stop at the pod."""
     ref = context.cluster.workload_of.get(pod.uid)
+    if is_only_observed(pod, context):
+        yield DrainObstacle(context.policy.why_observing(pod.namespace), f"add {pod.namespace} to the list enforce")
     if not is_bayplan(pod, context):
         yield from _find_gaps(pod, ref, context)
         if context.policy.plan.consolidation.keep_zones and _may_lose_zone(pod, ref, context):

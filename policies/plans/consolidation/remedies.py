@@ -62,7 +62,8 @@ class Remedies:
 
     def _for_drain(self, pod: Pod) -> Iterator[str | None]:
         if self._context.policy.plan.consolidation.last_pods == "pin":
-            yield "set plan.consolidation.lastPods to leave, which concerns all protected and unenrolled namespaces"
+            others = "unenrolled" if self._context.policy.enforce is None else "excluded"
+            yield f"set plan.consolidation.lastPods to leave, which concerns all protected and {others} namespaces"
         yield from (one.remedy for one in find_drain_obstacles(pod, self._context))
         for pin in self._finder.pins_of_drain(pod):
             if pin.lasting and pin.rail != NOT_DRAINED:

@@ -9,6 +9,7 @@ import pytest
 from bayplan.consolidation import describe_gain
 from descheduler.consolidation.gains import find_gains
 from descheduler.consolidation.survey import ConsolidationInput
+from policies.plans.consolidation.immovable import ImmovablePods
 from policies.values.cluster import Pdb
 from policies.values.handover import NODE_POOL
 from policies.values.pods import DO_NOT_DISRUPT, NO_EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume
@@ -60,6 +61,26 @@ def test_scratch_space_stops_only_cluster_autoscaler(labels, going):
     cluster = cluster_of(LAYOUT, pods={"dns": CRITICAL | SCRATCH}, nodes={"n1": {"labels": labels}}, pdbs=(PDB,))
 
     assert find(cluster, ask=ONLY_N1, eviction={"discardEmptyDirs": {"all": True}}, **LEAVE).names == going
+
+
+@pytest.mark.parametrize(
+    ("settings", "pins"),
+    [
+        ({"enforce": ["shop"]}, True),
+        ({"enforce": ["default"]}, False),
+        ({"enforce": ["shop"], "eviction": {"protectedNamespaces": ["default"]}}, False),
+    ],
+    ids=["observed", "listed", "protected"],
+)
+def test_a_pod_that_is_only_observed_is_not_left_to_a_drain(settings, pins):
+    cluster = cluster_of({"n1": "dns", "n2": "dns", "n3": "web"}, pods={"dns": CRITICAL}, pdbs=(PDB,))
+    immovable = ImmovablePods(context_of(cluster, **settings, **LEAVE).policy, "bayplan-system")
+
+    answer = find(cluster, ask=ONLY_N1, **settings, **LEAVE)
+
+    assert drained(answer) == ([] if pins else ["default/dns-0"])
+    assert ("default is not in enforce" in str(answer.stays.get("n1"))) == pins
+    assert any(map(immovable.rail_of, cluster.pods.values())) == pins
 
 
 def test_a_single_replica_is_not_left_to_a_held_drain_which_may_time_out():
