@@ -26,6 +26,7 @@ from policies.eviction.rules import analysis, buoyancy, departures, memory, obje
 from policies.eviction.rules.analysis import SignalAnalysis, pod_scores
 from policies.eviction.rules.objectives import LiveBoundPods
 from policies.eviction.rules.registry import Rule, RuleInput, rules_for
+from policies.eviction.unlisted import is_observed_node
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE
 from policies.model.objectives import AVERAGED_OVER, RANGES
 from policies.model.policy import Policy, with_rate_windows
@@ -387,15 +388,18 @@ def rules_for_nodes(policy: Policy) -> list[Rule]:
 def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outcome]:
     """Return the outcomes of the overloaded nodes that may give no pod, whatever their pods use.
 
-    Without the use of pods, the rules still name each node's trouble.
+    Without the use of pods, the rules still name each node's trouble. Where nothing could really move, observed moves
+    use up the limits too.
     """
     outcomes, others = list[Outcome](), set[str | None]()
+    observer = replace(context, observing=True)
     for proposal in propose(state, rules_for_nodes(state.policy), context=context):
         pod = Pod(namespace="", name="", uid="")
         anyone = Candidate(pod=pod, node=proposal.node or "", rule=proposal.rule, reason="", needs_extender=False)
-        if refusal := check_source_node(anyone, context) or check_node_limits(anyone, context):
+        asked = observer if is_observed_node(anyone.node, context) else context
+        if refusal := check_source_node(anyone, asked) or check_node_limits(anyone, asked):
             own = proposal.refusal if proposal.refusal and proposal.refusal.rail != buoyancy.NO_CANDIDATE else None
-            outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, context) or refusal)))
+            outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, asked) or refusal)))
         else:
             others.add(proposal.node)
     return [one for one in outcomes if one.proposal.node not in others]

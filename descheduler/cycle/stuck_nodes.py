@@ -67,16 +67,17 @@ class StuckNodes:
             self._looks = {}
             return
         rules, by_node = {rule.name for rule in rules_for_nodes(state.policy)}, dict[str, list[Outcome]]()
-        giving = set[str]() if state.observing else {*swapping}
+        giving, observed = set[str]() if state.observing else {*swapping}, set[str]()
         for one in outcomes:
             if one.victim is not None:
-                giving.add(one.victim.candidate.node)
+                chosen = one.victim.candidate
+                (observed if state.policy.only_observes(chosen.pod.namespace) else giving).add(chosen.node)
             if one.proposal.rule in rules and one.proposal.node is not None:
                 by_node.setdefault(one.proposal.node, []).append(one)
-        stuck = seen.passed_over.union(by_node).difference(() if state.observing else giving)
+        stuck = seen.passed_over.union(by_node) - giving
         self._since = {node: self._since.get(node, now) for node in stuck}
         self._looks = {node: self._looks[node] for node in self._looks.keys() & seen.passed_over & stuck}
-        for node in by_node.keys() - giving:
+        for node in by_node.keys() - giving - observed:
             scores, circumstances = seen.contention.scores_on(node), _circumstances(node, seen)
             self._looks[node] = _Look(at=now, outcomes=(*by_node[node],), circumstances=circumstances, scores=scores)
 

@@ -405,7 +405,7 @@ def most_disruptions(layout: ProblemLayout) -> int:
     This is capped by `plan.maxDisruptions`, the cluster-wide limits and the free space in the ledger.
     """
     policy = layout.context.policy
-    most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.records)]
+    most = [policy.plan.max_disruptions, policy.eviction.max_records - len(layout.context.kept_records)]
     limits = allowances(_NOBODY, layout.context)
     most += [one.left(_NOBODY, layout.context) for one in limits if one.limit.scope == "cluster"]
     return max(0, min(most))

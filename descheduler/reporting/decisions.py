@@ -240,14 +240,11 @@ _VERBS: Final = {
 
 
 def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
-    """Yield a cycle's Kubernetes events: evictions first, then their outcomes, then refusals.
+    """Yield a cycle's Kubernetes events: evictions first, then their outcomes, observed moves, and refusals.
 
     This is their order of importance, because `EventWriter` drops the events that exceed its limit.
     """
-    for line in result.decisions:
-        if line.kind is not DecisionKind.REFUSED:
-            yield from _eviction_events(line, result.policy_hash, cluster.workloads)
-            yield from _sufferer_events(line, result.policy_hash, cluster)
+    yield from _move_events(result, cluster, observed=False)
     for record in result.moves:
         yield from _surge_events(record, cluster.workloads)
     for record, seen in result.landed:
@@ -256,11 +253,19 @@ def notices(result: CycleResult, cluster: Cluster) -> Iterator[Notice]:
         if reason := _VERDICT_REASONS.get(benefit.verdict):
             message = _describe_verdict(record, benefit)
             yield from _to_workload(record.workload, cluster.workloads, reason, message, record.name)
+    yield from _move_events(result, cluster, observed=True)
     helped = {uid for line in result.decisions if line.kind is not DecisionKind.REFUSED for uid in line.sufferers}
     for line in result.decisions:
         # A neighbour's team has nothing to do about a move that was only considered.
         if line.kind is DecisionKind.REFUSED and not line.sufferers and not (line.pod and line.pod.uid in helped):
             yield from _refusal_events(line, result.policy_hash, cluster)
+
+
+def _move_events(result: CycleResult, cluster: Cluster, *, observed: bool) -> Iterator[Notice]:
+    for line in result.decisions:
+        if line.kind is not DecisionKind.REFUSED and (line.kind is DecisionKind.OBSERVED) == observed:
+            yield from _eviction_events(line, result.policy_hash, cluster.workloads)
+            yield from _sufferer_events(line, result.policy_hash, cluster)
 
 
 def objective_notices(seen: SignalAnalysis | None) -> Iterator[Notice]:

@@ -6,6 +6,7 @@ Real moves are chosen first, as if the others were out of scope. What they leave
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 
+from policies.eviction.context import EvictionContext
 from policies.model.policy import Policy
 from policies.values.evictions import Outcome, Proposal
 
@@ -33,10 +34,21 @@ def unlisted_proposals(proposals: Iterable[Proposal], real: Iterable[Outcome], p
             yield replace(proposal, candidates=others)
 
 
-def listed_refusals(outcomes: Iterable[Outcome], policy: Policy) -> Iterator[Outcome]:
-    """Yield the outcomes without the refusals of pods that are only observed."""
+def is_observed_node(node: str, context: EvictionContext) -> bool:
+    """Return whether the list has real moves made, but none that could take a pod off this node."""
+    policy = context.policy
+    return policy.observes_others and not any(
+        policy.lists(pod.namespace) and not context.scope.always_exempt(pod)
+        for pod in context.view.pods_on.get(node, ())
+    )
+
+
+def listed_refusals(outcomes: Iterable[Outcome], context: EvictionContext) -> Iterator[Outcome]:
+    """Yield the outcomes of nodes without the refusals of what is only observed."""
+    policy = context.policy
     for one in outcomes:
-        yield replace(one, refused=tuple(pair for pair in one.refused if policy.lists(pair[0].pod.namespace)))
+        if not is_observed_node(one.proposal.node or "", context):
+            yield replace(one, refused=tuple(pair for pair in one.refused if policy.lists(pair[0].pod.namespace)))
 
 
 def _is_about_unlisted(proposal: Proposal, policy: Policy) -> bool:

@@ -190,7 +190,7 @@ def test_only_listed_pods_are_enrolled_and_kept_off_a_hot_node(layout, monkeypat
 
 
 @pytest.mark.parametrize(
-    ("big", "small", "observing"), [("shop", "shop", [False]), ("search", "search", [True]), ("shop", "search", [])]
+    ("big", "small", "observing"), [("shop", "shop", [False]), ("search", "search", [True]), ("shop", "search", [True])]
 )
 def test_only_listed_pods_are_really_swapped(big, small, observing, monkeypatch):
     with _Teams(nodes=2) as teams:

@@ -14,6 +14,7 @@ from policies.values.cluster import CLOSED_TAINT
 from policies.values.surges import DETACHED
 from policies.values.totals import Figure
 from simulator.cluster import deployment, node
+from simulator.kube.objects import merged
 from simulator.loads import Profile
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, SimulatedDescheduler, SolvePace
@@ -148,6 +149,39 @@ def test_no_listed_pod_moves_for_an_unlisted_one_whose_observed_plan_delays_no_o
     assert teams.until(teams.is_surging, 12), teams.plans()
 
 
+def test_observed_records_leave_a_real_plan_its_room_in_the_ledger(tmp_path):
+    with _Teams(tmp_path) as teams:
+        teams.scatter()
+        teams.start("shop", eviction={"maxRecords": 1})
+        teams.add("shop/large", None, cpu=7)
+        assert teams.until(teams.records, 60)
+
+        teams.relist("shop", "search")
+
+        assert teams.until(teams.is_surging, 90), teams.report()["status"].get("noPlan")
+
+
+@pytest.mark.parametrize("purpose", ["relief", "violations"])
+def test_room_for_an_unlisted_pod_that_must_leave_is_only_observed(tmp_path, purpose):
+    with _Teams(tmp_path) as teams:
+        teams.server.put(node("n3", cores=8, gigabytes=32))
+        teams.add("shop/hog", "n1", cpu=3, uses=5.5 if purpose == "relief" else 0.1, annotations=PINNED)
+        teams.add("search/index", "n1", cpu=5, uses=2.3)
+        teams.add("search/crawl", "n2", cpu=3.5)
+        teams.add("shop/db", "n3", cpu=4, annotations=PINNED)
+        if purpose == "violations":
+            taints = {"spec": {"taints": [{"key": "retiring", "effect": "NoSchedule"}]}}
+            teams.server.put(merged(teams.server.all("nodes")[0], taints))
+        teams.start("shop", plan={purpose: True}, rules={"expectedOverload": {"swaps": False}})
+        before = teams.server.all("pods")
+
+        assert teams.until(teams.plans, 420), teams.report()["status"]["lastRun"]
+        teams.run(45)
+
+        assert [(one.trigger, NEEDS_SEARCH in one.reason) for one in teams.plans()] == [(purpose, True)]
+        assert teams.server.all("pods") == before
+
+
 def test_a_running_plan_gives_its_pod_back_when_the_namespace_leaves_the_list(teams):
     teams.scatter(starts_in=30)
     teams.start("shop", "search")
@@ -195,7 +229,7 @@ def test_room_that_only_unlisted_pods_can_free_is_observed(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("listed", "observing"), [((), [True]), (("search",), [True]), (("shop",), []), (("shop", "search"), [False])]
+    ("listed", "observing"), [((), [True]), (("search",), [True]), (("shop",), [True]), (("shop", "search"), [False])]
 )
 def test_a_swap_needs_both_namespaces(teams, listed, observing):
     teams.add("shop/hog", "n1", cpu=4, uses=5.8, annotations=PINNED)

@@ -6,6 +6,7 @@ import pytest
 
 from descheduler.moves.rereading import ListedClusters
 from policies.eviction.rules.registry import RULES
+from policies.model.enforcing import enforcing_in
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import Site, policy
 
@@ -54,6 +55,36 @@ def test_a_used_limit_refuses_the_node_once_and_no_pod_is_queried(scope):
     assert site.signals.asked == ["history"]
     assert [where for where, _ in site.events("EvictionRefused")] == ["Node/n1"]
     assert result.top_users == first.top_users != ()
+
+
+@pytest.mark.parametrize("scope", ["node", "cluster"])
+def test_a_node_without_listed_pods_costs_what_it_costs_an_observer(scope):
+    site = steady(limits=[{"scope": scope, "max": 1, "window": "3m"}])
+    site.policy = enforcing_in(site.policy, "other")
+    process = site.process()
+    assert process.run().evictable == 1
+    site.signals.asked.clear()
+
+    result = process.run(after=15)
+
+    assert site.signals.asked == ["history"]
+    assert [(one.node, one.pod, one.rail) for one in result.decisions] == [("n1", None, "limits")]
+    assert [where for where, _ in site.events("EvictionRefused")] == ["Node/n1"]
+    assert "limit" not in result.status.cause
+
+
+@pytest.mark.slow
+def test_an_observed_move_does_not_end_the_wait_of_a_stuck_node():
+    site = steady(calm_step=60, limits=[])
+    site.policy = enforcing_in(site.policy, "other")
+    for pod in ("web-0", "api-0"):
+        site.edit("pods", pod, VETO)
+    process = site.process()
+    process.run()
+    site.edit("pods", "web-0", {"metadata": {"annotations": None}})
+    assert process.run(after=300 - site.clock.now() % 60).evictable == 1
+
+    assert looks(process, 8) == 3
 
 
 def test_a_single_run_asks_the_limits_first_too_and_its_state_names_them():
