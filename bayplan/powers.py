@@ -12,6 +12,7 @@ from policies.model.rules.objectives import ObjectivesRule
 from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action
 
+_NOWHERE: Final = "nowhere"
 _OFF: Final = "off"
 _ANY_POD: Final = "every pod in scope, whatever its scheduler"
 _FENCED: Final = {
@@ -90,7 +91,7 @@ def describe_lists(lists: Mapping[str, Any]) -> str:
     )
     if lists["overridden"] or not (moves or drains):
         why = "eviction.mode: observe overrides the list" if lists["overridden"] else "enforce is empty"
-        return f"nowhere ({why}); all namespaces in scope are observed"
+        return f"{_NOWHERE} ({why}); all namespaces in scope are observed"
     where = "; ".join(filter(None, (moves and f"in {moves}", drains and f"for drains alone in {drains}")))
     return where + "; all else in scope is observed" * (EVERYWHERE not in lists["enforce"])
 
@@ -194,7 +195,8 @@ def _needed(policy: Policy) -> list[Right]:
 def describe_powers(powers: Mapping[str, Any]) -> list[str]:
     """Return the lines for `powers_of`, to which a cluster may add `rightsGranted`, `onlyUndoing` and `enrolled`."""
     where = describe_lists(powers["lists"]) if powers.get("lists") else _describe_namespaces(powers["namespaces"])
-    lines = [f"What may act, {where}" + " (evictions are paused)" * powers["paused"]]
+    head = f"Bayplan acts {where}" if where.startswith(_NOWHERE) else f"What may act, {where}"
+    lines = [head + " (evictions are paused)" * powers["paused"]]
     if absent := powers.get("absent"):
         lines.append(f"  {'not found':<14}  listed, but there is no such namespace: {', '.join(absent)}")
     for one in powers["powers"]:

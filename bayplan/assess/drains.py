@@ -2,11 +2,12 @@
 
 from collections import Counter
 from dataclasses import dataclass, replace
+from functools import cache, partial
 from typing import Final
 
 from bayplan.providers import is_replaced_first
 from policies.drains.added_nodes import AddedNodes
-from policies.drains.eligibility import find_drain_halt
+from policies.drains.eligibility import find_drain_halt, why_out_of_scope
 from policies.drains.preview import DrainPreviewer, Effect, Outcome, PodPreview
 from policies.eviction.context import EvictionContext, preview_context
 from policies.model.policy import Policy
@@ -20,13 +21,17 @@ _ROOM_UNKNOWN: Final = Effect(Outcome.UNKNOWN, "its replacement may fit only on 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class DrainedPod:
-    """A pod that a plain drain would, or might, interrupt or hang on. With `needs_node`, its surge takes a new one."""
+    """A pod that a plain drain would, or might, interrupt or hang on. With `needs_node`, its surge takes a new one.
+
+    With `needs_naming`, it would surge if `drains.enforce` named its namespace.
+    """
 
     pod: str
     node: str
     with_drains: Effect
     without_drains: Effect
     needs_node: bool = False
+    needs_naming: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -58,18 +63,27 @@ def preview_drains(  # all but two by keyword
     saved, cluster = cluster, with_missing_nodes(cluster) if has_nodes else cluster
     lacks_nodes = cluster is not saved
     context = preview_context(cluster, policy, observing=True, own_namespace=namespace)
-    upgrade = _Upgrade(context, provider, has_nodes=has_nodes, lacks_nodes=lacks_nodes, has_all_pods=has_all_pods)
+    under = partial(
+        _Upgrade, provider=provider, has_nodes=has_nodes, lacks_nodes=lacks_nodes, has_all_pods=has_all_pods
+    )
+    upgrade, if_named = under(context), cache(lambda: under(_naming_every_namespace(context)))
     held, plain, troubled = Counter[Outcome](), Counter[Outcome](), []
     for pod in live_pods(cluster.pods.values()):
         if pod.node is None or pod.node not in cluster.nodes:
             continue
-        one, needs_node = upgrade.preview(pod, cluster.nodes[pod.node])
+        one, needs_node = upgrade.preview(pod, node := cluster.nodes[pod.node])
         held[one.held.outcome] += 1
         plain[one.plain.outcome] += 1
         if one.plain.outcome not in {Outcome.NO_GAP, Outcome.STAYS}:
+            left_out = policy.drains.enabled and why_out_of_scope(pod, context) is not None
             troubled.append(
                 DrainedPod(
-                    pod=str(pod), node=pod.node, with_drains=one.held, without_drains=one.plain, needs_node=needs_node
+                    pod=str(pod),
+                    node=pod.node,
+                    with_drains=one.held,
+                    without_drains=one.plain,
+                    needs_node=needs_node,
+                    needs_naming=left_out and if_named().preview(pod, node)[0].held.outcome is Outcome.SURGES,
                 )
             )
     rank, halt = [*Outcome].index, find_drain_halt(policy, context.controls)
@@ -80,6 +94,12 @@ def preview_drains(  # all but two by keyword
         without_drains={one.value: plain[one] for one in Outcome},
         pods=tuple(sorted(troubled, key=lambda one: (rank(one.with_drains.outcome), one.pod))),
     )
+
+
+def _naming_every_namespace(context: EvictionContext) -> EvictionContext:
+    names = tuple({pod.namespace for pod in context.cluster.pods.values()})
+    policy = context.policy.model_copy(update={"drains": context.policy.drains.model_copy(update={"enforce": names})})
+    return preview_context(context.cluster, policy, observing=True, own_namespace=context.own_namespace)
 
 
 def with_missing_nodes(cluster: Cluster) -> Cluster:

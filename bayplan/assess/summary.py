@@ -16,7 +16,7 @@ from policies.eviction.rails.cluster import READABLE
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.totals.wording import in_words
 from policies.values.consolidation import Consolidation, StayReason
-from policies.values.formatting import format_count, format_number, format_share
+from policies.values.formatting import format_count, format_number, format_share, name_some
 from policies.values.resources import CPU
 
 NOT_KNOWN: Final = "Not known"
@@ -179,10 +179,16 @@ def _upgrades(assessment: Assessment) -> Statement:
         condition += ", since a managed upgrade adds a node first"
     if more := sum(one.needs_node and not one.is_saved for one in harmed):
         condition += f", and for {more} more if you add a node first"
+    if more := sum(one.needs_naming for one in harmed):
+        condition += f", and for {more} more {_if_named(harmed)}"
     if more := sum(one.drain_with_bayplan is Outcome.UNKNOWN for one in harmed):
         condition += f", and perhaps for {more} more"
     some = f" for {most}{saved} of them" if most or saved < len(harmed) else ""
     return Statement(gist, f"{upgrade} would {harms}; Bayplan can prevent that{some}{condition}.")
+
+
+def _if_named(harmed: Sequence[WorkloadRow]) -> str:
+    return f"if drains.enforce names {name_some(sorted({one.ref.namespace for one in harmed if one.needs_naming}))}"
 
 
 def _why_none_is_saved(harmed: Sequence[WorkloadRow]) -> tuple[str, str]:
@@ -190,8 +196,12 @@ def _why_none_is_saved(harmed: Sequence[WorkloadRow]) -> tuple[str, str]:
     outcomes, unchanged = Counter(one.drain_with_bayplan for one in harmed), "Bayplan would not change that"
     if outcomes[Outcome.UNKNOWN]:
         return NOT_KNOWN, "whether Bayplan would help is not known"
+    unnamed = sum(one.needs_naming for one in harmed)
     if count := sum(one.needs_node for one in harmed):
-        return "Needs a spare node", f"{unchanged}, except for {count} if you add a node first"
+        more = f", and for {unnamed} {_if_named(harmed)}" if unnamed else ""
+        return "Needs a spare node", f"{unchanged}, except for {count} if you add a node first{more}"
+    if unnamed:
+        return "Needs a setting", f"Bayplan would prevent that for {unnamed} {_if_named(harmed)}"
     if count := outcomes[Outcome.SURGES]:
         return NO_GAIN, f"{count} would lose data even with a new pod started first, and {unchanged}"
     return NO_GAIN, unchanged

@@ -60,6 +60,7 @@ class WorkloadRow:
 
     `requests` is the part of `change` about them. With `needs_node`, only a new node lets it surge in a drain.
     `loses` is what a move costs it that only `eviction.likeRollingUpdate` allows.
+    With `needs_naming`, it would surge in a drain if `drains.enforce` named its namespace.
     """
 
     ref: WorkloadRef
@@ -79,6 +80,7 @@ class WorkloadRow:
     requests: str = ""
     needs_node: bool = False
     loses: str = ""
+    needs_naming: bool = False
 
     @property
     def is_saved(self) -> bool:
@@ -125,6 +127,8 @@ class WorkloadTable:
         requests = ". ".join(self._requests.of(pods, usage)) if self._requests else ""
         helped = not loses and all(one.needs_node or one.with_drains.outcome is Outcome.SURGES for one in drained)
         change = movement.change or (_KEEP_DATA if loses else self._change_for_drains(worst) if helped else "")
+        if needs_naming := bool(drained) and not loses and all(one.needs_naming for one in drained):
+            change = f"To drain it without a gap: name {ref.namespace} in `drains.enforce`"
         movable = self._verdicts.movable
         return WorkloadRow(
             ref=ref,
@@ -144,6 +148,7 @@ class WorkloadTable:
             requests=requests,
             loses=next(("; ".join(_losses(one, self._context)) for one in ready if one.uid in movable), ""),
             needs_node=helped and any(one.needs_node for one in drained),
+            needs_naming=needs_naming,
         )
 
     def _outcome_unless_harmed(self, pods: Sequence[Pod]) -> Outcome:

@@ -23,7 +23,7 @@ from policies.model.presets import builds_on
 from policies.values.enrolment import ENROLL, SECOND_SCHEDULER
 from policies.values.messages import RemarkCause, cause_of
 from policies.values.pods import DEFAULT_SCHEDULER
-from policies.values.workload_kinds import DEPLOYMENT, STATEFUL_SET
+from policies.values.workload_kinds import CRON_JOB, DAEMON_SET, DEPLOYMENT, JOB, REPLICA_SET, STATEFUL_SET
 from sources.kube.api import ApiError
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.decode_pods import decode_pod
@@ -237,12 +237,21 @@ def _some_pods(installation: InstallationReader, scheduler: str, limit: int) -> 
 
 
 def _is_scheduler_named(installation: InstallationReader) -> bool:
-    """A workload that is scaled to zero counts too: without the second scheduler, its pods would get no node."""
+    """A workload that has no pod now counts too: without the second scheduler, its next one would get no node."""
     return bool(_some_pods(installation, SECOND_SCHEDULER, 1)) or any(
-        raw["spec"].get("template", {}).get("spec", {}).get("schedulerName") == SECOND_SCHEDULER
-        for kind in (DEPLOYMENT, STATEFUL_SET)
-        for raw in list_raw(installation.api, f"/apis/apps/v1/{kind.resource}").items
+        _scheduler_of(raw) == SECOND_SCHEDULER and not (kind is REPLICA_SET and _is_revision(raw))
+        for kind in (DEPLOYMENT, STATEFUL_SET, DAEMON_SET, CRON_JOB, JOB, REPLICA_SET)
+        for raw in list_raw(installation.api, kind.path()).items
     )
+
+
+def _scheduler_of(workload: Raw) -> object:
+    spec = workload["spec"].get("jobTemplate", workload)["spec"]
+    return spec.get("template", {}).get("spec", {}).get("schedulerName")
+
+
+def _is_revision(replica_set: Raw) -> bool:
+    return any(one["kind"] == DEPLOYMENT.name for one in replica_set["metadata"].get("ownerReferences") or ())
 
 
 def _awaits_call(installation: InstallationReader) -> bool:

@@ -108,6 +108,27 @@ def test_a_drain_that_loses_data_is_not_called_prevented(spec, change):
     assert found["summary"]["upgrades"].endswith("Bayplan would not change that.")
 
 
+@pytest.mark.parametrize(
+    ("namespace", "spec", "helps"),
+    [
+        ("kube-system", {"priorityClassName": "system-cluster-critical"}, True),
+        ("kube-system", {"tolerations": [{"operator": "Exists"}]}, False),
+        ("kube-system", mounting("/srv/uploads"), False),
+        ("bayplan-system", {}, False),
+    ],
+)
+def test_the_list_of_drains_is_named_where_it_would_spare_an_add_on(namespace, spec, helps):
+    save(spec)
+    file = Path("saved.json")
+    file.write_text(file.read_text().replace('"shop"', f'"{namespace}"'))
+
+    found = json.loads(run("assess", "saved.json", "-ojson"))
+
+    ending = "prevent that for 1 if drains.enforce names kube-system." if helps else "would not change that."
+    assert found["summary"]["upgrades"].endswith(ending)
+    assert ("`drains.enforce`" in found["workloads"][0]["change"]) == helps
+
+
 def test_a_store_with_its_majority_on_one_node_is_not_called_safe():
     save({"containers": [MAIN | REDIS]}, kind="StatefulSet")
     assert row()["drain"] == "no-gap"

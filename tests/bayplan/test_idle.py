@@ -74,6 +74,37 @@ def test_one_command_mends_all_that_a_plain_installation_lacks(version, has_metr
     assert idle["command"].endswith(f"{SWITCH} --set {flags}")
 
 
+def without_pods(kind, owner=None):
+    """Return a workload that names the second scheduler."""
+    labels, batch = {"app": "web"}, kind.endswith("Job")
+    pod = {"schedulerName": "bayplan-scheduler", "containers": [{"name": "web", "image": "web"}]}
+    pod["restartPolicy"] = "Never" if batch else "Always"
+    spec = {"template": {"metadata": {"labels": labels}, "spec": pod}}
+    spec |= {} if batch else {"selector": {"matchLabels": labels}}
+    owners = [{"apiVersion": "apps/v1", "kind": owner, "name": "web", "uid": "1"}] * bool(owner)
+    return {
+        "apiVersion": "batch/v1" if batch else "apps/v1",
+        "kind": kind,
+        "metadata": {"name": "web", "namespace": "shop", "ownerReferences": owners},
+        "spec": {"schedule": "@daily", "jobTemplate": {"spec": spec}} if kind == "CronJob" else spec,
+    }
+
+
+TEMPLATES = [  # a kind, and its owner's
+    *((kind, None) for kind in ("Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job")),
+    ("ReplicaSet", "Rollout"),
+    ("ReplicaSet", "Deployment"),
+]
+
+
+@pytest.mark.parametrize(("kind", "owner"), TEMPLATES)
+def test_the_switch_keeps_a_scheduler_that_a_template_names(kind, owner):
+    (fake := unused()).version = "v1.32.0"
+    fake.objects.append(without_pods(kind, owner))
+
+    assert ("layout=webhook" in find_idle(fake.reader())["command"]) == (owner == "Deployment")
+
+
 @pytest.mark.parametrize("own", ["", "eviction: {mode: observe}\n"])
 def test_the_switch_says_when_the_users_file_decides_the_preset(own):
     text = f"preset: kubelet-psi\n{own}---\nkind: PolicyPatch\neviction: {{minPodAge: 1h}}\n"
@@ -191,6 +222,6 @@ def test_with_a_list_no_label_is_advised(command, names, said, monkeypatch):
 def test_powers_follow_the_lists(lists, where, evicts):
     powers = powers_of(load(yaml.safe_dump(V2 | lists), file="p").policy)
 
-    assert describe_powers(powers)[0] == f"What may act, {where}"
+    assert describe_powers(powers)[0] == ("Bayplan acts " if lists == {"enforce": []} else "What may act, ") + where
     assert [one["namespaces"] for one in powers["rightsNeeded"] if one["right"] == "evict pods"] == evicts
     assert (powers["powers"][0]["mode"] == "enforce") == bool(evicts)

@@ -9,6 +9,7 @@ import pytest
 
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
+from tests.bayplan.test_idle import TEMPLATES, without_pods
 from tests.e2e.charts import CHART, by_identity, chart_of, copy_with_installed, helm, installed_policy
 from tests.e2e.versions import ENROLMENT, PRESSURE
 from tests.manifests import NAMESPACE, pod_spec
@@ -21,7 +22,9 @@ IN_SHOP = "policy.eviction.mode=enforce,policy.scope.namespaces.include={shop}"
 QUICK = ("-ojson", "--disable-openapi-validation")  # the server validates what is applied
 UPGRADE = f"helm upgrade bayplan CHART -n {NAMESPACE}"
 SWITCH = f"{UPGRADE} --reset-then-reuse-values --set preset=recommended-v2 --set 'enforce={{}}'"
-OBSERVES = f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --reuse-values --set 'enforce={{NAME}}'"
+OBSERVES = (
+    f"Bayplan only observes. To let it act in a namespace: {UPGRADE} --reuse-values --set 'enforce={{NAMESPACE}}'"
+)
 
 
 class Server:
@@ -44,7 +47,7 @@ class Server:
 
     def follow(self, line):
         """Run the command with which a line ends, and return the release."""
-        command = line.partition(": helm ")[2].replace("NAME", "shop").replace("CHART", str(CHART))
+        command = line.partition(": helm ")[2].replace("NAMESPACE", "shop").replace("CHART", str(CHART))
         return json.loads(self.helm(*shlex.split(command), *QUICK))
 
 
@@ -112,16 +115,22 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
     assert ("accepts any certificate" in str(lines)) == ("--set kubelets=unverified" in str(lines))
 
 
-@pytest.mark.parametrize("kind", ["pod", "deployment"])
-def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, request, kind):
-    kubectl, labels = server.plane.kubectl, {"app": "web"}
+@pytest.mark.parametrize(("kind", "owner"), TEMPLATES)
+def test_switch_keeps_a_scheduler_that_a_template_names(server, request, kind, owner):
+    raw = without_pods(kind, owner)
+    server.plane.admin.create(f"/apis/{raw['apiVersion']}/namespaces/shop/{kind.lower()}s", raw)
+    request.addfinalizer(lambda: server.plane.kubectl("-n", "shop", "delete", kind, "web"))
+
+    assert ("--set layout=webhook" in str(server.notes("enrolment.enabled=false"))) == (owner == "Deployment")
+
+
+def test_scheduler_that_is_named_is_not_called_idle_nor_switched_away(server, request):
+    kubectl = server.plane.kubectl
     spec = {"schedulerName": "bayplan-scheduler", "containers": [{"name": "web", "image": "web"}]}
-    pod = {"metadata": {"name": "web", "labels": labels}, "spec": spec | {"serviceAccountName": kind}}
-    deployment = pod | {"spec": {"replicas": 0, "selector": {"matchLabels": labels}, "template": pod}}
-    group, body = ("/api/v1", pod) if kind == "pod" else ("/apis/apps/v1", deployment)
-    kubectl("-n", "shop", "create", "serviceaccount", kind)
-    server.plane.admin.create(f"{group}/namespaces/shop/{kind}s", body)
-    request.addfinalizer(lambda: kubectl("-n", "shop", "delete", kind, "web"))
+    pod = {"metadata": {"name": "web"}, "spec": spec | {"serviceAccountName": "web"}}
+    kubectl("-n", "shop", "create", "serviceaccount", "web")
+    server.plane.admin.create("/api/v1/namespaces/shop/pods", pod)
+    request.addfinalizer(lambda: kubectl("-n", "shop", "delete", "pod", "web"))
     kubectl("-n", "monitoring", "create", "service", "clusterip", "prometheus", "--tcp=9090")
     request.addfinalizer(lambda: kubectl("-n", "monitoring", "delete", "service", "prometheus"))
 
@@ -144,6 +153,13 @@ def test_notes_say_what_a_cron_job_leaves_out(server, values):
     release = server.upgrade(f"{values},preset=recommended-v2,descheduler.kind=CronJob", "--dry-run=server")
 
     assert describe_left_out(installed_policy(by_identity(release["manifest"])).policy) in lines_of(release)
+
+
+def test_notes_follow_the_setting_for_single_runs(server):
+    text = str(server.notes(f"{V2},descheduler.kind=CronJob,policy.adaptToSingleRuns=false"))
+
+    assert ("leaves out" in text, "its Job, and runs fail" in text) == (False, True)
+    assert "A CronJob leaves out" in str(server.notes("layout=descheduler,policy.adaptToSingleRuns=true"))
 
 
 def test_notes_say_that_the_installed_preset_was_kept(server, tmp_path):

@@ -1,13 +1,17 @@
 {{/*
 "yes" if a pod or a workload names the second scheduler, "no" if none does. Helm can only list all pods at once, so in a
-large cluster it looks only at workloads, and says "unknown" for "no".
+large cluster it skips the numerous kinds, and says "unknown" for "no". A Deployment's past revisions do not count.
 */}}
 {{- define "bayplan.schedulerInUse" -}}
   {{- $used := ternary "unknown" "no" (gt (len ((lookup "v1" "Node" "" "").items | default list)) 200) -}}
-  {{- range list "apps/v1/Deployment" "apps/v1/StatefulSet" "v1/Pod" -}}
-    {{- if or (eq $used "yes") (and (eq $used "unknown") (eq . "v1/Pod")) }}{{ break }}{{ end -}}
+  {{- $kinds := list "apps/v1/Deployment" "apps/v1/StatefulSet" "apps/v1/DaemonSet" "batch/v1/CronJob" -}}
+  {{- if eq $used "no" }}{{ $kinds = concat $kinds (list "v1/Pod" "batch/v1/Job" "apps/v1/ReplicaSet") }}{{ end -}}
+  {{- range $kinds -}}
+    {{- if eq $used "yes" }}{{ break }}{{ end -}}
     {{- range (lookup (dir .) (base .) "" "").items -}}
-      {{- $pod := .spec.template | default . -}}
+      {{- $owner := .metadata.ownerReferences | default (list dict) | first -}}
+      {{- if and (eq .kind "ReplicaSet") (eq (toString $owner.kind) "Deployment") }}{{ continue }}{{ end -}}
+      {{- $pod := (.spec.jobTemplate | default .).spec.template | default . -}}
       {{- if eq (toString $pod.spec.schedulerName) "bayplan-scheduler" }}{{ $used = "yes" }}{{ end -}}
     {{- end -}}
   {{- end -}}
@@ -101,7 +105,7 @@ helm upgrade {{ .Release.Name }} CHART -n {{ .Release.Namespace }}
   {{- $names := ternary .policy.enforce (dig "scope" "namespaces" "include" list .policy | default (list "*")) $listed -}}
   {{- $drained := and (include "bayplan.drains" .root) (.policy.drains).enabled (.policy.drains).enforce -}}
   {{- $command := print (include "bayplan.upgrade" .root) " --reuse-values" -}}
-  {{- if not .policy.enforce }}{{ $command = print $command " --set 'enforce={NAME}'" }}{{ end -}}
+  {{- if not .policy.enforce }}{{ $command = print $command " --set 'enforce={NAMESPACE}'" }}{{ end -}}
   {{- if eq (include "bayplan.ownSettings" .root | fromJson | dig "eviction" "mode" "") "observe" -}}
     {{- $command = print $command " --set policy.eviction.mode=enforce" -}}
   {{- end -}}
