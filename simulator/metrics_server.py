@@ -42,7 +42,7 @@ class _MetricsApi:
             for scrape in self.scraper.seen()[-1:]
             for one in (self._nodes(scrape) if path.endswith("/nodes") else self._pods(scrape, namespace, name))
         ]
-        return ApiResponse(200, {"items": items})
+        return ApiResponse(200, {"metadata": {}, "items": items})
 
     def stream(self, path: str, **_: object) -> Iterator[dict[str, Any]]:
         raise StatusError(405, message=f"{path} cannot be watched")

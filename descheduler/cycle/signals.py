@@ -3,6 +3,7 @@
 This module decides nothing and writes nothing. The pure functions that analyse the signals are in `state.py`.
 """
 
+import math
 import threading
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager
@@ -73,6 +74,29 @@ _POLL: Final = 0.02  # seconds
 _MOST_MEASURED: Final = 100  # few enough to be queried by name; the others go by their workload's use
 
 
+class _OutageTracker:
+    """Remembers when each resource was last measured. `read_last` returns that time of the previous process."""
+
+    def __init__(self, read_last: Callable[[], float | None]) -> None:
+        self._read_last = read_last
+        self._measured_at: dict[str, float] = {}
+        self._noted_at = -math.inf
+
+    def note(self, state: CycleState) -> str | None:
+        """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
+        now, signals, measured = state.cluster.now, state.policy.signals, state.measured_resources
+        takes_over, self._noted_at = now - self._noted_at > signals.stale_after, now
+        lacking = [name for name, one in signals.resources.items() if one.additive and name not in measured]
+        has_failed = any(step.startswith("signal") for step in state.troubles)  # else the series may never have existed
+        if takes_over and lacking and has_failed and (last := self._read_last()):
+            self._measured_at |= dict.fromkeys(lacking, last)
+        self._measured_at |= dict.fromkeys(measured, now)
+        for name, at in self._measured_at.items():
+            if name in lacking and 0 <= now - at < _SHORT_OUTAGE:
+                return f"no node's {name} has been measured for {format_duration(now - at)}"
+        return None
+
+
 class CycleSignals:
     """Builds a cycle's state from the signals.
 
@@ -87,12 +111,13 @@ class CycleSignals:
         timed: Callable[[str], AbstractContextManager[None]],
         pause: Callable[[float], object] = lambda _: None,
         learn: Callable[[CycleState], CycleState] = lambda state: state,
+        last_measured: Callable[[], float | None] = lambda: None,
     ) -> None:
         self._learn = learn
         self._open_reader = open_reader
         self._timed = timed
         self._pause = pause
-        self._measured_at: dict[str, float] = {}
+        self._outages = _OutageTracker(last_measured)
         self._users: dict[tuple[str, str], tuple[float, list[dict[str, Any]]]] = {}  # by node and resource
         self._lock = threading.RLock()
         self._scoped = all(rule in RULES for rule in rules)  # any other rule may read any part of the signals
@@ -147,21 +172,12 @@ class CycleSignals:
                 reader.failures(), (f"{name}.{of}" for name in use for of in ("pod", "pod_age"))
             )
             state = self._with_use_history(self._detect_mixed_clusters(state, loaded), loaded)
-            samples = Samples(failure=self._note_outage(state), overloading=self._overloading(state, loaded))
+            samples = Samples(failure=self._outages.note(state), overloading=self._overloading(state, loaded))
             state = replace(state, samples=samples)
         with self._timed("evaluate"):
             state = replace(state.with_pod_use(use), top_users=tuple(self._top_users(state, use, loaded)))
             state = self._learn(state) if policy.learns_tolerances else state
         return self._with_pod_pressure(state, loaded)
-
-    def _note_outage(self, state: CycleState) -> str | None:
-        """Return why moves wait for signals that were there a moment ago. After that, some go by requests."""
-        now = state.cluster.now
-        self._measured_at |= dict.fromkeys(state.measured_resources, now)
-        for name, at in self._measured_at.items():
-            if name in state.policy.signals.resources and 0 < now - at < _SHORT_OUTAGE:
-                return f"no node's {name} has been measured for {format_duration(now - at)}"
-        return None
 
     def _overloading(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, str]:
         """Find the surges whose destination has become overloaded. Only doubtful replacements are queried."""

@@ -117,7 +117,12 @@ class Cycle:
         self._tolerances = ToleranceKeeper(deps.reporter)
         self._totals = TotalsKeeper(deps)
         self._signals = CycleSignals(
-            deps.signals, rules=deps.rules, timed=self._timed, pause=deps.pause, learn=self._tolerances.add_to
+            deps.signals,
+            rules=deps.rules,
+            timed=self._timed,
+            pause=deps.pause,
+            learn=self._tolerances.add_to,
+            last_measured=deps.reporter.read_last_measured,
         )
         self.shared = SharedSignals(self._signals, deps)
         self._requester = PlanRequester(deps, self._signals, self.shared)

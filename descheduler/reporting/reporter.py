@@ -66,6 +66,7 @@ class Reporter:
 
     def __init__(self, api: KubeApi, *, namespace: str, clock: Clock | None = None, once: bool = False) -> None:
         self._asked_before = METER.total if once else None
+        self._once = once
         self._api = api
         self._clock = clock or SystemClock()
         self._namespace = namespace
@@ -88,6 +89,15 @@ class Reporter:
         """
         report = self._read()
         return decode_tolerances(report), decode_last_use(report)
+
+    def read_last_measured(self) -> float | None:
+        """Return the time of the last run, if it could read its signals. A single run, which cannot wait, gets None."""
+        with suppress(api.ApiError):
+            run = {} if self._once else (self._read().get("status") or {}).get("lastRun") or {}
+            failed = (step for step in run.get("troubles") or () if not step.startswith("signal/slo/"))
+            if not any(step.startswith("signal") for step in failed):
+                return unix_seconds_or_none(run.get("at"))
+        return None
 
     def is_current_for(self, policy_hash: str) -> bool:
         """Return whether the last run had this policy, and the next is not overdue; False if that cannot be read."""

@@ -49,13 +49,22 @@ def test_the_values_of_each_platform_render_and_the_list_alone_lets_bayplan_act(
     assert "r.example/bayplan-descheduler:" in text
 
 
-def test_the_printed_commands_let_the_earlier_policy_act(assess):  # noqa: F811
-    found = assess(PLATFORMS["EKS"], "--write-policy=p.yaml")
-    assess(PLATFORMS["EKS"], "--write-values=values.yaml")
+@pytest.mark.parametrize(
+    ("name", "layout", "source"),
+    [
+        ("EKS", "webhook", "kubelet"),
+        ("OpenShift", "webhook", "metrics-server"),
+        ("OpenShift", "base", "metrics-server"),
+    ],
+)
+def test_the_printed_commands_let_the_earlier_policy_act(assess, name, layout, source):  # noqa: F811
+    found = assess(PLATFORMS[name], f"--layout={layout}", "--write-policy=p.yaml")
+    assess(PLATFORMS[name], f"--layout={layout}", "--write-values=values.yaml")
     flags = shlex.split(found["next"].splitlines()[-1].replace("NAMESPACE", "shop"))[4:]
 
-    policy = render(found, *flags)[2]
+    _, objects, policy = render(found, *flags)
 
+    assert (policy.signals.source, ("Deployment", "bayplan-descheduler") in objects) == (source, True)
     assert (policy.acts_in("shop"), policy.acts_in("search")) == (True, False)
     assert not policy.eviction.like_rolling_update
 

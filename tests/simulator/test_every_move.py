@@ -224,13 +224,16 @@ def test_a_silent_node_takes_no_pod_while_all_lack_another_resource(failing):
 
 
 @pytest.mark.slow
-def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing):
+@pytest.mark.parametrize("restarts", [False, True])
+def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing, restarts):
     with Site("repair") as site:
         site.uses("resident", 6)
         site.start()
         site.wait(begins_within("repair"))
 
         failing.append("")
+        if restarts:
+            site.restart()
 
         assert not site.until(site.touched, 270)
         assert site.until(site.touched, 60)

@@ -6,13 +6,16 @@ import pytest
 
 from policies.model.loading import load
 from policies.values.pods import LATENCY
+from simulator import services
 from simulator.controllers.workloads import DEPLOYMENTS
 from simulator.memory import MemoryGrowth, MemoryProfile
+from simulator.metrics_server import _MetricsApi
 from simulator.prometheus import SimulatedPrometheus
 from simulator.replay.trial import ReplayTrial
 from sources.prometheus.responses import SourceUnreachable
 from sources.recordings.reading import read_recording
 from sources.recordings.recorder import MetricsServerSampler
+from sources.signals.opening import open_signals
 from tests import recordings
 from tests.builders import GIB
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
@@ -53,6 +56,21 @@ def test_a_full_node_gives_one_pod(shop, resolution):
     (record,) = shop.records()
     assert record.rule == "expectedOverload"
     assert "estimated from use" in record.reason
+
+
+def test_the_earlier_preset_that_assess_writes_relieves_a_node_too(shop, monkeypatch):
+    api = _MetricsApi(shop.cluster.scraper)
+    for name in ("simulated_reader", "extender_reader"):
+        monkeypatch.setattr(services, name, lambda policy, _, inventory, __: open_signals(policy, inventory, api=api))
+    shop.deploy("base", "n1", uses=4, annotations=PINNED)
+    for app in ("web", "worker"):
+        shop.deploy(app, "n1", uses=2.3, spec=pod_spec())
+
+    shop.enforce(**SOURCE | {"preset": "recommended"})
+    shop.wait(600)
+
+    assert len(shop.records()) == 1, shop.refusals
+    assert (shop.places("web") + shop.places("worker"))["n1"] == 1
 
 
 @pytest.mark.parametrize(("end", "after"), [("calms", 120), ("calms", 150), ("leaves", 168), ("stays", 168)])

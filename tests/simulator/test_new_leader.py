@@ -1,0 +1,34 @@
+"""A new leader has no samples of the kubelets, but knows from the report that a repair is due."""
+
+import pytest
+
+from simulator import services
+from tests.simulator.recommended import RecommendedShop, pod_spec
+from tests.sources.kubelet.fake import FakeKubelet, FakeKubelets
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("error", ["", "timed out"], ids=["answering", "silent"])
+def test_no_repair_goes_to_an_overloaded_node(monkeypatch, error):
+    with RecommendedShop(nodes=2, cores=4) as shop:
+        kubelets = FakeKubelets(FakeKubelet("n1"), FakeKubelet("n2", system=4), now=shop.cluster.clock.now())
+
+        def has_moved():
+            kubelets.run(shop.cluster.clock.now() - kubelets.now)
+            return bool(shop.records())
+
+        for name in ("simulated_reader", "extender_reader"):
+            monkeypatch.setattr(services, name, lambda policy, _, inventory, __: kubelets.reader(inventory, policy))
+        shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
+        shop.enforce(preset="recommended-v2", signals={"source": "kubelet"})
+        shop.edit("n1", spec={"taints": [{"key": "reserved", "effect": "NoSchedule"}]})
+        assert not shop.until(has_moved, 420)
+
+        kubelets["n1"].error = kubelets["n2"].error = error
+        shop.restart()
+
+        assert not shop.until(has_moved, 90)
+        assert ("unknown-load" in shop.refusals) == bool(error)
+        kubelets["n1"].error = kubelets["n2"].error = ""
+        kubelets["n2"].system = 0.5
+        assert shop.until(has_moved, 420), shop.refusals
