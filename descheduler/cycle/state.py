@@ -396,7 +396,7 @@ def refuse_whole_nodes(state: CycleState, context: EvictionContext) -> list[Outc
     for proposal in propose(state, rules_for_nodes(state.policy), context=context):
         pod = Pod(namespace="", name="", uid="")
         anyone = Candidate(pod=pod, node=proposal.node or "", rule=proposal.rule, reason="", needs_extender=False)
-        asked = observer if is_observed_node(anyone.node, context) else context
+        asked = observer if state.policy.observes_others and is_observed_node(anyone.node, context) else context
         if refusal := check_source_node(anyone, asked) or check_node_limits(anyone, asked):
             own = proposal.refusal if proposal.refusal and proposal.refusal.rail != buoyancy.NO_CANDIDATE else None
             outcomes.append(Outcome(proposal=replace(proposal, refusal=own or first_halt(anyone, asked) or refusal)))

@@ -8,25 +8,26 @@ import math
 import random
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
 
 from descheduler import evictor
 from descheduler.cycle import swapping
+from descheduler.cycle.confirming import NewestSamples
 from descheduler.cycle.dependencies import CycleDependencies
-from descheduler.cycle.earlier_moves import record_benefits, record_landings
 from descheduler.cycle.enrolment import EnrolmentKeeper
 from descheduler.cycle.gates import lift_forgotten_gates
 from descheduler.cycle.open_misses import OpenMisses
 from descheduler.cycle.plan_requests import PlanRequester
-from descheduler.cycle.rechecking import Recheck
 from descheduler.cycle.scored_nodes import ScoredNodes
 from descheduler.cycle.sharing import SharedSignals
 from descheduler.cycle.sightings import SightingKeeper
-from descheduler.cycle.signals import CycleSignals
+from descheduler.cycle.signals import CycleSignals, judge
 from descheduler.cycle.state import (
     CycleState,
+    Landed,
+    measure_landed,
     propose,
     propose_for_unlisted,
     refuse_whole_nodes,
@@ -38,7 +39,8 @@ from descheduler.cycle.surges import CycleMoves
 from descheduler.cycle.tolerances import ToleranceKeeper
 from descheduler.cycle.totals import TotalsKeeper
 from descheduler.evictor import ApiEvictor, RecordingEvictor, last_check_for
-from descheduler.ledger.keeper import Ledger, LedgerUnreadable, on_one_clock
+from descheduler.ledger import verifying
+from descheduler.ledger.keeper import Ledger, LedgerUnreadable, deletable_records, is_open, on_one_clock
 from descheduler.moves import evicting
 from descheduler.moves.evicting import EvictionAttempt, EvictionDependencies, EvictionOptions, ReservationWaiter
 from descheduler.reporting import decisions
@@ -47,6 +49,7 @@ from descheduler.reporting.totals import Count
 from policies.eviction import choosing
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.cluster import READABLE
+from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.workload import wait_of
 from policies.eviction.reservations import reserve_destination
 from policies.eviction.rules.analysis import overloaded_nodes
@@ -55,6 +58,7 @@ from policies.eviction.services.replicas import cpu_use
 from policies.eviction.steering import why_plans_would_miss
 from policies.eviction.swaps import Swap, stuck_proposals
 from policies.eviction.unlisted import listed_proposals, listed_refusals, unlisted_proposals
+from policies.eviction.verdict.judging import recheck
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy, swapping_rules
 from policies.plans.claimed import PlanClaims
@@ -69,6 +73,7 @@ from policies.values.status import CauseKind, State, Status
 from sources.kube.workloads import ScaleReader
 from sources.runtime import COLLECTOR
 
+NO_LONGER_PROPOSED: Final = "no-longer-proposed"
 # After slow reads a single run waits less for its surges, because the CronJob's deadline of 300 s would undo them.
 _WAITS_UNTIL: Final = 210.0
 _LEAST_WAIT: Final = 10.0
@@ -140,8 +145,8 @@ class Cycle:
             self.shared.offered = None  # so that two states are never in memory
             state = self._observe(loaded)
             with self._timed("verify"):
-                state, landed = record_landings(self._deps, state)
-                state, judged = record_benefits(self._deps, state, loaded)
+                state, landed = _record_landings(self._deps, state)
+                state, judged = _record_benefits(self._deps, state, loaded)
             state, choice = self._decide(state, loaded)
             self.shared.offered = (state, loaded, began) if loaded.policy.plans_on_demand else None
         self.moves.load = state.load
@@ -443,3 +448,107 @@ class Cycle:
         began = self._deps.clock.monotonic()
         yield
         self._deps.metrics.cycle_seconds.labels(step).observe(self._deps.clock.monotonic() - began)
+
+
+def _record_landings(deps: CycleDependencies, state: CycleState) -> tuple[CycleState, Landed]:
+    """Record the outcome of earlier evictions, including those of other processes. Only the leader does this."""
+    if not deps.leads():
+        return state, ()
+    news = verifying.verify(state.ledger.records, state.cluster, LandingTimes.of(state.policy))
+    written = [(record, seen) for record, seen in (*news, *measure_landed(state)) if deps.keeper.land(record, seen)]
+    state = state.with_records(tuple(replace(record, verification=seen) for record, seen in written))
+    changed = {record.name for record, _ in written}  # their versions are outdated, so deleting them would fail
+    deletable = deletable_records(state.ledger.records, state.cluster, state.policy)
+    deps.keeper.forget(tuple(record for record in deletable if record.name not in changed))
+    closed = (pair for pair in written if is_open(pair[0]))
+    return state, tuple((record, seen) for record, seen in closed if seen.landing is not record.verification.landing)
+
+
+def _record_benefits(deps: CycleDependencies, state: CycleState, loaded: LoadedPolicy) -> tuple[CycleState, Landed]:
+    """Record how much overload earlier moves have removed. Only the leader does this."""
+    if not (state.ledger.records and deps.leads() and deps.keeper.stores_benefits):
+        return state, ()
+    use = dict(state.replacements)
+    news = judge(state, partial(deps.signals, loaded), share=use.update)
+    state = replace(state, replacements=use)
+    written = tuple((record, seen) for record, seen in news if deps.keeper.write_benefit(record, seen))
+    changed = tuple(replace(record, verification=seen) for record, seen in written)
+    return state.with_records(changed) if changed else state, written
+
+
+@dataclass(frozen=True, slots=True)
+class Recheck:
+    """Revalidates a victim against the current cluster and ledger, right before its eviction.
+
+    The signals behind the decision are reused until they are older than `signals.stale_after`. After that, the `again`
+    callback rereads them, and the victim's rule must still propose the eviction. A rule that needs no signals is always
+    rerun. `at` (monotonic seconds) is when the cycle started. `newest` reads the newest samples, which can call a move
+    off after a wait.
+    """
+
+    deps: CycleDependencies
+    state: CycleState
+    again: Callable[[Cluster, Ledger], CycleState]
+    at: float
+    newest: Callable[[float], NewestSamples | None] | None = None
+    _renewed: list[tuple[float, CycleState]] = field(default_factory=list, init=False)
+
+    def __call__(self, victim: Victim, *, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+        """Return the victim if it may still be evicted, or else the refusal."""
+        deps, state, candidate = self.deps, self.state, victim.candidate
+        waited = deps.clock.monotonic() - self.at  # for a budget, or for earlier victims
+        if self.newest and waited >= state.policy.signals.step:
+            newest = self.newest(state.cluster.now + waited)
+            if newest and (ended := newest.first_refusal([candidate])):
+                return ended
+        if deps.gate.plan and (running := deps.gate.running):  # it may have begun since the decision
+            claims = PlanClaims(*running, state.context(own_namespace=deps.own_namespace))
+            if refusal := claims.check(candidate, victim.destination):
+                return refusal
+            done = (*done, *claims.steps_before(candidate.rule))
+        with COLLECTOR.paused():  # what a check builds would grow old, and cause full collections
+            return self._on_fresh_state(victim, ledger, done)
+
+    def _on_fresh_state(self, victim: Victim, ledger: Ledger, done: tuple[Victim, ...]) -> Victim | Refusal:
+        deps, state = self.deps, self.state
+        context = deps.contexts.reread(victim, ledger, state.policy, state.load, observing=state.observing)
+        if isinstance(context, Refusal):
+            return context
+        # Take the larger age: the server's clock may have been set back.
+        age = max(context.now - state.cluster.now, deps.clock.monotonic() - self.at)
+        now = replace(state, cluster=context.cluster, ledger=ledger)
+        if stale := age > state.policy.signals.stale_after:
+            now = replace(
+                self._renew(victim, context.cluster, ledger), controls=context.controls, for_unlisted=state.for_unlisted
+            )
+            context = now.context(own_namespace=deps.own_namespace)
+        rules = [rule for rule in rules_for(now.policy, deps.rules) if rule.name == victim.candidate.rule]
+        measured = all(rule.needs_signals for rule in rules)
+        node = victim.candidate.node
+        if (stale or not measured) and not _proposes(propose(now.only_for(node), rules, context=context), victim):
+            return Refusal(
+                NO_LONGER_PROPOSED,
+                f"the eviction was decided {age:.0f} s ago; current signals no longer justify it"
+                if measured
+                else f"the cluster has changed; {victim.candidate.rule} no longer applies",
+            )
+        context = replace(context, victims=done)
+        return recheck(victim, context, now.standings, now.troubled) or evicting.noting_gap(victim, context)
+
+    def _renew(self, victim: Victim, cluster: Cluster, ledger: Ledger) -> CycleState:
+        """Read the signals again, at most once in a step."""
+        now, uid = self.deps.clock.monotonic(), victim.candidate.pod.uid
+        for at, kept in self._renewed:
+            # The load of a pod that had a record then is taken to be gone, so its retry would not be proposed.
+            if now - at < kept.policy.signals.step and all(one.pod_uid != uid for one in kept.ledger.records):
+                return replace(kept, cluster=cluster, ledger=ledger)
+        state = self.again(cluster, ledger)
+        self._renewed[:] = [(now, state)]
+        return state
+
+
+def _proposes(proposals: Iterable[Proposal], victim: Victim) -> bool:
+    """Return whether the rule that chose the victim still proposes it."""
+    chosen = victim.candidate
+    offered = (candidate for proposal in proposals if proposal.refusal is None for candidate in proposal.candidates)
+    return any((candidate.pod.uid, candidate.rule) == (chosen.pod.uid, chosen.rule) for candidate in offered)

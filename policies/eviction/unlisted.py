@@ -35,9 +35,9 @@ def unlisted_proposals(proposals: Iterable[Proposal], real: Iterable[Outcome], p
 
 
 def is_observed_node(node: str, context: EvictionContext) -> bool:
-    """Return whether the list has real moves made, but none that could take a pod off this node."""
+    """Return whether no real move could take a pod off this node."""
     policy = context.policy
-    return policy.observes_others and not any(
+    return not any(
         policy.lists(pod.namespace) and not context.scope.always_exempt(pod)
         for pod in context.view.pods_on.get(node, ())
     )
