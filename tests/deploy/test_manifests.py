@@ -293,14 +293,14 @@ def test_network_policies_open_ports_that_exist(layout: str) -> None:
 def test_image_holds_every_package_and_the_makefiles_uv(service: str) -> None:
     root = DEPLOY.parent
     text = (DEPLOY / "images" / f"Containerfile.{service}").read_text()
-    packages = re.search(r"^packages = \[(.*)\]$", (root / "pyproject.toml").read_text(), re.MULTILINE)
+    packages = re.search(r"^only-include = \[(.*)\]$", (root / "pyproject.toml").read_text(), re.MULTILINE)
     uv = re.search(r"^UV_VERSION := (.*)$", (root / "Makefile").read_text(), re.MULTILINE)
     assert packages is not None
     assert uv is not None
 
     copied = re.findall(r"^COPY (\w+) \1$", text, re.MULTILINE)
 
-    assert copied == yaml.safe_load(f"[{packages[1]}]")
+    assert copied == [name for name in yaml.safe_load(f"[{packages[1]}]") if name != "deploy/chart"]
     assert f"uv=={uv[1]}" in text
     assert "USER 65532:65532" in text
 

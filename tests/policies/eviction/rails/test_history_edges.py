@@ -28,7 +28,7 @@ def in_vain(*later, ago=2000, judged=0, **record):
 @cases(
     {
         "cleaned up": ({"records": [make_record("web-0", **CLEANED)]}, "already exists"),
-        "observed out of scope": (IMAGINED | {"context": {"observing": True}}, "already exists"),
+        "observed out of scope": (IMAGINED | {"context": {"observing": True}}, "was observed already"),
         "enforced since": (IMAGINED, None),
     }
 )
