@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 
 from extender.plans import PlanTracker
-from sources.kube.leases import RESERVATIONS, SCHEDULERS
+from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.runtime import Clock
 
 
@@ -20,12 +20,14 @@ class PlanAcknowledgement:
     clock: Clock
     schedulers: Callable[[], Iterable[str]] = tuple
     reservations: Callable[[], Iterable[str] | None] = lambda: None
+    enforce: Callable[[], tuple[str, ...] | None] = lambda: None
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations to write."""
         synced = self.synced()
         served = ",".join(self.schedulers()) if synced else ""
         words = {**self.plans.lease_annotations(synced=synced, now=self.clock.monotonic()), SCHEDULERS: served}
+        words |= encode_enforce(self.enforce())
         reservations = self.reservations()
         return words if reservations is None else words | {RESERVATIONS: ",".join(reservations)}
 

@@ -448,6 +448,7 @@ class ExtenderService:
             clock=self._clock,
             schedulers=lambda: self.memory.compiled_policies.current.policy.scope.scheduler_names,
             reservations=self._known_reservations,
+            enforce=lambda: self.memory.compiled_policies.current.policy.enforce,
         )
 
     def _known_reservations(self) -> list[str] | None:

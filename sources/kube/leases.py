@@ -17,6 +17,7 @@ PAUSE_REASON: Final = "bayplan.dev/pause-reason"
 REPLICA_PREFIX: Final = "bayplan-extender-"
 STEERING_PREFIX: Final = "bayplan-steering-"
 SCHEDULERS: Final = "bayplan.dev/schedulers"
+ENFORCE: Final = "bayplan.dev/enforce"
 RESERVATIONS: Final = "bayplan.dev/reservations"
 _READ_SECONDS: Final = 2.0
 
@@ -46,6 +47,11 @@ def decode_pause(raw: Mapping[str, Any]) -> Pause:
     )
 
 
+def encode_enforce(names: Collection[str] | None) -> dict[str, str | None]:
+    """Return the annotation by which a replica says which list `enforce` it has read. None removes it."""
+    return {ENFORCE: None if names is None else ",".join(names)}
+
+
 def heartbeat_prefix(policy: Policy) -> str:
     """Return how the Leases of the replicas that steer under a policy are named."""
     return STEERING_PREFIX if policy.steers_by_webhook else REPLICA_PREFIX
@@ -68,10 +74,12 @@ def read_controls(
     try:
         leases = {raw["metadata"]["name"]: raw for raw in response.body["items"] or ()}
         now = now if response.date is None else response.date
-        live = (raw for name, raw in leases.items() if name.startswith(prefix) and is_live(raw, now))
+        live = [raw for name, raw in leases.items() if name.startswith(prefix) and is_live(raw, now)]
+        lists = ((raw["metadata"].get("annotations") or {}).get(ENFORCE) for raw in live)
         return Controls(
             pause=decode_pause(leases[PAUSE]) if PAUSE in leases else None,
             schedulers=frozenset(name for raw in live for name in _served(raw, schedulers)),
+            replica_lists=tuple(frozenset(names.split(",")) for names in lists if names is not None),
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         return Controls(unreadable=f"expected a list of Leases, got a malformed response ({error!r})")

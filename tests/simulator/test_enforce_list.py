@@ -15,7 +15,7 @@ from policies.values.surges import SurgePhase
 from simulator.cluster import deployment
 from simulator.kube.objects import merged
 from simulator.loads import Profile
-from simulator.services import policy_file
+from simulator.services import SimulatedDescheduler, policy_file
 from tests.depth import depth
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_evening import LAYOUTS
@@ -58,6 +58,8 @@ class _Teams(RecommendedShop):
 
     def relist(self, *names):
         self.file._current = load(yaml.safe_dump(self.settings | {"enforce": [*names]}), file="policy.yaml")
+        if self.cluster.extender is not None:
+            self.cluster.extender.service.use_policy(self.file.current)
 
     def moves(self, *, observed=False):
         return [one for one in self.records() if (one.state is RecordState.OBSERVED) == observed]
@@ -113,6 +115,28 @@ def test_observing_keeps_the_pace_but_uses_up_nothing_once_the_namespace_is_list
         teams.relist("search")
 
         assert teams.until(teams.moved, 33), teams.refusals
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+def test_moves_wait_until_what_steers_them_has_read_the_new_list(layout):
+    with _Teams(nodes=4) as teams:
+        teams.heat("shop/web", "n1")
+        teams.add("shop/cart", "n2", uses=0.1)
+        taint = {"spec": {"taints": [{"key": "gpu", "effect": "NoSchedule"}]}}
+        teams.server.put(*(merged(one, taint) for one in teams.server.all("nodes") if one["metadata"]["name"] == "n2"))
+        teams.wait(330)
+        cluster, teams.settings = teams.cluster, {"preset": "recommended-v2"} | LAYOUTS[layout]
+        teams.file, new = (policy_file(yaml.safe_dump(teams.settings | one)) for one in ({"enforce": []}, LISTED))
+        cluster.install_extender(teams.file)
+        cluster.descheduler = SimulatedDescheduler(teams.server, cluster.scraper, new)
+        teams._listen()
+        teams.wait(240)
+        assert teams.moved() == []
+
+        teams.relist("shop")
+
+        assert teams.until(lambda: sorted(teams.moved()) == ["cart", "web"], 45), teams.refusals
+        assert all(one.reserved_for for one in teams.moves())
 
 
 @pytest.mark.parametrize(

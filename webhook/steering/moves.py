@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from policies.eviction.reservations import Reservation
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
-from sources.kube.leases import RESERVATIONS, SCHEDULERS
+from sources.kube.leases import RESERVATIONS, SCHEDULERS, encode_enforce
 from sources.kube.listing import records_of
 from webhook.reviewer import ReviewerDependencies
 
@@ -30,9 +30,10 @@ class OpenMoves:
 
     def words(self) -> Mapping[str, str | None]:
         """Return the annotations of the replica's Lease. The descheduler waits for them before it begins a move."""
+        listed = encode_enforce(self._policy.current.policy.enforce)
         if not self.steers:
-            return {SCHEDULERS: "", RESERVATIONS: None}
-        return {
+            return listed | {SCHEDULERS: "", RESERVATIONS: None}
+        return listed | {
             SCHEDULERS: ",".join(self._policy.current.policy.scope.scheduler_names),
             RESERVATIONS: ",".join(sorted(one.record.name for one in self.reservations())),
         }

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import next_scheduler
 from policies.values import cluster
@@ -150,15 +151,24 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     Without the extender, kube-scheduler ignores load. A replica serves its `scope.schedulerNames` if it has listed the
     cluster and renewed its Lease in the last 6 s. Observe mode only warns. `steering.requireExtender: false` disables
     this rail. With `steering.by: webhook`, it asks for a replica of that webhook, which must also answer a dry run.
+
+    A new policy reaches each pod at its own time. So all moves in a namespace that has just joined `enforce` wait
+    until every live replica has read that list.
     """
     served, scheduler, policy = (
         context.controls.schedulers,
         next_scheduler(candidate.pod, context.cluster),
         context.policy,
     )
+    if context.observing or not policy.steering.require_extender:
+        return None
+    namespace, lists = candidate.pod.namespace, context.controls.replica_lists
+    if namespace and any(one.isdisjoint((namespace, EVERYWHERE)) for one in lists) and policy.lists(namespace):
+        who = "steering webhook" if policy.steers_by_webhook else "extender"
+        return Refusal(NO_EXTENDER, f"a replica of the {who} has not yet read the policy that lists {namespace}")
     if served is None or scheduler in served or scheduler not in policy.scope.scheduler_names:
         return None
-    if context.observing or not candidate.needs_extender or not policy.steering.require_extender:
+    if not candidate.needs_extender:
         return None
     why = f"no live extender replica serves {scheduler}"
     if policy.steers_by_webhook:
