@@ -3,8 +3,10 @@
 from contextlib import contextmanager
 from dataclasses import dataclass
 
+from controlplane.waiting import wait_until
 from launching.services import ServiceProcess
 from launching.webhook import HOLDS, Webhook, drains_installed, serving
+from policies.model.loading import load
 from tests.e2e.components import component
 from tests.e2e.placing import granted
 from tests.e2e.services import installed, preset
@@ -25,6 +27,13 @@ class Draining:
     def holds(self):
         """Return every EvictionHold."""
         return self.webhook.plane.admin.items(HOLDS)
+
+    def use(self, policy):
+        """Replace the policy, and wait until every process has read it."""
+        services, news = [*self.webhook.replicas, self.descheduler], f"replaced by {load(policy, file='policy').hash}"
+        for service in services:
+            service.use(policy)
+        wait_until(lambda: all(news in one.program.log.read_text() for one in services), "the policy to be read")
 
     def drain(self, node, *options):
         """Run `kubectl drain` to its end."""

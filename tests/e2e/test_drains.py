@@ -114,13 +114,11 @@ def system(running, scene):
     path = "/webhooks/0/namespaceSelector/matchExpressions/0/values"
     patch = json.dumps([{"op": "replace", "path": path, "value": ["bayplan-system"]}])
     plane.kubectl("patch", "validatingwebhookconfiguration/bayplan-drains", "--type=json", f"--patch={patch}")
-    for service in (running.webhook, running.descheduler):
-        service.use(ADD_ONS)
+    running.use(ADD_ONS)
     running.webhook.wait_answering(system.namespace)
     yield system
     plane.kubectl("-n", system.namespace, "delete", "deployment/coredns", "--ignore-not-found")
-    for service in (running.webhook, running.descheduler):
-        service.use(drain_policy())
+    running.use(drain_policy())
 
 
 def test_coredns_is_drained_without_a_gap_once_its_namespace_is_named(system):

@@ -142,7 +142,7 @@ class ControlPlane:
             wait_until(partial(self._serves, name), f"{name} to be served")
 
     def _serves(self, name: str) -> bool:
-        """Return whether a new kind can be listed; the API server answers 429 while its storage initialises."""
+        """Return whether a new kind can be listed; the API server answers 404 or 429 while its storage initialises."""
         definition = self.admin.get(f"{CRDS}/{name}")
         if not objects.established(definition):
             return False
@@ -150,7 +150,7 @@ class ControlPlane:
         try:
             self.admin.get(f"/apis/{spec['group']}/{spec['versions'][0]['name']}/{spec['names']['plural']}")
         except ApiRefusedError as error:
-            if error.status != requests.codes.too_many_requests:
+            if error.status not in {requests.codes.not_found, requests.codes.too_many_requests}:
                 raise
             return False
         return True
