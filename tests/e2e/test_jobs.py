@@ -11,7 +11,7 @@ from tests import older_commands
 from tests.e2e.hosting.cluster import SHOP
 from tests.e2e.hosting.hurrying import Hurry
 from tests.e2e.hosting.installation import Installation
-from tests.e2e.hosting.troubles import TROUBLES, bring_about, jobs_cluster
+from tests.e2e.hosting.troubles import TROUBLES, Workload, bring_about, jobs_cluster, place
 from tests.e2e.versions import ENROLMENT
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
@@ -65,6 +65,7 @@ def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
 
 def test_descheduler_alone_is_upgraded_and_rolled_back(reader):
     bring_about(reader.cluster, guide.DRAIN)
+    place(reader.cluster, Workload("cart", (2, 3, 4)))  # `standalone` can evict only from three replicas on
     reader.checkout.run(older_commands.DESCHEDULER, older_commands.ENFORCE)
     reader.upgrade()
 
