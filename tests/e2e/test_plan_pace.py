@@ -2,6 +2,8 @@
 
 from dataclasses import replace
 
+import pytest
+
 from controlplane.exporter import NodeUse, PodLocation, PodUse
 from controlplane.waiting import wait_until
 from tests.e2e.components import component
@@ -16,9 +18,12 @@ def measure(plans):
         figures.node(raw["metadata"]["name"], NodeUse(cpus=1, cpu=0.1, memory=2**28))
     for pod in scene.pods():
         figures.pod(PodLocation(scene.namespace, pod["metadata"]["name"], node_of(pod)), PodUse(cpu=0.02))
-    wait_until(lambda: plans.placing.prometheus.query(f'{{namespace="{scene.namespace}"}}'), "the pods' series")
+    # Pods count with their requests, which would fill the nodes, until a rate window and a step have passed.
+    rates = f'rate(container_cpu_usage_seconds_total{{namespace="{scene.namespace}"}}[1m] offset 75s)'
+    wait_until(lambda: plans.placing.prometheus.query(rates), "the pods' rates", timeout=120, interval=1)
 
 
+@pytest.mark.timeout(360)
 def test_three_replicas_surge_two_at_a_time_for_a_pod_that_fills_their_node(plans, services):
     scene, policy = plans.scene, recommended_v2(plans)
     policy["eviction"]["readyFor"] = "8s"  # a wave's surges overlap on a slow machine too
