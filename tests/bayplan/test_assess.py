@@ -420,6 +420,7 @@ def test_metrics_server_is_advised_where_the_kubelets_are_too_many(tmp_path, mon
         for path, items in lists.items():
             server.script(path, Reply(body={"metadata": {}, "items": items}))
         options = [f"--write-policy={tmp_path / 'policy.yaml'}", f"--kubeconfig={kubeconfig(tmp_path, server.url)}"]
+        options.append(f"--write-values={tmp_path / 'values.yaml'}")  # without it, the policy names `recommended`
         values = json.loads(CliRunner().invoke(main, ["assess", "-ojson", *options]).stdout)["values"]
 
     assert load((tmp_path / "policy.yaml").read_text(), file="-").policy.signals.keeps_usage

@@ -20,7 +20,7 @@ from tests.bayplan.test_assess import cluster_of, listed
 pytestmark = pytest.mark.slow
 
 SITES = st.integers(0, 10**6).map(draw_site)
-HOLDING = "{preset: recommended, drains: {enabled: true}, eviction: {mode: enforce}}"
+HOLDING = "{preset: recommended-v2, enforce: ['*']}"
 
 
 def assess(site, *, holding=False):
@@ -93,7 +93,7 @@ def follow(step, app, site):
     elif "add a node" in step:
         site.nodes.append("new")
     else:
-        assert "drains.enabled=true" in step
+        assert "list its namespace in `enforce`" in step
 
 
 PROMISES = {
@@ -114,7 +114,7 @@ def test_following_advice_changes_what_it_says(site):
                 for step in advice.split(", and "):
                     follow(step, changed.apps[at], changed)
 
-                after = assess(changed, holding="drains.enabled" in advice)["workloads"][at]
+                after = assess(changed, holding="`enforce`" in advice)["workloads"][at]
 
                 (is_kept,) = (check for start, check in PROMISES.items() if advice.startswith(start))
                 assert is_kept(after), (advice, site.apps[at], after)

@@ -140,9 +140,9 @@ def test_a_snapshot_is_previewed_and_assessed_with_the_next_step(new_site, desk_
 
     assert (node["whyOff"], node["withDrains"]["surges"]) == ("drains.enabled is false", 2)
     assert all(found["drains"][key] == node[key] for key in ("withDrains", "withoutDrains"))
-    headline = "Draining each node: 2 pods with a gap, 1 hanging; with drains.enabled, 1 pod with a gap, none hanging"
+    headline = "Draining each node: 2 pods with a gap, 1 hanging; with held evictions, 1 pod with a gap, none hanging"
     for shown in (text, (tmp_path / "a.html").read_text()):
-        assert all(words in shown for words in (headline, "--set drains.enabled=true", "strategy Recreate"))
+        assert all(words in shown for words in (headline, "lists their namespaces", "strategy Recreate"))
     assert "drains: {enabled: true}" in found["policy"]
 
 
