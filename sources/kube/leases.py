@@ -17,7 +17,7 @@ PAUSE_REASON: Final = "bayplan.dev/pause-reason"
 REPLICA_PREFIX: Final = "bayplan-extender-"
 STEERING_PREFIX: Final = "bayplan-steering-"
 SCHEDULERS: Final = "bayplan.dev/schedulers"
-ENFORCE: Final = "bayplan.dev/enforce"
+_ENFORCE: Final = "bayplan.dev/enforce"
 RESERVATIONS: Final = "bayplan.dev/reservations"
 _READ_SECONDS: Final = 2.0
 
@@ -49,7 +49,7 @@ def decode_pause(raw: Mapping[str, Any]) -> Pause:
 
 def encode_enforce(names: Collection[str] | None) -> dict[str, str | None]:
     """Return the annotation by which a replica says which list `enforce` it has read. None removes it."""
-    return {ENFORCE: None if names is None else ",".join(names)}
+    return {_ENFORCE: None if names is None else ",".join(names)}
 
 
 def heartbeat_prefix(policy: Policy) -> str:
@@ -75,7 +75,7 @@ def read_controls(
         leases = {raw["metadata"]["name"]: raw for raw in response.body["items"] or ()}
         now = now if response.date is None else response.date
         live = [raw for name, raw in leases.items() if name.startswith(prefix) and is_live(raw, now)]
-        lists = ((raw["metadata"].get("annotations") or {}).get(ENFORCE) for raw in live)
+        lists = ((raw["metadata"].get("annotations") or {}).get(_ENFORCE) for raw in live)
         return Controls(
             pause=decode_pause(leases[PAUSE]) if PAUSE in leases else None,
             schedulers=frozenset(name for raw in live for name in _served(raw, schedulers)),

@@ -9,7 +9,7 @@ from extender.decisions import ExtenderHandler
 from extender.lease import PlanAcknowledgement
 from extender.plans import PlanTracker
 from simulator.clock import ManualClock
-from sources.kube.leases import ENFORCE, SCHEDULERS
+from sources.kube.leases import SCHEDULERS
 from tests.builders import make_node, make_pod
 from tests.extender.planned import BIG, NAMES, SLOT, Scene
 from tests.policies.plans.making import make_plan, make_quota, moving_off, pending
@@ -95,8 +95,8 @@ def test_our_lease_speaks_of_a_plan_once_all_pods_are_known(clock: ManualClock) 
     synced[0] = True
     word.told(word.words(), {}, at=clock.monotonic())
 
-    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", ENFORCE: None}
-    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b", ENFORCE: None}
+    assert before == {PLAN: None, LEFT_OUT: None, SCHEDULERS: "", "bayplan.dev/enforce": None}
+    assert word.words() == {PLAN: "u/1", LEFT_OUT: None, SCHEDULERS: "a,b", "bayplan.dev/enforce": None}
     assert scene.plans.active_plan.obeyed is not None
     assert scene.plans.active_plan.obeyed.told_at == clock.monotonic()
 
