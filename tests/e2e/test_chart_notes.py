@@ -7,8 +7,11 @@ from functools import partial
 
 import pytest
 
+from bayplan.doctor.idle import find_idle
+from bayplan.doctor.installation import InstallationReader
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from policies.model.single_runs import describe_left_out
+from sources.kube.client import connect
 from tests.bayplan.test_idle import TEMPLATES, without_pods
 from tests.e2e.charts import CHART, by_identity, chart_of, copy_with_installed, helm, installed_policy
 from tests.e2e.versions import ENROLMENT, PRESSURE
@@ -113,6 +116,29 @@ def test_first_line_says_how_the_installation_stands(server, values, start):
     assert "\n".join(lines).startswith(start)
     assert len(lines) <= 16
     assert ("accepts any certificate" in str(lines)) == ("--set kubelets=unverified" in str(lines))
+
+
+@pytest.mark.parametrize(
+    "values",
+    [
+        "",
+        "preset=metrics-server",
+        "layout=descheduler,preset=kubelet-psi",
+        f"layout=webhook,{IN_SHOP}",
+        f"kubelets=verified,{IN_SHOP},policy.scope.schedulerNames={{bayplan-scheduler,default-scheduler}}",
+    ],
+    ids=lambda text: text[:24],
+)
+def test_status_and_doctor_give_the_reason_and_command_of_the_notes(server, monkeypatch, values):
+    monkeypatch.setattr("bayplan.helm._chart", lambda: "CHART")
+    first = lines_of(server.upgrade(values))[0]
+    installation = InstallationReader(connect(server.plane.admin_kubeconfig), NAMESPACE, get_page=None)
+    installation.server_version = server.plane.admin.get("/version")["gitVersion"]
+
+    message = (find_idle(installation) or {}).get("message", "")
+
+    idle = first if first.startswith("Bayplan can do nothing") else ""
+    assert message.replace(", and without checking the kubelets' certificates", "") == idle
 
 
 @pytest.mark.parametrize(("kind", "owner"), TEMPLATES)

@@ -59,7 +59,7 @@ recommended-v2, observing. `bayplan status` and `bayplan doctor` print the same.
   {{- $idle := "" -}}
   {{- if $unused -}}
     {{- $idle = ": no pod uses bayplan-scheduler" -}}
-  {{- else if and $unlabelled (or (not $enrols) (eq (include "bayplan.schedulerInUse" $root) "no")) -}}
+  {{- else if and $unlabelled (or (not $enrols) (and (not (has "default-scheduler" $others)) (eq (include "bayplan.schedulerInUse" $root) "no"))) -}}
     {{- $idle = ": no namespace is labelled bayplan.dev/enroll=true" -}}
   {{- else if $blind -}}
     {{- $idle = print ": there is no Prometheus at " .policy.signals.prometheus.url -}}
@@ -78,7 +78,7 @@ recommended-v2, observing. `bayplan status` and `bayplan doctor` print the same.
   {{- else if and $unused (not (include "bayplan.ownSettings" $root | fromJson | dig "scope" "enrolment" true)) -}}
     {{- $sets = append $sets "policy.scope.enrolment=true" -}}
   {{- end -}}
-  {{- if hasSuffix "metrics-server" $idle -}}
+  {{- if and $readsMetrics (not $hasMetrics) -}}
     {{- $sets = concat $sets (list "policy.signals.source=kubelet" "kubelets=unverified") -}}
   {{- else if or $readsMetrics (and $blind $hasMetrics) -}}
     {{- $sets = append $sets "policy.signals.source=metrics-server" -}}
