@@ -93,6 +93,8 @@ def _lines_without_prometheus(layout: LayoutChoice, preset: str) -> Iterator[str
         yield "# If their certificates are self-signed, as on kubeadm and kind, install with kubelets=unverified."
     if (minor_of(layout.version) or 0) < _PRESSURE_SINCE:
         yield f"# With Kustomize on Kubernetes before 1.{_PRESSURE_SINCE}, add estimatePressure: true."
+    if layout.signals.metrics_server:  # scripts of earlier releases install this file with `kubelets`
+        yield "# Their certificates were not checked, so the file of --write-values overrides this with metrics-server."
     yield "source: kubelet"
 
 

@@ -95,6 +95,14 @@ def test_metrics_server_is_preferred_to_kubelets_of_which_nothing_is_known(write
     assert (written().get("kubelets"), written()["policy"]) == (None, {"signals": {"source": "metrics-server"}})
 
 
+def test_a_policy_says_where_the_values_override_its_source(write):
+    write([*nodes(), *WEB, *pod_metrics(web_0=0.1, web_1=0.1, web_2=0.1)], "--write-policy=both.yaml")
+    CliRunner().invoke(main, ["assess", "saved.json", "--write-policy=alone.yaml"])
+
+    assert "source: metrics-server" in Path("both.yaml").read_text()
+    assert "overrides this with metrics-server.\n  source: kubelet" in Path("alone.yaml").read_text()
+
+
 def test_a_name_from_the_cluster_cannot_add_a_value(write):
     write([*nodes(), *workload(scheduler="x\nfixedUser: false #\u2028podLabels: 1")])
 
