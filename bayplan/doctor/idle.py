@@ -89,13 +89,6 @@ def _says_observe(installation: InstallationReader) -> bool:
     return False
 
 
-def absent_namespaces(installation: InstallationReader, names: tuple[str, ...]) -> list[str]:
-    """Return those names of a list that are known not to be namespaces."""
-    with suppress(ApiError):
-        return [one for one in sorted({*names} - {EVERYWHERE}) if not installation.find(f"/api/v1/namespaces/{one}")]
-    return []
-
-
 def _release(installation: InstallationReader) -> str | None:
     annotations = (one.workload["metadata"].get("annotations") or {} for one in installation.containers)
     return next(filter(None, (one.get("meta.helm.sh/release-name") for one in annotations)), None)
@@ -116,7 +109,7 @@ def _held_back(installation: InstallationReader) -> _Idle | None:
 
 def _lists_nothing(installation: InstallationReader) -> _Idle | None:
     names = (*(installation.policy.enforce or ()), *(installation.policy.drains.enforce or ()))
-    if not names or {*absent_namespaces(installation, names)} != {*names}:
+    if not names or {*installation.absent_namespaces(installation.policy)} != {*names}:
         return None
     reason = f"no listed namespace exists ({', '.join(names)})"
     return _Idle(reason, f"--reuse-values {ENFORCE_FLAG}", "To name another", only_load=False)

@@ -4,6 +4,7 @@ Services are recognised by their command lines, not by object names, so that eve
 """
 
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import pairwise
@@ -14,6 +15,7 @@ from bayplan.doctor.findings import CannotCheckError, Finding, error, note, warn
 from bayplan.doctor.replicas import GetPage, ReplicaStatus, read_deschedulers, read_readiness, read_replicas
 from bayplan.options import DEFAULT_POLICY
 from policies.model.document import PolicyErrors
+from policies.model.fields import EVERYWHERE
 from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
@@ -256,6 +258,13 @@ class InstallationReader:
         times = (unix_seconds(one["time"]) for one in writers if "time" in one and "f:data" in one.get("fieldsV1", ()))
         text = found.get("data", {}).get(key)
         return MountedFile(config_map=name, key=key, text=text, changed_at=max(times, default=0.0))
+
+    def absent_namespaces(self, policy: Policy) -> list[str]:
+        """Return the names in `enforce` and `drains.enforce` that are known not to be namespaces."""
+        names = {*(policy.enforce or ()), *(policy.drains.enforce or ())} - {EVERYWHERE}
+        with suppress(ApiError):
+            return [one for one in sorted(names) if not self.find(f"/api/v1/namespaces/{one}")]
+        return []
 
     def is_policy_new(self, at: float | None = None) -> bool:
         """Return whether the installed policy may not have reached a pod by now, or by the time `at`."""

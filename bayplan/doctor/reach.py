@@ -3,7 +3,6 @@
 import json
 import re
 from collections.abc import Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -158,12 +157,10 @@ def _places(names: set[str]) -> str:
 
 def _check_existence(installation: InstallationReader) -> Iterator[Finding]:
     policy = installation.policy
-    for setting, names in (("enforce", policy.enforce), ("drains.enforce", policy.drains.enforce)):
-        for name in sorted({*(names or ())} - {EVERYWHERE}):
-            with suppress(Forbidden):
-                if installation.find(f"/api/v1/namespaces/{name}") is None:
-                    fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
-                    yield warning(f"{setting}: the namespace {name} does not exist", fix)
+    for name in installation.absent_namespaces(policy):
+        setting = "enforce" if name in (policy.enforce or ()) else "drains.enforce"
+        fix = "take it off the list, or create it; with Helm, then upgrade to grant the rights there"
+        yield warning(f"{setting}: the namespace {name} does not exist", fix)
 
 
 def _check_protected(installation: InstallationReader, reach: _Reach) -> Iterator[Finding]:

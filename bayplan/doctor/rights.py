@@ -230,12 +230,14 @@ def _needed(installation: InstallationReader, container: InstalledContainer) -> 
     ]
     policy, own = installation.policy, installation.namespace
     enrols = policy.enrols and enrolment.is_installed(installation)
-    return chain(
+    absent = installation.absent_namespaces(policy)  # they can have no Role, and the check `eviction` names them
+    needed = chain(
         descheduler_rights(policy, own, once="--once" in container.words, optional=used),
         _enrolment_rights(policy, own) if enrols else (),
         _autoscaler_rights(installation) if policy.plan.asks_autoscalers else (),
         _drain_rights(own) if installation.serves_drains else (),
     )
+    return (one for one in needed if one.namespace not in absent)
 
 
 def check_rights(installation: InstallationReader, *, service: str) -> Iterator[Finding]:

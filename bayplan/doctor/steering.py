@@ -19,7 +19,9 @@ from bayplan.doctor.installation import (
     Raw,
 )
 from bayplan.doctor.webhook_calls import infer_cause, read_namespaces
+from policies.eviction.rails.cluster import find_lagging_replica
 from policies.scope import excluded_namespaces
+from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL
 from policies.values.steering import CONFIGURATION, PROBE_ANSWERED, PROBE_EVENT
 from sources.kube.api import Forbidden
@@ -63,15 +65,21 @@ def check_replicas(installation: InstallationReader) -> Iterator[Finding]:
     container, names = installation.running(STEERING)[0], installation.policy.scope.scheduler_names
     if not any(map(services.is_ready, installation.pods_of(container))):
         return
-    controls = read_controls(
-        installation.api, installation.namespace, schedulers=names, now=installation.clock.now(), prefix=STEERING_PREFIX
-    )
+    controls = _read_heartbeats(installation)
     if controls.schedulers is None:
         yield unchecked(f"the webhook's heartbeats: {controls.unreadable}", "run as a user who may list leases")
     elif unserved := [name for name in names if name not in controls.schedulers]:
         seen = f"no replica of the steering webhook renews a Lease for {', '.join(unserved)}"
         behind = controls.schedulers and installation.is_policy_new()
         yield NEW_POLICY if behind else error(seen, f"{installation.kubectl} logs {container}")
+    elif lag := find_lagging_replica(installation.policy, controls):
+        fix = f"{installation.kubectl} rollout restart {container}"
+        yield NEW_POLICY if installation.is_policy_new() else error(f"{lag}, so moves there and all plans wait", fix)
+
+
+def _read_heartbeats(installation: InstallationReader) -> Controls:
+    names, now = installation.policy.scope.scheduler_names, installation.clock.now()
+    return read_controls(installation.api, installation.namespace, schedulers=names, now=now, prefix=STEERING_PREFIX)
 
 
 def check_fences(installation: InstallationReader) -> Iterator[Finding]:
@@ -138,6 +146,8 @@ def served_namespaces(installation: InstallationReader, labels: Mapping[str, Map
 
 
 def _check_probe(installation: InstallationReader, entry: Raw, namespaces: list[str]) -> Iterator[Finding]:
+    if find_lagging_replica(installation.policy, _read_heartbeats(installation)):
+        return  # it would not answer, and `check_replicas` says why
     refusal, patience = "", entry["timeoutSeconds"]
     for namespace in namespaces[:PROBED_NAMESPACES]:
         started = monotonic()

@@ -11,7 +11,7 @@ from typing import Final, TypeVar
 
 import click
 
-from bayplan.doctor.idle import absent_namespaces, find_idle, next_steps
+from bayplan.doctor.idle import find_idle, next_steps
 from bayplan.doctor.installation import DESCHEDULER, InstallationReader, InstalledContainer
 from bayplan.doctor.reach import STILL_OBSERVING
 from bayplan.doctor.state import why_starting
@@ -174,7 +174,7 @@ class StatusReader:
             "paused": paused or policy.eviction.paused,
             "rightsGranted": granted_rights(self._installation, policy, self._pool),
             "enrolled": self._enrolled(policy),
-            "absent": absent_namespaces(self._installation, (*(policy.enforce or ()), *(policy.drains.enforce or ()))),
+            "absent": self._installation.absent_namespaces(policy),
         }
 
     def _enrolled(self, policy: Policy) -> list[str] | None:

@@ -12,7 +12,7 @@ from descheduler.evictor import AnswerKind
 from descheduler.reporting.decisions import CycleResult, DecisionKind
 from descheduler.reporting.metrics import Metrics
 from policies.eviction.context import EvictionContext
-from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, is_paused
+from policies.eviction.rails.cluster import NO_EXTENDER, UNUSABLE_NODES, find_lagging_replica, is_paused
 from policies.eviction.rails.failed_starts import stopped_namespaces
 from policies.eviction.rails.history import resting_rules
 from policies.eviction.rails.limits import LIMITS, limit_usage, sized_for_key
@@ -23,6 +23,7 @@ from policies.eviction.rules.analysis import SignalAnalysis
 from policies.eviction.surge_steps import surge_of
 from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
+from policies.scope import opted_in_namespaces
 from policies.scoring.contention import evaluations_over
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
@@ -70,7 +71,13 @@ def status_of(
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
     texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: _describe_acting(state.policy) + pace}
-    return _with_stopped_namespaces(Status(texts, kinds, pause.checksum if pause else ""), context)
+    return _with_stopped_namespaces(Status(_with_lag(texts, context), kinds, pause.checksum if pause else ""), context)
+
+
+def _with_lag(texts: dict[State, str], context: EvictionContext) -> dict[State, str]:
+    lag = find_lagging_replica(context.policy, context.controls)
+    states = texts.keys() & {State.ACTING, State.RESTING, State.STOPPED} if lag else ()
+    return texts | {one: f"{texts[one]}; {lag}, so moves there and all plans wait" for one in states}
 
 
 def _describe_observing(policy: Policy) -> str:
@@ -184,11 +191,13 @@ def _namespaces_in_scope(context: EvictionContext) -> set[str]:
     """Return the namespaces in which pods may be evicted.
 
     These are the namespaces that the policy names or, if it lists none, those with pods in scope. Protected
-    namespaces are left out.
+    namespaces are left out, and so are those of `enforce` that do not exist: they can have no Role.
     """
     policy = context.policy
     scope = context.scope
-    named = policy.enforce if policy.observes_others else policy.scope.namespaces.include
+    if policy.observes_others:
+        return set(opted_in_namespaces(context.cluster, policy) or policy.enforce or ())
+    named = policy.scope.namespaces.include
     every = bool(policy.unsteered_rules)
     pods = context.cluster.pods.values()
     namespaces = named or (pod.namespace for pod in pods if scope.exemption(pod, any_scheduler=every) is None)

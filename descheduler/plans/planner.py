@@ -43,6 +43,7 @@ from descheduler.plans.why_not import explain
 from descheduler.solver.opening import why_no_solver
 from descheduler.solver.solution import Proof
 from policies.eviction.halting import find_halt
+from policies.eviction.rails.cluster import find_lagging_replica
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
 from policies.plans.observed import unlisted_in, why_only_observed, without_observed_plans
@@ -387,7 +388,7 @@ class Planner:
         cycle = self.last_cycle if purpose.name == RULE and loaded.policy.plans_on_demand else None
         if cycle is not None and cycle.cluster() is None and not self.deps.leads():
             return PlanningResult(outcome=STANDBY)
-        if (halted := self._check_controls(loaded.policy)) is not None:
+        if (halted := self._check_controls(loaded.policy, observing=observing)) is not None:
             return halted
         if (why := self._why_resting(request, observing=observing)) is not None:
             return PlanningResult(outcome=RESTING, detail=why)
@@ -447,14 +448,16 @@ class Planner:
             return f"a plan for {purpose.setting} failed less than {format_duration(purpose.rest_after_failure)} ago"
         return None
 
-    def _check_controls(self, policy: Policy) -> PlanningResult | None:
+    def _check_controls(self, policy: Policy, *, observing: bool) -> PlanningResult | None:
         """Return a result that skips planning while the descheduler is halted. Observing makes plans too.
 
-        A plan made then would only hold pods back and abort.
+        A plan made then would only hold pods back and abort. So would one that a replica's older list leaves out.
         """
-        halt = find_halt(policy, self.deps.controls.read(policy))
+        controls = self.deps.controls.read(policy)
+        halt = find_halt(policy, controls)
         if halt is None or halt.state is State.OBSERVING:
-            return None
+            lag = None if observing else find_lagging_replica(policy, controls)
+            return None if lag is None else PlanningResult(outcome=RESTING, detail=lag)
         return PlanningResult(outcome=str(halt.state), detail=halt.message)
 
     def _too_late(self, request: PlanRequest, policy: Policy) -> PlanningResult | None:

@@ -37,7 +37,7 @@ class Controls:
     not be read. `rejection` is why the newest policy was rejected. `lasting_stops` are the refusals of the cluster-wide
     rails that have held for a while; only a running descheduler knows them, and `unreached`: why the API server's
     calls miss the steering webhook. Under `steering.by: webhook`, `schedulers` are those of its replicas.
-    `replica_lists` has the list `enforce` as each live replica has read it.
+    `replica_lists` has each live replica's Lease by name, with the list `enforce` that it has read.
     """
 
     pause: Pause | None = None
@@ -46,4 +46,4 @@ class Controls:
     rejection: str | None = None
     lasting_stops: tuple[Refusal, ...] = ()
     unreached: str | None = None
-    replica_lists: tuple[frozenset[str], ...] = ()
+    replica_lists: tuple[tuple[str, frozenset[str]], ...] = ()

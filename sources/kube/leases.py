@@ -74,12 +74,12 @@ def read_controls(
     try:
         leases = {raw["metadata"]["name"]: raw for raw in response.body["items"] or ()}
         now = now if response.date is None else response.date
-        live = [raw for name, raw in leases.items() if name.startswith(prefix) and is_live(raw, now)]
-        lists = ((raw["metadata"].get("annotations") or {}).get(_ENFORCE) for raw in live)
+        live = {name: raw for name, raw in leases.items() if name.startswith(prefix) and is_live(raw, now)}
+        lists = ((name, (raw["metadata"].get("annotations") or {}).get(_ENFORCE)) for name, raw in live.items())
         return Controls(
             pause=decode_pause(leases[PAUSE]) if PAUSE in leases else None,
-            schedulers=frozenset(name for raw in live for name in _served(raw, schedulers)),
-            replica_lists=tuple(frozenset(names.split(",")) for names in lists if names is not None),
+            schedulers=frozenset(name for raw in live.values() for name in _served(raw, schedulers)),
+            replica_lists=tuple((name, frozenset(text.split(","))) for name, text in lists if text is not None),
         )
     except (KeyError, TypeError, ValueError, AttributeError) as error:
         return Controls(unreadable=f"expected a list of Leases, got a malformed response ({error!r})")

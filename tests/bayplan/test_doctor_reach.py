@@ -96,3 +96,14 @@ def test_right_to_evict_is_needed_only_in_the_list(enforce, expected):
     needed = descheduler_rights(policy, "own", once=False)
 
     assert [one.namespace for one in needed if one.resource == "pods/eviction"] == expected
+
+
+def test_no_right_is_asked_for_in_a_deleted_namespace():
+    fake = FakeInstallation(enforce=["shop", "gone"])
+    fake.objects.append(raw_namespace("shop"))
+    for raw in (one for one in fake.objects if one["kind"] == "ClusterRole"):
+        raw["rules"] = [one for one in raw["rules"] if "pods/eviction" not in one.get("resources", ())]
+
+    report = fake.report("rights")
+
+    assert ("pods/eviction in namespace shop" in report, "gone" in report) == (True, False)

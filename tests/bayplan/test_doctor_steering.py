@@ -137,6 +137,22 @@ def test_fault_is_named(installation, expected):
     assert "runs the extender" not in report
 
 
+@pytest.mark.parametrize(
+    ("age", "expected"),
+    [(30, "note [steering] the policy has just changed"), (600, "error [steering] the replica with the Lease bayplan")],
+)
+def test_replica_with_an_older_list_is_not_taken_for_a_broken_network(age, expected):
+    fake = Steered(probe="other", enforce=["default"], eviction={"mode": "enforce"})
+    fake.named("Lease", "bayplan-steering-a")["metadata"]["annotations"] = {"bayplan.dev/enforce": ""}
+    written = {"time": rfc3339(NOW - age), "fieldsV1": {"f:data": {}}}
+    fake.named("ConfigMap", "bayplan-policy")["metadata"]["managedFields"] = [written]
+
+    report = fake.report("steering")
+
+    assert expected in report
+    assert "did not reach the webhook" not in report
+
+
 def test_blind_descheduler_is_named():
     fake = Steered()
     fake.fresh = 0

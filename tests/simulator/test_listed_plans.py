@@ -149,6 +149,30 @@ def test_no_listed_pod_moves_for_an_unlisted_one_whose_observed_plan_delays_no_o
     assert teams.until(teams.is_surging, 12), teams.plans()
 
 
+def test_no_plan_fails_while_a_replica_lacks_the_new_list(teams):
+    teams.scatter()
+    RecommendedShop.wait(teams, 630)
+    teams.write("shop")
+    cluster, old = teams.cluster, PolicyFile(teams.path)
+    cluster.install_extender(old)
+    if cluster.extender is not None:
+        old.listen(cluster.extender.service.use_policy)
+    with teams.server.writing() as writer:
+        writer.store.is_listed = {"shop", "search"}.__contains__  # Helm changes admission at once
+    teams.write("shop", "search")
+    new, pace = PolicyFile(teams.path), SolvePace(resident=False)
+    cluster.descheduler = SimulatedDescheduler(teams.server, cluster.scraper, new, pace=pace)
+    teams.run(20)
+    teams.add("shop/large", None, cpu=7)
+    teams.run(60)
+    assert "has not yet read the policy that acts in search" in teams.report()["status"]["cause"]
+
+    old.poll()
+
+    assert teams.until(lambda: teams.places("large") == {"n1": 1}, 150), teams.report()["status"].get("noPlan")
+    assert len(teams.plans()) == 1, [one.reason for one in teams.plans()]
+
+
 def test_observed_records_leave_a_real_plan_its_room_in_the_ledger(tmp_path):
     with _Teams(tmp_path) as teams:
         teams.scatter()

@@ -145,6 +145,18 @@ def check_unusable_nodes(_candidate: Candidate, context: EvictionContext) -> Ref
 NO_EXTENDER: Final = "no-extender"
 
 
+def find_lagging_replica(policy: Policy, controls: Controls, namespace: str | None = None) -> str | None:
+    """Describe a live replica whose list `enforce` lacks this namespace, or else any in which the policy acts."""
+    named = policy.enforce if policy.observes_others else policy.scope.namespaces.include
+    names = (namespace,) if namespace else named or (EVERYWHERE,)
+    for lease, listed in controls.replica_lists if policy.steering.require_extender else ():
+        for name in names:
+            if listed.isdisjoint((name, EVERYWHERE)) and policy.acts_in(name):
+                where = "every namespace" if name == EVERYWHERE else name
+                return f"the replica with the Lease {lease} has not yet read the policy that acts in {where}"
+    return None
+
+
 def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | None:
     """No pod is evicted for load or by a plan unless a live extender replica serves the pod's scheduler.
 
@@ -152,8 +164,8 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     cluster and renewed its Lease in the last 6 s. Observe mode only warns. `steering.requireExtender: false` disables
     this rail. With `steering.by: webhook`, it asks for a replica of that webhook, which must also answer a dry run.
 
-    A new policy reaches each pod at its own time. So all moves in a namespace that has just joined `enforce` wait
-    until every live replica has read that list.
+    A new policy reaches each pod at its own time. So all plans, and the moves in a namespace that has just joined
+    `enforce`, wait until every live replica has read that list.
     """
     served, scheduler, policy = (
         context.controls.schedulers,
@@ -162,10 +174,8 @@ def check_extender(candidate: Candidate, context: EvictionContext) -> Refusal | 
     )
     if context.observing or not policy.steering.require_extender:
         return None
-    namespace, lists = candidate.pod.namespace, context.controls.replica_lists
-    if namespace and any(one.isdisjoint((namespace, EVERYWHERE)) for one in lists) and policy.lists(namespace):
-        who = "steering webhook" if policy.steers_by_webhook else "extender"
-        return Refusal(NO_EXTENDER, f"a replica of the {who} has not yet read the policy that lists {namespace}")
+    if candidate.pod.namespace and (lag := find_lagging_replica(policy, context.controls, candidate.pod.namespace)):
+        return Refusal(NO_EXTENDER, lag)
     if served is None or scheduler in served or scheduler not in policy.scope.scheduler_names:
         return None
     if not candidate.needs_extender:

@@ -7,6 +7,7 @@ import pytest
 
 from descheduler.reporting.reporter import encode_state
 from extender.state import decode_report
+from policies.model.enforcing import enforcing_in
 from policies.values.status import CauseKind, State, Status
 from simulator.kube.faults import Fail
 from simulator.kube.objects import Failure
@@ -16,6 +17,7 @@ from tests.descheduler.cycles import hot
 from tests.descheduler.moves.test_controls import forbid_leases, kill_extender, pause, reject
 from tests.descheduler.process.test_process_running import runner
 from tests.descheduler.site import CPU, OWN, Site, policy
+from tests.raw import raw_namespace
 
 
 def quiet():
@@ -98,6 +100,16 @@ def test_a_policy_without_signals_is_not_blind():
     site.policy = make_policy(eviction={"mode": "enforce"})
 
     assert site.process().run().status.state == "acting"
+
+
+@pytest.mark.parametrize(("existing", "state"), [(["default"], "acting"), (["default", "blog"], "no-right-to-evict")])
+def test_a_listed_namespace_needs_the_right_only_while_it_exists(existing, state):
+    site = quiet()
+    site.server.put(*map(raw_namespace, existing))
+    site.policy = enforcing_in(site.policy, "default", "blog")
+    may_evict_in(site, "default")
+
+    assert site.process().run().status.state == state
 
 
 def test_an_observing_policy_needs_no_right_to_evict():

@@ -2,9 +2,12 @@
 
 from dataclasses import replace
 
+import pytest
+
 from policies.eviction.halting import find_halt
 from policies.eviction.rails import cluster
 from policies.eviction.rails.order import cluster_halts, state_under
+from policies.model.loading import load
 from policies.values.controls import Controls
 from policies.values.evictions import ONLY_IF, RecordState, Refusal
 from policies.values.status import State
@@ -67,6 +70,26 @@ def test_ledger_keeps_room_for_moves_in_scope(given, expected):
 )
 def test_missing_steering_is_named(given, expected):
     assert_says(cluster.check_extender(*scene(given)), expected)
+
+
+@pytest.mark.parametrize(
+    ("settings", "read", "lacks"),
+    [
+        ("enforce: [shop, blog]", "shop", "acts in blog"),
+        ("enforce: [shop]", "*", None),
+        ("enforce: []", "shop", None),
+        ("enforce: ['*']", "shop", "acts in every namespace"),
+        ("enforce: ['*'], scope: {namespaces: {include: [shop]}}", "shop", None),
+        ("eviction: {mode: enforce}", "", "acts in every namespace"),  # a rollback to before the list
+        ("enforce: [shop], steering: {requireExtender: false}", "", None),
+    ],
+)
+def test_only_a_replica_whose_list_is_narrower_is_awaited(settings, read, lacks):
+    policy = load(f"{{preset: recommended-v2, {settings}}}", file="").policy
+
+    lag = cluster.find_lagging_replica(policy, Controls(replica_lists=(("a", frozenset({read})),)))
+
+    assert lag == (lacks and f"the replica with the Lease a has not yet read the policy that {lacks}")
 
 
 @cases(
