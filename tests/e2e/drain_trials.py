@@ -16,6 +16,11 @@ from tests.e2e.scenes import Scene, is_ready, node_of, summary
 from tests.e2e.services import preset
 
 STARTS = (5, 10, 20)  # seconds from binding to Ready
+_WITHOUT_LOAD = {
+    "signals": {"source": "none"},
+    "scope": {"schedulerNames": ["default-scheduler"], "enrolment": False},
+    "plan": {"trigger": "off", "alsoFor": []},
+}
 
 
 def app_of(pod):
@@ -94,13 +99,13 @@ class Trial:
 
 @contextmanager
 def trial(binaries, *, bayplan, **drains):
-    """Yield a `Trial`. Bayplan has the preset `standalone`, and only enforcing and drains are switched on."""
+    """Yield a `Trial`. Bayplan has the preset `recommended-v2` as in the layout `descheduler`, and acts everywhere."""
     options = ControlPlaneOptions(scheduler=configs.without_extender(), keep=bool(os.environ.get("E2E_KEEP")))
     with ControlPlane(binaries, options) as plane, ExitStack() as stack:
         if options.keep:
             print(f"logs: {plane.run.folder}")  # noqa: T201
         if bayplan:
-            policy = preset("standalone", eviction={"mode": "enforce"}, drains={"enabled": True} | drains)
+            policy = preset("recommended-v2", enforce=["*"], drains=drains, **_WITHOUT_LOAD)
             stack.enter_context(draining(plane, policy, replicas=2))
         scene = Scene(plane)
         yield Trial(scene, stack.enter_context(scene.observe()), {}, Counter())
