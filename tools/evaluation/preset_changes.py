@@ -31,8 +31,9 @@ def _policies() -> Iterator[tuple[str, str, Policy]]:
     for cluster, name in product((recorded.MAIN, "16 nodes"), (RECOMMENDED, BASELINE)):
         yield f"recorded load, {cluster}", name, enforcing(recorded.policy_of(name, cluster))
     yield "objectives", objectives.PRESET, enforcing(objectives.policy_of("with"))
-    if (consolidating := policy_of(ARMS["consolidation"])) is not None:
-        yield "consolidation", RECOMMENDED, consolidating
+    for arm in (ARMS["consolidation"], ARMS["v2"]):
+        if (consolidating := policy_of(arm)) is not None:
+            yield "consolidation", arm.preset, consolidating
     for layout in ("extender", "webhook"):
         yield f"waiting pods, {layout}", seating.PRESET, load(seating.policy_of(layout), file=layout).policy
     unchanged = placement.policy_of("scheduling-failure", placement.VARIANTS[placement.PRESET])

@@ -27,6 +27,7 @@ class Arm:
     """
 
     label: str
+    preset: str = RECOMMENDED
     margin: float | None = None
     packs: bool = True
     by_webhook: bool = False
@@ -39,6 +40,7 @@ ARMS: Final = {
     "alone": Arm(label="autoscaler alone", packs=False),
     "packing": Arm(label="`MostAllocated`"),
     "consolidation": Arm(label="Bayplan", margin=0.0),
+    "v2": Arm(label="`recommended-v2`", preset="recommended-v2", margin=0.0),
     "headroom-5": Arm(label="Bayplan, `filterBelow: 0.05`", margin=0.0, headroom=0.05),
     "webhook": Arm(label="Bayplan, layout `webhook`", margin=0.0, packs=False, by_webhook=True),
     "no-window": Arm(label="`peakWindow: 0s`", margin=0.0, peak_window=0.0),
@@ -56,10 +58,10 @@ _PAST_DAYS, _DAYS = 1, 2
 
 
 def policy_of(arm: Arm) -> Policy | None:
-    """Return the preset `recommended` as it enforces in an arm, or None if the arm has no Bayplan."""
+    """Return an arm's preset as it enforces there, or None if the arm has no Bayplan."""
     if arm.margin is None:
         return None
-    policy = enforcing(cpu_only(preset(RECOMMENDED)))
+    policy = enforcing(cpu_only(preset(arm.preset)))
     consolidation = policy.plan.consolidation.model_copy(
         update={"mode": "enforce", "margin": arm.margin, "pack": arm.packs, "peak_window": arm.peak_window}
     )
@@ -97,29 +99,35 @@ _COMPARED: Final = (
     # With ample requests, headroom hardly limits the packing.
     _experiment("autoscaled-headroom", ["headroom-5"], cost=300, clusters=["Google, low requests", "Bitbrains"]),
 )
+_V2: Final = _experiment("autoscaled-v2", ["v2"], cost=300, seeds=SEEDS[:3])
 _WEBHOOK: Final = _experiment("autoscaled-webhook", ["webhook"], cost=300, seeds=SEEDS[:3])
 _SETTINGS: Final = ["no-window", "defaults", "not-held", "no-drains"]
 EXPERIMENTS: Final = (
     *_COMPARED,
+    _V2,
     _WEBHOOK,
     _experiment("autoscaled-settings", _SETTINGS, cost=300, clusters=[_VARIED_CLUSTER], seeds=[_VARIED_SEED]),
 )
 
 
 def blocks(results: pages.ResultsByName) -> Mapping[str, str]:
-    """Return the comparison, the layout `webhook`, and other settings. The rows of a table share their seeds."""
+    """Return the comparisons, the layout `webhook`, and other settings. The rows of a table share their seeds."""
     parts = [results[experiment.name] for experiment in _COMPARED]
     compared = ResultSet([one for part in parts for one in part], [run for part in parts for run in part.remaining])
     every = [one for experiment in EXPERIMENTS for one in results[experiment.name]]
-    seeds = {one.run.seed for one in results[_WEBHOOK.name].whole()}
-    steered = ResultSet([one for one in every if one.run.seed in seeds])
+
+    def on_seeds_of(experiment: Experiment) -> ResultSet:
+        seeds = {one.run.seed for one in results[experiment.name].whole()}
+        return ResultSet([one for one in every if one.run.seed in seeds])
+
     varied = ResultSet([one for one in every if one.run.seed == _VARIED_SEED]).where(cluster=_VARIED_CLUSTER)
     head = ["", "", "node-hours", "% of `MostAllocated`", "overloaded time, %", "no Ready replica, s", "moves"]
     head += ["nodes removed (bought again)", "Pending, pod-minutes"]
     settings = _rows(varied, ["alone", "consolidation", *_SETTINGS])
     return {
         "autoscaled": pages.table(head, _rows(compared.whole(), ARMS)),
-        "autoscaled-webhook": pages.table(head, _rows(steered, ["alone", "consolidation", "webhook"])),
+        "autoscaled-v2": pages.table(head, _rows(on_seeds_of(_V2), ["alone", "packing", "v2"])),
+        "autoscaled-webhook": pages.table(head, _rows(on_seeds_of(_WEBHOOK), ["alone", "consolidation", "webhook"])),
         "autoscaled-settings": pages.table(head[1:], (row[1:] for row in settings)),
     }
 
