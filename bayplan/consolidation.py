@@ -109,9 +109,9 @@ def _advice(answer: Consolidation, policy: Policy) -> Iterator[str]:
     """Yield the settings that lift the most common pins, and a way to count load if it was not measured."""
     rails = {pin.rail for stay in answer.stays.values() for pin in stay.pins if pin.lasting and not answer.gains}
     if READY_FLOOR in rails and not policy.eviction.surge.enabled:
-        yield "eviction.surge lets the single replica of a Deployment move. The preset recommended enables it"
+        yield "eviction.surge lets the single replica of a Deployment move. The preset recommended-v2 enables it"
     if LOCAL_STORAGE in rails:
-        yield "eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset recommended has common ones"
+        yield "eviction.discardEmptyDirs lists the emptyDirs that may be lost. The preset recommended-v2 lists some"
     if answer.moves and not answer.by_load:
         yield "To count load, let Bayplan measure it, or save `nodemetrics,podmetrics` too. The policy needs signals"
 

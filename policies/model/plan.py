@@ -205,8 +205,7 @@ class ConsolidationSettings(Section):
 
     mode: Literal["off", "observe", "enforce"] = Field(
         default="off",
-        description="Whether nodes that could go are reported, or emptied, which also needs `eviction.mode: enforce`. "
-        "Default `off`.",
+        description="Whether nodes that could go are reported, or emptied where Bayplan acts. Default `off`.",
     )
     node_selector: Selector = Field(
         default_factory=Selector, description="The nodes that the autoscaler may remove. Default: all."
@@ -294,8 +293,8 @@ class Plan(Section):
     )
     mode: Literal["observe", "enforce"] = Field(
         default="observe",
-        description="Whether plans are only shown and recorded, or carried out, which also needs `eviction.mode: "
-        "enforce`. Swaps obey `eviction.mode` alone, and consolidation has its own `mode`. Default `observe`, so that "
+        description="Whether plans are only shown and recorded, or carried out where Bayplan acts. "
+        "Swaps obey `eviction.mode` alone, and consolidation has its own `mode`. Default `observe`, so that "
         "you can review plans while enforcing single evictions.",
     )
     relief: Flag = Field(

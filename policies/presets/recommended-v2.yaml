@@ -1,6 +1,5 @@
-# All that recommended does, and keeps services within their latency objectives: it learns how busy a node each one
-# tolerates, places pods by that, and cures a lasting miss by moving the pod or a neighbour.
-# It also makes room for pods that fit on no node, and holds a drain's evictions until their replacements are Ready.
+# Begin here. Keeps services within their latency objectives, makes room for pods that fit on no node, relieves
+# overloaded nodes, mends placement, and holds a drain's evictions until their replacements are Ready.
 #
 # Needs what recommended needs, and the component drains. A CronJob says what it leaves out.
 # For all settings, run `bayplan policy check recommended-v2 --effective`.

@@ -175,7 +175,8 @@ def test_presets_are_described_on_request_and_on_a_terminal(monkeypatch: pytest.
     assert run("preset").output == text
     assert run("preset", "paper").output == preset_text("paper")
     one = " ".join(run("preset", "recommended", "--describe").output.split())
-    assert one.startswith("recommended Begin here.")
+    assert [name for name, purpose in rows if purpose.startswith("Begin here.")] == ["recommended-v2"]
+    assert one.startswith("recommended The base of recommended-v2.")
     assert one.endswith("does not pin a pod, and one label enrols a namespace.")
 
 

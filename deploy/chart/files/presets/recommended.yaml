@@ -1,7 +1,7 @@
-# Begin here. Relieves overloaded nodes and mends placement. Single replicas move without a gap, scratch space does
-# not pin a pod, and one label enrols a namespace.
+# The base of recommended-v2. Relieves overloaded nodes and mends placement. Single replicas move without a gap,
+# scratch space does not pin a pod, and one label enrols a namespace.
 #
-# Needs what kubelet-psi needs, and the components surge and enrolment (see docs/install.md).
+# Needs what kubelet-psi needs, and the components surge and enrolment (see docs/reference/older-settings.md).
 apiVersion: bayplan.dev/v1alpha1  # the version of this format
 kind: Policy  # the document type
 scope:  # which pods Bayplan places and evicts
