@@ -29,7 +29,7 @@ from policies.values.drains import mark_of
 from policies.values.evictions import CLOCKS_APART, Candidate, EvictionRecord, RecordState, Refusal
 from policies.values.pods import Pod
 from policies.values.surges import Autoscaler, Cause, SurgePhase
-from sources.kube.api import ApiError, Conflict, KubeApi, StatusError
+from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, StatusError
 from sources.kube.decode_fields import MalformedObject
 from sources.kube.holds import HoldStore
 from sources.kube.surroundings import MoveReader
@@ -247,18 +247,20 @@ class Mover(Undoer):
             return False
         try:
             hold = HoldStore(self._api, self._namespace).find(pod.uid)
-        except (ApiError, MalformedObject):
-            return self._may_be_held(pod, move)
+        except (ApiError, MalformedObject) as error:
+            return self._may_be_held(pod, move, error)
         # A hold that is long overdue has no keeper, as in a single run.
         if hold is None or hold.ended or now >= deadline_of(hold, settings) + 2 * hold.retries_within:
             return False
         return hold.holding or move == mark_of(pod.uid, namespace=self._namespace)
 
-    def _may_be_held(self, pod: Pod, move: str) -> bool:
+    def _may_be_held(self, pod: Pod, move: str, error: Exception) -> bool:
         """Return whether a hold that cannot be read might still count on a pod's replacement."""
         if pod.detached is None or self._server_time.now() >= pod.detached.deadline:
             return False
         policy, for_drain = self._policy().policy, move == mark_of(pod.uid, namespace=self._namespace)
+        if isinstance(error, Forbidden):  # the component drains is missing, which waiting does not mend
+            return for_drain
         return for_drain or find_drain_halt(policy, self._controls.read(policy), pod.namespace) is None
 
     def _read(

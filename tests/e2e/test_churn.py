@@ -13,6 +13,7 @@ from controlplane.exporter import SyntheticSeries
 from controlplane.objects import NodeShape, PodShape
 from controlplane.waiting import wait_until
 from launching.cluster_objects import PLANS, RECORDS
+from launching.webhook import drains_installed
 from policies.values.pods import NO_EVICT
 from simulator.kube.objects import merged
 from tests.e2e.churn import CORES, NODES, Pool
@@ -102,6 +103,10 @@ def gaps(changes):
     return found
 
 
+def is_undoing(api):
+    return any(one.get("status", {}).get("surge", {}).get("phase") == "GivingBack" for one in api.items(RECORDS))
+
+
 def report(api, pools, seated):
     plans, surges = api.items(PLANS), [one["status"]["surge"] for one in api.items(RECORDS)]
     begun = [plan for plan in plans if plan["metadata"]["name"] in {surge["plan"] for surge in surges}]
@@ -128,6 +133,7 @@ def test_large_pods_are_seated_while_workloads_scale(binaries, keeper):
         enter = stack.enter_context
         scene = Scene(enter(ControlPlane(binaries, options)))
         site = SteeredScene(scene, enter(scene.observe()), enter(steering(scene.plane, policy)), SyntheticSeries())
+        enter(drains_installed(scene.plane))
         if keeper:
             enter(component(scene.plane, "plan-keeper"))
         fill(site, pools)
@@ -137,4 +143,5 @@ def test_large_pods_are_seated_while_workloads_scale(binaries, keeper):
 
         report(scene.api, pools, seated)
         assert not gaps(site.watch.changes)
+        wait_until(lambda: not is_undoing(scene.api), "every undo to end", timeout=60, interval=1)
         assert len(seated) >= 0.9 * POOLS or not keeper  # the plain way falls short, which is why keepers exist

@@ -135,3 +135,14 @@ def test_overdue_surge_is_undone_although_holds_are_unreadable(move):
     move.mover.give_back(move.record, Cause.HALTED, "")
 
     assert layout(site) == ["n1"]
+
+
+def test_surge_is_undone_at_once_where_the_rights_for_drains_are_not_installed(move):
+    site = move.site
+    site.policy = site.policy.model_copy(update={"drains": Drains(enabled=True)})
+    assert move.start()
+    site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="*/evictionholds/*", times=9)
+
+    move.mover.give_back(move.record, Cause.PLAN_ENDED, "")
+
+    assert layout(site) == ["n1"]
