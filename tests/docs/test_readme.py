@@ -133,7 +133,7 @@ def downtime(text):
 
 
 def saved_nodes(text):
-    least, *_, most = percent_less(text, "node-hours", "autoscaler alone", "Bayplan")
+    least, *_, most = percent_less(text, "node-hours", "autoscaler alone", "`recommended-v2`")
     return [least, most]
 
 
