@@ -20,7 +20,7 @@ from policies.model.loading import LoadedPolicy, load
 from policies.model.policy import Policy
 from policies.values.cluster import Cluster
 from policies.values.workload_kinds import traits_named
-from sources.kube.api import ApiError, KubeApi, NotFound, ServerTime, TimedApi
+from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, ServerTime, TimedApi
 from sources.kube.decode_fields import label_selector, unix_seconds
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.extender_proxy import find_replicas
@@ -262,9 +262,13 @@ class InstallationReader:
     def absent_namespaces(self, policy: Policy) -> list[str]:
         """Return the names in `enforce` and `drains.enforce` that are known not to be namespaces."""
         names = {*(policy.enforce or ()), *(policy.drains.enforce or ())} - {EVERYWHERE}
+        absent = []
         with suppress(ApiError):
-            return [one for one in sorted(names) if not self.find(f"/api/v1/namespaces/{one}")]
-        return []
+            for name in sorted(names):
+                with suppress(Forbidden):  # the caller may still read the others
+                    if not self.find(f"/api/v1/namespaces/{name}"):
+                        absent.append(name)
+        return absent
 
     def is_policy_new(self, at: float | None = None) -> bool:
         """Return whether the installed policy may not have reached a pod by now, or by the time `at`."""

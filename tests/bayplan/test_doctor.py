@@ -66,7 +66,7 @@ class FakeInstallation:
             return ApiResponse(201, {"status": {"allowed": self._allowed(body["spec"])}})
         parts = path.split("/")[3 if path.startswith("/api/") else 4 :]
         namespace, (resource, *name) = (parts[1], parts[2:]) if parts[2:] else (None, parts)
-        if resource in self.forbidden:
+        if {resource, path} & self.forbidden:
             raise Forbidden(403, message=f"{resource} is forbidden")
         found = [
             raw

@@ -107,3 +107,12 @@ def test_no_right_is_asked_for_in_a_deleted_namespace():
     report = fake.report("rights")
 
     assert ("pods/eviction in namespace shop" in report, "gone" in report) == (True, False)
+
+
+def test_unreadable_namespace_does_not_hide_a_deleted_one():
+    fake = FakeInstallation(enforce=["bank", "gone"])
+    fake.forbidden.add("/api/v1/namespaces/bank")
+
+    report = fake.report("eviction")
+
+    assert ("namespace gone does not exist" in report, "namespace bank does not exist" in report) == (True, False)
