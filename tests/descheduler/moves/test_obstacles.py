@@ -82,3 +82,12 @@ def test_answers_are_kept_for_a_minute(server, clock, seconds, reads):
         finder.find_autoscaler(WEB)
 
     assert len(server.calls.of("get", "pods")) == len(server.calls.of("list", "horizontalpodautoscalers")) == reads
+
+
+def test_quota_is_not_taken_for_free_if_a_read_fails(server, clock):
+    finder = ObstacleFinder(server, clock=clock, namespace="own")
+    assert finder.check_quotas(POD, copies=1) == "default/web-0 is gone"
+
+    server.put(raw_pod())
+    server.faults.add(Fail(Failure(403, "Forbidden", "no")), path="*/resourcequotas")
+    assert "could not be read" in finder.check_quotas(POD, copies=1)

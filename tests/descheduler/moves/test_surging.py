@@ -4,11 +4,12 @@ import pytest
 
 from descheduler.evictor import AnswerKind
 from descheduler.moves.evicting import draft_record
+from descheduler.moves.obstacles import ObstacleFinder
 from policies.model.drains import Drains
 from policies.values.controls import Pause
 from policies.values.drains import HoldPhase
 from policies.values.evictions import RecordState, Refusal
-from policies.values.surges import MOVE, Cause, SurgePhase
+from policies.values.surges import MOVE, Autoscaler, Cause, SurgePhase
 from simulator.kube.faults import Fail, Unconnected
 from simulator.kube.objects import Failure, merged
 from sources.kube.decode_pods import decode_lean_pod
@@ -18,13 +19,14 @@ from tests.descheduler.acts import victim
 from tests.descheduler.site import OWN
 from tests.descheduler.surging import layout, pods, single
 from tests.policies.drains.cases import make_hold
+from tests.raw import raw_object
 
 
 class Move:
-    """The recorded surge of a single replica."""
+    """The recorded surge of a replica, by default the only one."""
 
-    def __init__(self):
-        self.site = site = single()
+    def __init__(self, replicas=1):
+        self.site = site = single(replicas=replicas)
         site.rights = None
         self.process = site.process()
         self.mover = self.process.cycle.moves.mover
@@ -146,3 +148,52 @@ def test_surge_is_undone_at_once_where_the_rights_for_drains_are_not_installed(m
     move.mover.give_back(move.record, Cause.PLAN_ENDED, "")
 
     assert layout(site) == ["n1"]
+
+
+def prepare_second(move):
+    """Return why a second pod must not surge beside the first, or None."""
+    chosen = victim(decode_lean_pod(pods(move.site)[1]))
+    prepared = move.mover.prepare(draft_record(chosen, policy_hash=""), chosen.candidate, records=[move.record])
+    return prepared.message if isinstance(prepared, Refusal) else None
+
+
+def set_quota(move, *, most, used):
+    hard = {"hard": {"pods": str(most)}}
+    move.site.server.put(
+        raw_object("v1", "ResourceQuota", "small", spec=hard, status=hard | {"used": {"pods": str(used)}})
+    )
+
+
+@pytest.mark.parametrize(("created", "most", "fits"), [(True, 5, True), (False, 5, True), (False, 4, False)])
+def test_second_surge_leaves_quota_for_a_replacement_that_is_not_created_yet(created, most, fits):
+    move = Move(replicas=3)
+    if not created:
+        set_quota(move, most=3, used=3)
+    assert move.start()
+    set_quota(move, most=most, used=3 + created)
+    assert len(pods(move.site)) == 3 + created
+
+    why = prepare_second(move)
+
+    assert why is None if fits else "small" in why
+
+
+@pytest.mark.parametrize(("ratio", "expected"), [(0.6, None), (0.61, "would add a replica for 2 extra pods")])
+def test_second_surge_stays_below_what_an_autoscaler_would_answer(monkeypatch, ratio, expected):
+    move = Move(replicas=3)
+    assert move.start()
+    monkeypatch.setattr(
+        ObstacleFinder, "find_autoscaler", lambda *_: Autoscaler(name="web", max_replicas=9, memory_ratio=ratio)
+    )
+
+    why = prepare_second(move)
+
+    assert why is None if expected is None else expected in why
+
+
+def test_no_second_surge_once_a_third_pod_has_turned_unready():
+    move = Move(replicas=3)
+    assert move.start()
+    move.site.server.put(merged(pods(move.site)[2], {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}))
+
+    assert "has changed since the decision" in prepare_second(move)

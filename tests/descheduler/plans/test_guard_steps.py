@@ -4,6 +4,8 @@ from dataclasses import replace
 from functools import partial
 from threading import Event
 
+import pytest
+
 from descheduler.evictor import AnswerKind
 from descheduler.plans.context import PlanDependencies
 from descheduler.plans.guard import (
@@ -18,6 +20,7 @@ from descheduler.plans.guard import (
 from descheduler.plans.installation import install
 from descheduler.plans.outcome import StopReason
 from descheduler.plans.surges import PlanSurges
+from policies.eviction.known_load import Samples
 from policies.model.eviction import Steering
 from policies.plans.purposes.base import PlacePendingPods
 from policies.plans.purposes.registry import purpose_of
@@ -33,8 +36,9 @@ from tests.descheduler.plans.site import OWN
 from tests.descheduler.plans.test_guard import VICTIM, evict, guard, site, word
 from tests.descheduler.plans.test_surges import one_move
 from tests.descheduler.plans.under_way import abort
+from tests.policies.drains.cases import MARKS
 from tests.policies.plans.plan_builders import make_plan
-from tests.policies.situations import make_candidate, make_record
+from tests.policies.situations import make_candidate, make_record, make_situation
 from tests.raw import raw_namespace
 
 __all__ = ["guard", "site"]  # fixtures
@@ -269,3 +273,91 @@ def test_pods_of_a_swap_go_in_order_once_all_are_replaced(site, guard, monkeypat
     site.server.faults.add(Unconnected(), path="/api/v1/*", user="a", times=99)
     site.clock.advance(5)
     assert "could not be read again" in refusal("plan", "a")
+
+
+class Together(PlacePendingPods):
+    """A purpose under which `a` and `b` leave their node together."""
+
+    def leaving_together(self, plan, _node):
+        """Return both steps."""
+        return tuple(replace(plan.disruptions[0], pod=name, uid=f"uid-{name}") for name in "ab")
+
+
+def follow_together(guard, monkeypatch, **phases):
+    return Followed(replace(guard, requested_for=Together()), monkeypatch, **phases)
+
+
+@pytest.mark.parametrize(
+    ("then", "expected"), [("Done", (None, ["a", "a evicted"])), ("GivingBack", ("surge-failed", ["a"]))]
+)
+def test_companion_follows_an_evicted_pod_at_once(guard, monkeypatch, then, expected):
+    run = follow_together(guard, monkeypatch, a="Landed", b="Done")
+    note = run.advance
+
+    def advance(record, **more):
+        return note(replace(record, surge=Surge(phase=SurgePhase(then))) if "b" in run.calls else record, **more)
+
+    run.advance = advance
+
+    assert (word(run.surges.advance()), run.calls[3:]) == expected
+    assert run.calls[:3] == ["a", "b", "b evicted"]
+
+
+def test_companions_go_once_all_are_replaced_and_have_passed_the_rails(guard, monkeypatch):
+    def refusals(vetoed="", **phases):
+        monkeypatch.setattr(
+            "descheduler.plans.surges.last_refusal",
+            lambda candidate, _: Refusal("veto", "no") if candidate.pod.name == vetoed else None,
+        )
+        run = follow_together(guard, monkeypatch, **{"a": "Landed", "b": "Landed"} | phases)
+        run.surges.advance()
+        found = (run.recheck(make_candidate(make_pod(pod)), guard.deps.keeper.read()) for pod in "aba")
+        return [one and one.message for one in found]
+
+    waits = "default/b leaves with it, and may not go yet"
+    assert refusals() == [waits, None, None]
+    assert refusals(vetoed="b") == [waits, "no", waits]
+    assert refusals(b="Detached")[0] == "the replacement of default/b is not Ready yet"
+
+
+def test_only_open_surges_are_spared(guard, monkeypatch):
+    run = Followed(guard, monkeypatch)
+    first, second = run.surges.open
+
+    run.surges.spare((first, guard.plan.disruptions[0]))
+
+    assert (run.calls, [*run.surges.open]) == (["a plan-ended: no pod needs its room any more"], [second])
+
+
+@pytest.mark.parametrize(("purpose", "expected"), [("swap", ("measured", ["a"])), ("plan", (None, []))])
+def test_other_half_of_a_swap_is_judged_by_new_load_and_with_this_surge(guard, monkeypatch, purpose, expected):
+    seen = []
+    monkeypatch.setattr(PlanDependencies, "reread", lambda *_, load: seen.append(load) or make_situation())
+    monkeypatch.setattr("descheduler.plans.surges.last_refusal", lambda *_: None)
+    monkeypatch.setattr(
+        "descheduler.plans.surges.check_awaited_room",
+        lambda _plan, _node, context, _purpose: seen.append([one.name for one in context.records]),
+    )
+    monkeypatch.setattr(PlanDependencies, "measure_plan", lambda *_: "measured")
+    run = Followed(replace(guard, requested_for=purpose_of(purpose)), monkeypatch, b="Landed")
+    run.surges.advance(guard.deps.reader.consistent())
+
+    assert run.recheck(make_candidate(make_pod("a")), guard.deps.keeper.read()) is None
+    assert tuple(seen) == expected
+
+
+@pytest.mark.parametrize(
+    ("move", "waived"), [({"web-0": "n2", "web-1": "n1"}, True), ({"web-0": "n2", "web-2": "n1"}, False)]
+)
+def test_overloaded_target_is_no_objection_while_a_pod_is_yet_to_leave_it(guard, monkeypatch, move, waived):
+    context = make_situation(samples=Samples(overloading={"uid-web-0": "n2 is overloaded"}))
+    pod = replace(make_pod(), **MARKS)
+    context = replace(context, cluster=replace(context.cluster, pods={**context.cluster.pods, pod.uid: pod}))
+    monkeypatch.setattr(PlanDependencies, "reread", lambda *_, **__: context)
+    monkeypatch.setattr(PlanGuard, "check_still_active", lambda _: None)
+    run = Followed(replace(guard, plan=make_plan(context.cluster, move=move)), monkeypatch)
+    run.surges.advance()
+
+    refusal = run.recheck(make_candidate(pod), guard.deps.keeper.read())
+
+    assert refusal == (None if waived else Refusal("no-headroom", "n2 is overloaded"))

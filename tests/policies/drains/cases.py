@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from policies.drains.surroundings import Surroundings
 from policies.model.policy import Policy
 from policies.values.cluster import Pdb
 from policies.values.controls import Controls, Pause
@@ -34,7 +35,7 @@ def table(columns, cases):
 
 def make_context(given):
     """Return a case's context. `pod`, `node`, `workload`, `cluster`, `policy` and `context` hold changed fields."""
-    given = {key: value for key, value in given.items() if key not in {"hold", "request", "state"}}
+    given = {key: value for key, value in given.items() if key not in {"around", "hold", "request", "state"}}
     pod = given.pop("pod", {})
     cluster = make_cluster(
         [make_node("n1", **{"cordoned": True} | given.pop("node", {})), make_node("n2")],
@@ -46,6 +47,21 @@ def make_context(given):
     cluster, changes = replace(cluster, **given.pop("cluster", {})), given.pop("context", {})
     assert not given, f"unknown keys: {list(given)}"
     return make_situation(cluster, policy=policy, observing=policy.eviction.mode == "observe", **changes)
+
+
+def make_surroundings(context, **answers):
+    """Return the surroundings of the pod, in which the named questions have fixed answers."""
+    around = Surroundings(context.cluster.pods[POD.uid], context)
+    for question, answer in answers.items():
+        assert hasattr(around, question), question
+        setattr(around, question, answer if callable(answer) else lambda *_, fixed=answer, **__: fixed)
+    return around
+
+
+def add_on(**pod):
+    """Return a case in which the pod is system-critical, and `drains.enforce` names its namespace."""
+    policy = {"enforce": ["shop"], "drains": {"enforce": ["shop", "default"]}}
+    return {"policy": policy, "pod": {"priority_class": "system-cluster-critical"} | pod}
 
 
 def make_hold(*, age=40, silent=0, **changes):

@@ -6,6 +6,7 @@ import pytest
 
 from policies.drains.answers import answer_eviction
 from policies.values.drains import Drainer, EvictionRequest, HoldPhase, PassCause, mark_of
+from simulator.kube.objects import merged
 from tests.builders import NOW
 from tests.policies.drains.cases import (
     BLIND,
@@ -18,9 +19,12 @@ from tests.policies.drains.cases import (
     REFUSING,
     SHORT,
     SIBLING,
+    TWO,
+    add_on,
     make_context,
     make_hold,
     make_pdb,
+    make_surroundings,
     replacement,
     surging,
     table,
@@ -36,6 +40,15 @@ FIRST = "waiting: a replacement starts first; retry until it is Ready"
 RETRY = "waiting: a replacement starts first; retry, for at most"
 UNDO = "waiting: the workload's other surges are being undone first"
 DETACHED = replace(SIBLING, detached=replace(MARKS["detached"], move=mark_of(SIBLING.uid, namespace="bayplan-system")))
+KUBECTL = {"cordoned_by": "kubectl"}
+ANSIBLE = {"cordoned_by": "OpenAPI-Generator", "asks_like_ansible": True}
+IMPATIENT = {"is_known_impatient": True}
+CROWDED = {"is_short_of_room": True}
+FIXED_SIZE = {"is_growing": False}
+LAST_NODE = FIXED_SIZE | {"has_open_node": False}
+STOPPED = {"holds_on": [make_hold()], "has_unasked_pod": True}
+SPOT = {"node": {"labels": {"karpenter.sh/capacity-type": "spot"}}}
+OWN_ACCOUNT = {"request": {"caller": "system:serviceaccount:default:web"}}
 
 HELD = {
     "first request": ({}, FIRST),
@@ -64,6 +77,26 @@ HELD = {
     "a PDB would let both detached pods go": (surging(DETACHED, age=90) | {"pdbs": [make_pdb(2)]}, UNDO),
     "overdue undo on an open node": (surging(DETACHED, age=110) | LISTED_ON_OPEN_NODE, UNDO),
     "known drainer asked once": ({"hold": ASKED_ONCE | {"drainer": Drainer.KUBECTL}}, FIRST),
+    "short of room, but a node may come": ({"around": KUBECTL | CROWDED}, FIRST),
+    "no node comes, but there is room": ({"around": FIXED_SIZE}, FIRST),
+    "last node, but another may come": ({"around": {"has_open_node": False}}, FIRST),
+    "last node, but a PDB refuses too": ({"around": LAST_NODE} | REFUSING, FIRST),
+    "last node, but the replacement is bound": (surging(replacement()) | {"around": LAST_NODE}, "waiting"),
+    "listed caller on an open node": (LISTED_ON_OPEN_NODE, FIRST),
+    "add-on": (add_on(), FIRST),
+    "add-on that never preempts": (add_on(preempts=False) | {"around": KUBECTL | CROWDED}, FIRST),
+    "application that is named like its drainer": (OWN_ACCOUNT, FIRST),
+    "a sibling serves, but all must": (TWO | {"policy": {"drains": {"fullCapacity": True}}}, FIRST),
+    "a sibling serves, but a PDB refuses": (TWO | REFUSING, FIRST),
+    "known drainer asks like Ansible": ({"hold": {"drainer": Drainer.KUBECTL}, "around": ANSIBLE}, RETRY),
+    "patient caller asks like Ansible": (
+        {"hold": {}, "around": ANSIBLE, "policy": {"drains": {"patientCallers": ["ops"]}}},
+        RETRY,
+    ),
+    "once impatient, joins with kubectl": ({"hold": {"caller": "other"}, "around": IMPATIENT | KUBECTL}, RETRY),
+    "impatient during an undo": (surging(impatient=True, phase=HoldPhase.GIVING_BACK), "waiting"),
+    "impatient beside a detached sibling": (surging(DETACHED, impatient=True), "waiting"),
+    "advice for an unknown caller": ({}, f"{FIRST} (if you cannot, set drains.exemptCallers"),
 }
 PASSED = {
     "opts out": ({"request": {"opts_out": True}}, "own"),
@@ -108,6 +141,24 @@ PASSED = {
     "no undo under a notice": (surging(DETACHED, age=90, release_by=NOW + 5), "deadline"),
     "the sibling's undo is overdue": (surging(DETACHED, age=110), "deadline"),
     "gave up three times": ({"hold": CANCELLED | {"attempt": 3}}, "no-retries"),
+    "exempt": ({"policy": {"drains": {"exemptCallers": ["ops"]}}}, "exempt: ops is in drains.exemptCallers"),
+    "open node": ({"node": {"cordoned": False}}, "no-drain"),
+    "node was just deleted": ({"around": {"node": None}}, "no-drain"),
+    "add-on of a listed caller on an open node": (merged(add_on(), LISTED_ON_OPEN_NODE), "no-drain"),
+    "add-on that runs its drainer": (add_on() | OWN_ACCOUNT, "not-held: the pod seems to be the drainer's own"),
+    "add-on that would preempt": (add_on() | {"around": KUBECTL | CROWDED}, "no-room: the other nodes may lack"),
+    "short of room in a brief drain": ({"around": CROWDED}, "no-room: the other nodes have room for only some"),
+    "short of room for good": ({"around": KUBECTL | CROWDED | FIXED_SIZE}, "no-room"),
+    "short of room under a notice": (SPOT | {"around": KUBECTL | CROWDED}, "no-room"),
+    "last node": ({"around": LAST_NODE}, "no-room: no other node takes pods, and no node autoscaler"),
+    "last node by now": ({"hold": {}, "around": LAST_NODE}, "no-room"),
+    "last node, and the replacement is Pending": (surging(replacement(node=None)) | {"around": LAST_NODE}, "no-room"),
+    "a sibling has just become Ready": ({"others": [replacement(0)]}, "not-needed: new keeps serving on n2"),
+    "a sibling serves on the last node": (TWO | {"hold": {}, "around": LAST_NODE}, "not-needed"),
+    "known as impatient": ({"around": IMPATIENT}, "no-retries: ops did not wait for an earlier"),
+    "known as impatient, joins": ({"hold": {"caller": "other"}, "around": IMPATIENT}, "no-retries"),
+    "turns out to be Ansible": ({"hold": {}, "around": ANSIBLE}, "no-retries"),
+    "has stopped at this pod": ({"hold": {}, "around": STOPPED}, "no-retries"),
 }
 
 
@@ -128,6 +179,17 @@ NOTES = {
     "the last was observed": ({"hold": {"observed": True}}, new_hold()),
     "the last was halted": ({"hold": ASKED_ONCE | {"cause": PassCause.HALTED}}, new_hold()),
     "the last was another caller's": ({"hold": ASKED_ONCE | {"caller": "other"}}, new_hold()),
+    "has stopped at this pod": ({"hold": {}, "around": STOPPED}, make_hold(impatient=True)),
+    "has asked for all pods": ({"hold": {}, "around": STOPPED | {"has_unasked_pod": False}}, None),
+    "a PDB has stopped it too": ({"hold": {}, "around": STOPPED} | REFUSING, None),
+    "another caller has stopped": ({"hold": {"caller": "other"}, "around": STOPPED}, None),
+    "stopped without a refusal": ({"hold": {"observed": True}, "around": STOPPED} | OBSERVING, None),
+    "notice runs from the cordon": (
+        SPOT | {"around": KUBECTL | {"closed_at": NOW - 20}},
+        new_hold(release_by=NOW + 55),
+    ),
+    "node has outlived it": (SPOT | {"around": KUBECTL | {"closed_at": NOW - 120}}, new_hold(release_by=NOW + 75)),
+    "open spot node": (merged(SPOT, LISTED_ON_OPEN_NODE), new_hold()),
 }
 
 
@@ -135,7 +197,8 @@ def answer_to(given, **more):
     context = make_context(given)
     request = EvictionRequest(namespace="default", pod=POD.name, **{"caller": "ops"} | given.get("request", {}) | more)
     hold = make_hold(**given["hold"]) if "hold" in given else None
-    return answer_eviction(request, context.cluster.pods[POD.uid], hold, context)
+    around = make_surroundings(context, **given["around"]) if "around" in given else None
+    return answer_eviction(request, context.cluster.pods[POD.uid], hold, context, around)
 
 
 @table(("given", "expected"), HELD)

@@ -1,13 +1,15 @@
 """Who drains a node, and for how long its evictions may be held."""
 
+import math
+
 import pytest
 
-from policies.drains.deadlines import deadline_of, identify_drainer, longest_hold, slowdown_of
+from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer, longest_hold, slowdown_of
 from policies.model.drains import Drains
 from policies.values.cluster import Taint
 from policies.values.drains import Drainer
 from tests.builders import NOW, make_node
-from tests.policies.drains.cases import make_hold
+from tests.policies.drains.cases import POD, REFUSING, make_context, make_hold, table
 
 
 def tainted(*keys):
@@ -60,3 +62,22 @@ def test_stored_deadline_is_capped_by_the_policy(stored, settings, seconds):
 @pytest.mark.parametrize(("pods", "factor"), [(1, 1), (99, 1), (100, 2), (399, 4), (5000, 5)])
 def test_slowdown(pods, factor):
     assert slowdown_of(pods) == factor
+
+
+SPOT = {"labels": {"karpenter.sh/capacity-type": "spot"}}
+DISRUPTED = {"node": SPOT | {"taints": tainted("karpenter.sh/disrupted").taints}}
+NOTICES = {
+    "none": ({}, {}, math.inf),
+    "known from the start": (DISRUPTED, {"release_by": NOW + 7}, 7),
+    "a PDB refuses": (DISRUPTED | REFUSING, {"release_by": NOW + 7}, math.inf),
+    "deleted node": (DISRUPTED, {"node": "n9"}, math.inf),
+    "open node": ({"node": SPOT | {"cordoned": False}}, {}, math.inf),
+    "unknown drainer": ({"node": SPOT}, {}, 0),
+    "the node tells who drains": (DISRUPTED, {}, 75),
+    "the leader has told": ({"node": SPOT}, {"drainer": Drainer.KUBECTL, "changed_at": NOW}, 75),
+}
+
+
+@table(("given", "hold", "seconds"), NOTICES)
+def test_end_by_notice(given, hold, seconds):
+    assert end_by_notice(make_hold(age=0, **hold), POD, make_context(given)) == NOW + seconds

@@ -2,20 +2,28 @@
 
 from dataclasses import replace
 
+import pytest
+
 from policies.drains import eligibility
+from policies.scope import SYSTEM_PRIORITY
 from policies.values.cluster import WorkloadRef
-from policies.values.pods import Constraints, Group, NodeVolume, Phase, SpreadConstraint, Toleration
+from policies.values.pods import Constraints, Group, HostPort, NodeVolume, Owner, Phase, SpreadConstraint, Toleration
 from policies.values.surges import SURGE, Autoscaler, Strategy
 from policies.values.volumes import Attachment, Claim
+from simulator.kube.objects import merged
+from tests.builders import NOW
 from tests.policies.drains.cases import (
     EXCLUDED,
     MARKS,
+    OBSERVING,
+    PAUSED,
     POD,
     RECREATE,
     REFUSING,
     SHORT,
     SIBLING,
     TWO,
+    add_on,
     apart,
     make_context,
     make_pdb,
@@ -54,6 +62,14 @@ def assert_objection(check, given, expected, **more):
     context = make_context(given)
     why = check(context.cluster.pods[POD.uid], context, **more)
     assert why is None if expected is None else expected in (why or "")
+
+
+PROTECTED = {"policy": {"eviction": {"protectedNamespaces": ["default"]}}}
+ON_PORT = Constraints(host_ports=(HostPort(port=53),))
+
+
+def selecting(app):
+    return {"policy": {"scope": {"podSelector": {"matchLabels": {"app": app}}}}}
 
 
 NOT_HELD = {
@@ -95,6 +111,23 @@ NOT_HELD = {
     "PDB never allows": ({"pdbs": [make_pdb(never_allows=True)]}, "never allows"),
     "two PDBs": ({"pdbs": [make_pdb(1), make_pdb(1, name="all")]}, "default/all, default/web"),
     "PDB on the hash": ({"pdbs": [make_pdb(1, selector=labelled(**POD.labels))]}, "selects on pod-template-hash"),
+    "one per zone": ({"pod": apart(ZONE)}, None),
+    "add-on": (add_on(), None),
+    "add-on by its priority": (add_on(priority_class="", priority=SYSTEM_PRIORITY), None),
+    "add-on by its namespace": (merged(add_on(priority_class=""), PROTECTED), None),
+    "application in a named namespace": (add_on(priority_class="", **apart(ZONE)), None),
+    "add-on that is not named": (add_on() | {"policy": {}}, "critical"),
+    "add-on that is selected": (merged(add_on(), selecting("web")), None),
+    "add-on that is not selected": (merged(add_on(), selecting("db")), "scope.podSelector"),
+    "add-on on every node": (add_on(owner=Owner("DaemonSet", "web", "uid")), "DaemonSet"),
+    "static add-on": (add_on(static=True), "system-critical pod"),
+    "add-on with Recreate": (add_on() | RECREATE, "Recreate"),
+    "add-on, one per zone": (add_on(**apart(ZONE)), f"out of its {ZONE}"),
+    "add-on tolerates the cordon": (add_on(**on_host("node.kubernetes.io/unschedulable")["pod"]), "a drain's taint"),
+    "add-on on a host port": (add_on(constraints=ON_PORT), "for a host port"),
+    "add-on on a host port never preempts": (add_on(constraints=ON_PORT, preempts=False), None),
+    "add-on spread over zones": (add_on(**spread(None)["pod"]), f"hard spread over {ZONE}"),
+    "add-on spread over nodes": (add_on(constraints=Constraints(spread=(SpreadConstraint(HOST, 1, None),))), None),
 }
 NEEDS_TWO = {"pdbs": [make_pdb(healthy=3, desired_healthy=2)]}
 SHARED_BUDGET = {
@@ -153,3 +186,70 @@ def test_why_host_path_is_shared(given, closed, expected):
 @table(("given", "expected"), NOT_NEEDED)
 def test_why_not_needed(given, expected):
     assert_objection(eligibility.why_not_needed, given, expected, leaving={"leaving"})
+
+
+@pytest.mark.parametrize(
+    ("given", "advised"),
+    [
+        ({}, False),
+        ({"policy": {"enforce": ["shop"]}}, True),
+        (add_on() | {"context": {"own_namespace": "default"}}, False),
+    ],
+)
+def test_the_list_is_advised_only_where_it_would_help(given, advised):
+    why = eligibility.why_out_of_scope(POD, make_context(merged(PROTECTED, given)))
+
+    assert why.endswith("not named in drains.enforce") is advised
+
+
+OTHERS_LISTED = {"policy": {"enforce": ["shop"]}}
+HALTS = {
+    "no list": ({}, "default", None),
+    "listed": (OTHERS_LISTED, "shop", None),
+    "listed for drains": (add_on(), "default", None),
+    "not listed": (OTHERS_LISTED, "default", "default is in neither enforce nor drains.enforce"),
+    "any namespace": (OTHERS_LISTED, None, None),
+    "a pause comes first": (OTHERS_LISTED | PAUSED, "default", "paused by ops"),
+    "observing": (OBSERVING, "default", "eviction.mode is observe"),
+}
+
+
+@table(("given", "namespace", "expected"), HALTS)
+def test_find_drain_halt(given, namespace, expected):
+    context = make_context(given)
+
+    halt = eligibility.find_drain_halt(context.policy, context.controls, namespace)
+
+    assert halt is None if expected is None else expected in halt.message
+
+
+@pytest.mark.parametrize("given", [{}, {"policy": {"enforce": ["default"]}}, {"policy": {"enforce": ["*"]}}, add_on()])
+def test_the_mode_is_named_unless_a_list_lacks_the_namespace(given):
+    policy = make_context(merged(given, OBSERVING)).policy
+
+    assert eligibility.is_observed(policy, "default")
+    assert eligibility.why_observed(policy, "default") == "eviction.mode is observe"
+
+
+ALLOWING = {"pdbs": [make_pdb(1)]}
+GONE = {
+    "no PDB": ({}, 0, True),
+    "PDB allows": (ALLOWING, 1, True),
+    "PDB may have refused then": (ALLOWING, 0, False),
+    "PDB refuses now": (REFUSING, 1, False),
+    "PDB of an unread workload": (ALLOWING | UNREAD, 1, False),
+    "PDB of a workload without replicas": (ALLOWING | {"workload": {"wanted": 0}}, 0, True),
+    "created a second before": ({"pod": {"created_at": NOW - 11}}, 1, True),
+    "created in that second": ({"pod": {"created_at": NOW - 10}}, 1, False),
+    "out of scope": (EXCLUDED, 1, False),
+    "add-on": (add_on(), 1, False),
+    "unready": ({"pod": {"ready": False}}, 1, False),
+}
+
+
+@table(("given", "ready", "expected"), GONE)
+def test_would_have_gone(given, ready, expected):
+    context = make_context(given)
+    pod = context.cluster.pods[POD.uid]
+
+    assert eligibility.would_have_gone(pod, context, at=NOW - 10, ready_since_then=ready) is expected

@@ -8,7 +8,7 @@ from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stay
 from policies.drains.notices import is_draining, shutdown_time, spare_time
 from policies.model.drains import Drains
 from policies.values.drains import Drainer
-from policies.values.pods import Constraints, Owner, Toleration
+from policies.values.pods import Constraints, Owner, Phase, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from tests.builders import NOW, make_node, make_pod, make_workload
 from tests.policies.drains.test_deadlines import tainted
@@ -36,6 +36,7 @@ def test_is_draining(node, draining):
     ("node", "drainer", "shutdown", "seconds"),
     [
         (make_node(), Drainer.UNKNOWN, 30, math.inf),
+        (None, Drainer.UNKNOWN, 30, math.inf),
         (make_node(labels=SPOT), Drainer.KARPENTER, 85, 20),
         (make_node(labels=SPOT), Drainer.KARPENTER, 86, 0),
         (make_node(labels=SPOT), Drainer.PATIENT, 30, 25),
@@ -63,6 +64,7 @@ def test_pods_that_are_evicted_later_keep_their_time(drainer, seconds):
         make_pod(grace_seconds=32, owner=daemon, constraints=tolerant),
         make_pod(grace_seconds=64, terminating=True),
         make_pod(grace_seconds=128, static=True),
+        make_pod(grace_seconds=256, phase=Phase.FAILED),
     ]
     assert shutdown_time(1, neighbours, tainted("karpenter.sh/disrupted"), drainer) == seconds
 
@@ -101,8 +103,15 @@ def test_no_new_node_helps_a_pod_that_names_its_nodes(keys, comes):
         (Drainer.KARPENTER, True, None, False),
         (Drainer.UNKNOWN, False, None, True),
         (Drainer.UNKNOWN, False, True, False),
+        (Drainer.KARPENTER, False, False, True),
     ],
 )
 def test_a_new_node_comes_too_late_for_a_brief_drain(drainer, noticed, waits, stays):
     settings = Drains.model_validate({"waitForNodes": waits})
     assert bool(why_room_stays_short(drainer, settings, noticed=noticed, is_growing=lambda: True)) == stays
+
+
+@pytest.mark.parametrize(("key", "comes"), [("kubernetes.io/hostname", False), ("pool", True)])
+def test_a_node_selector_may_name_a_node_too(key, comes):
+    pod = make_pod(constraints=Constraints(node_selector=((key, "n1"),)))
+    assert (why_no_node_comes(pod, Drainer.KUBECTL, Drains(), is_growing=lambda: True) is None) == comes

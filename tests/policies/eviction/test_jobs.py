@@ -9,14 +9,14 @@ import pytest
 from bayplan.assess.mobility import describe_hold
 from descheduler.ledger.verifying import verify
 from policies.eviction.context import preview_context
-from policies.eviction.jobs import evictions_left
+from policies.eviction.jobs import evictions_left, moves_as_job, moves_with_siblings, with_willing_jobs
 from policies.eviction.rails.failed_starts import LandingTimes
 from policies.eviction.rails.pod import check_job
-from policies.model.loading import load_preset
+from policies.model.loading import load, load_preset
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Landing, Victim
 from policies.values.plans import KEEP_ROOM, RELIEF, RULE
-from policies.values.pods import CHECKPOINTS, INDEX_FAILURES, Owner, Phase
+from policies.values.pods import CHECKPOINTS, DEFAULT_SCHEDULER, INDEX_FAILURES, Owner, Phase
 from simulator.cluster import as_job, deployment
 from sources.kube.decode_controllers import decode_job
 from sources.kube.trimming import trimmed_list
@@ -72,6 +72,8 @@ def refusal(context):
         {"managedBy": "kubernetes.io/job-controller"},
         {"backoffLimitPerIndex": 1, "status": {"failed": 9}, "pod": {"annotations": {INDEX_FAILURES: "0"}}},
         {"pod": {"grace_seconds": 890.0}},
+        {"pod": {"scheduler_name": "volcano"}},
+        {"backoffLimitPerIndex": 0} | rules(on("Ignore")),
         rules(on("Ignore"), on_code("FailJob")),
         rules(on("FailJob", status="False"), on_code("Ignore"), on("Ignore")),
     ],
@@ -102,6 +104,7 @@ def test_a_job_that_survives_may_move(job):
         ({"status": {"succeeded": 1}}, "has no completions"),
         ({"managedBy": "kueue.x-k8s.io/multikueue"}, "managedBy"),
         ({"suspend": True}, "suspended"),
+        ({"pod": {"scheduler_name": DEFAULT_SCHEDULER}}, "it needs schedulerName: bayplan-scheduler"),
         ({"status": {"conditions": [{"type": "FailureTarget", "status": "True"}]}}, "ending"),
         ({"completionMode": "Indexed", "template": {"subdomain": "train"}}, "fail together"),
         ({"pod": {"grace_seconds": 880.0}, "status": {"failed": 3}}, "plan.waitForJobs: 16m"),
@@ -138,3 +141,93 @@ def test_a_replacement_that_has_finished_is_not_awaited():
     ((_, seen),) = verify([record], cluster, LandingTimes(ready_for=30, timeout=600))
 
     assert seen.landing is Landing.SCALED_DOWN
+
+
+def under(settings, context):
+    return replace(context, policy=load(f"{{preset: recommended-v2, {settings}}}", file="").policy)
+
+
+def with_objects(context, **objects):
+    return replace(context, cluster=replace(context.cluster, **objects))
+
+
+def test_it_moves_only_where_the_extender_places_it():
+    context = context_of(pod={"scheduler_name": DEFAULT_SCHEDULER})
+
+    assert refusal(under("scope: {schedulerNames: [other, default-scheduler]}", context)) is None
+    assert refusal(under("steering: {by: webhook}", context)).message.endswith("only by surges")
+
+
+def test_a_job_whose_selector_was_not_saved_is_taken_to_select_its_pod():
+    context = context_of()
+    templates = {"train": replace(context.cluster.templates["train"], selector=None)}
+
+    assert refusal(with_objects(context, templates=templates)) is None
+
+
+OTHER_RUN = {"owner": Owner("Job", "train", "other")}
+
+
+@pytest.mark.parametrize(
+    ("sibling", "chosen", "left"),
+    [
+        ({}, "a", 3),
+        ({}, "b", 2),
+        ({"terminating": True}, "b", 2),
+        (OTHER_RUN, "b", 3),
+        (OTHER_RUN | {"terminating": True}, "a", 3),
+    ],
+)
+def test_each_other_pod_of_the_same_job_fails_once(sibling, chosen, left):
+    context = context_of(backoffLimit=3, sibling=sibling)
+    context = with_objects(context, workload_of=dict.fromkeys("ab", context.cluster.workload_of["a"]))
+    context = context.plus(Victim(candidate=candidate(context, chosen), destination=None))
+
+    assert evictions_left(context.cluster.pods["a"], context) == left
+
+
+@pytest.mark.parametrize(
+    ("job", "left"),
+    [
+        ({"pod": {"owner": None}}, 0),
+        (rules(on("Ignore")), 2),
+        ({"pod": {"grace_seconds": 860.0}}, 3),
+        ({"pod": {"grace_seconds": 860.0}, "status": {"failed": 1}}, 2),
+        ({"pod": {"grace_seconds": 860.0}, "backoffLimitPerIndex": 1, "backoffLimit": 5}, 5),
+        ({"status": {"failed": 6}, "backoffLimitPerIndex": 1, "backoffLimit": 5}, 0),
+    ],
+)
+def test_evictions_are_bounded_by_retries_and_back_off(job, left):
+    context = context_of(**job)
+
+    assert evictions_left(context.cluster.pods["a"], context) == left
+
+
+def test_the_rails_of_services_are_lifted_only_for_a_job_in_a_plan_that_waits_for_it():
+    context = context_of()
+    pod = context.cluster.pods["a"]
+
+    assert moves_with_siblings(pod, context)
+    assert not moves_with_siblings(pod, under("plan: {eviction: {victimsPerWorkload: 1}}", context))
+    assert not moves_with_siblings(make_pod(), context)
+    assert not moves_as_job(pod, replace(context, purpose=RELIEF))
+    assert not moves_as_job(pod, replace(context, policy=preset("recommended").policy))
+
+
+def test_a_job_may_move_after_every_change_that_its_refusal_names():
+    default = {"scheduler_name": DEFAULT_SCHEDULER}
+    context = context_of(
+        meta={"annotations": {}},
+        pod=default | {"grace_seconds": 9999.0},
+        sibling=default | {"node": None},
+        backoffLimit=0,
+        activeDeadlineSeconds=9,
+    )
+    released, no_jobs = replace(context, policy=preset("recommended").policy), with_objects(context, templates={})
+
+    willing = with_willing_jobs(context)
+
+    assert (refusal(context).message.count("it needs"), refusal(willing)) == (5, None)
+    assert willing.cluster.pods["b"].scheduler_name == DEFAULT_SCHEDULER
+    assert with_willing_jobs(released) is released
+    assert with_willing_jobs(no_jobs) is no_jobs

@@ -30,6 +30,11 @@ def pools(*choices, operator="In"):
     return {"affinity": {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": terms}}}}
 
 
+def on_node(name):
+    terms = [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [name]}]}]
+    return {"affinity": {"nodeAffinity": {REQUIRED: {"nodeSelectorTerms": terms}}}}
+
+
 def term(**labels):
     return {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "web", **labels}}}
 
@@ -63,6 +68,19 @@ def spread(**more):
         (spread(), spread(whenUnsatisfiable="ScheduleAnyway"), "topology spread by zone"),
         (spread(), spread(maxSkew=3), "topology spread by zone"),
         (spread(), spread(maxSkew=1), None),
+        (spread(), spread() | IN_A, None),
+        (spread(minDomains=3), spread(minDomains=2), "topology spread by zone"),
+        (spread(), spread(labelSelector=None), "topology spread by zone"),
+        (IN_A, {"nodeSelector": {"team": "a"}}, "nodeSelector pool=a"),
+        (pools("a"), pools("a", operator="NotIn"), "required node affinity"),
+        (pools("a", operator="NotIn"), pools("a", operator="NotIn") | spread(), None),
+        (on_node("n1"), on_node("n1") | IN_A, None),
+        (on_node("n1"), on_node("n2"), "required node affinity"),
+        (
+            beside(),
+            {"affinity": {"podAntiAffinity": {REQUIRED: [term() | {"namespaces": ["other"]}]}}},
+            "required pod anti-affinity by zone",
+        ),
         (spread(matchLabelKeys=["id"]), spread(matchLabelKeys=["id"]), None),
     ],
 )

@@ -5,14 +5,18 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.known_load import Samples
+from policies.plans.end_state import NO_NODE
 from policies.plans.purposes.registry import PENDING_PODS, purpose_of
 from policies.plans.targets import PlanTargets, with_own_use
 from policies.plans.validation import validate_later_steps
 from policies.scope import workload_of
+from policies.values.cluster import NodeCondition
 from policies.values.evictions import RecordState, Victim
 from policies.values.surges import Surge, SurgePhase
 from policies.values.tolerances import Service, Tolerances
 from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.eviction.rules.repairs import policy_with
+from tests.policies.eviction.scenes import cases
 from tests.policies.plans.plan_builders import make_plan
 from tests.policies.plans.validity import BOTH, situation_of, two_moves
 from tests.policies.situations import (
@@ -96,6 +100,15 @@ MOST = {
     "a pod came after the samples": (1.1, {"more": [NEW]}),
     "and is going again": (1.6, {"more": [replace(NEW, terminating=True)]}),
     "the scores include it": (1.6, {"more": [NEW], "assumed": {NEW.uid}}),
+    "a service moves elsewhere": (1.6, {"move": {"api": "n1", "web": "n2"}, "limits": {"api": 0.6}}),
+    "a pending service, after a pod has left": (
+        1.3,
+        {"move": AFTER_GUEST, "place": {"big": "n2"}, "limits": {"big": 0.7}},
+    ),
+    "a pending service, in a plan that has begun": (
+        1.38,
+        {"move": AFTER_GUEST, "place": {"big": "n2"}, "limits": {"big": 0.7}, "records": [taken("guest")]},
+    ),
 }
 
 
@@ -112,6 +125,10 @@ def test_the_refusal_has_the_figures():
         "n2, the target of default/web, would have less than 10% headroom: "
         "its cpu is expected at 50%, and the pod adds 50%"
     )
+
+
+def test_a_closed_target_is_not_reported_as_a_lack_of_headroom():
+    assert refusal(0.1, records=[make_record(node="n2", replacement="web")]).rail == NO_NODE
 
 
 def test_a_failed_query_is_not_taken_for_an_idle_pod():
@@ -163,3 +180,36 @@ def test_pending_pod_is_held_to_the_limits_of_residents_but_not_to_its_own(limit
     targets, _ = targets_for(0.5, move={"web": "n3"}, place={"big": "n2"}, limits=limits)
 
     assert ("tolerates" in str(targets.check_placements())) is refused
+
+
+@cases(
+    {
+        "enough load leaves": ({}, True),
+        "just enough, with the noise": ({"guest": 0.33}, True),
+        "too little": ({"guest": 0.31}, False),
+        "only its request is known": ({"guest": None}, False),
+        "it leaves another node": ({"move": {"web": "n3"}}, False),
+        "the noise alone cools nothing": ({"move": {"web": "n3"}, "n2": 3.64}, False),
+        "it was taken": ({"guest": None, "records": [taken("guest")]}, True),
+        "and counts once": ({"records": [taken("guest")], "n2": 4.8}, False),
+        "it was taken off another node": ({"move": {"web": "n3"}, "records": [taken("web")]}, False),
+        "another resource stays full": ({"scores": {"io": 1.0}}, False),
+        "it is gone without a record": ({"gone": "guest"}, False),
+        "the node is also sick": ({"conditions": (NodeCondition("KernelDeadlock", "True"),)}, False),
+    }
+)
+def test_pending_pod_may_go_to_a_congested_node_that_the_plan_cools(given, expected):
+    nodes = [make_node("n1"), make_node("n2", conditions=given.get("conditions", ())), make_node("n3")]
+    plan = make_plan(make_cluster(nodes, PODS.values()), move=given.get("move", {"guest": "n3"}), place={"big": "n2"})
+    use = {"uid-web": 1.0, "uid-guest": given.get("guest", 1.0)}
+    full = make_standing("n2", given.get("n2", 4))
+    rules = policy_with("{nodeConditions: {conditions: [{type: KernelDeadlock}]}}").rules
+    context = make_situation(
+        make_cluster(nodes, [pod for name, pod in PODS.items() if name != given.get("gone")]),
+        policy=make_policy().model_copy(update={"rules": rules}),
+        standings=make_standings(n1=2, n3=1) | {"n2": replace(full, scores=full.scores | given.get("scores", {}))},
+        records=tuple(given.get("records", ())),
+        samples=Samples(use={"cpu": {uid: cores for uid, cores in use.items() if cores}}),
+    )
+
+    assert (PlanTargets(plan, context, PENDING_PODS).check_open(plan.entries[-1:]) is None) is expected

@@ -80,6 +80,7 @@ def test_missing_steering_is_named(given, expected):
         ("enforce: []", "shop", None),
         ("enforce: ['*']", "shop", "acts in every namespace"),
         ("enforce: ['*'], scope: {namespaces: {include: [shop]}}", "shop", None),
+        ("enforce: ['*'], scope: {namespaces: {include: [shop]}}", "blog", "acts in shop"),
         ("eviction: {mode: enforce}", "", "acts in every namespace"),  # a rollback to before the list
         ("enforce: [shop], steering: {requireExtender: false}", "", None),
     ],
@@ -120,3 +121,13 @@ def test_halt(given, expected):
     _, context = scene(given)
 
     assert_says(find_halt(context.policy, context.controls), expected)
+
+
+@cases({"its own": ("shop", "that acts in default"), "another": ("default", None)})
+def test_move_waits_only_for_a_replica_that_lacks_its_namespace(given, expected):
+    controls = Controls(replica_lists=(("a", frozenset({given})),))
+    candidate, context = scene({"policy": {"enforce": ["shop", "default"]}, "context": {"controls": controls}})
+
+    assert_says(cluster.check_extender(candidate, context), expected)
+    assert cluster.find_lagging_replica(context.policy, controls, "unlisted") is None
+    assert not any(cluster_halts(context))

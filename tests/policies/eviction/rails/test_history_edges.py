@@ -96,6 +96,8 @@ def test_move_is_not_unhelpful_before_it_has_landed():
 @cases(
     {
         "restarted": ({"records": [make_record(replacement="web-0", **RESTARTED)]}, None),
+        "last second": ({"records": [make_record(replacement="web-0", ago=400, ready_ago=299)]}, "another 1 s"),
+        "over": ({"records": [make_record(replacement="web-0", ago=400, ready_ago=300)]}, None),
         "records form a circle": (CIRCLE, "2 moves in a row"),
     }
 )

@@ -4,16 +4,23 @@ import pytest
 
 from bayplan.policy import load_preset
 from policies.eviction.rails.order import first_plan_refusal, first_refusal, under_plan
-from policies.eviction.rails.storage import check_local_storage, check_stateful_set
+from policies.eviction.rails.storage import (
+    check_device_claims,
+    check_local_storage,
+    check_stateful_set,
+    why_devices_uncounted,
+)
 from policies.model.document import PolicyErrors
 from policies.model.loading import load
 from policies.values.evictions import Candidate
-from policies.values.pods import DO_NOT_DISRUPT, EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, Owner
+from policies.values.pods import DO_NOT_DISRUPT, EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, DeviceClaim, Owner
+from policies.values.resources import COUNTED, Resources
 from sources.kube.decode_pods import decode_pod
 from sources.snapshots.masking import mask
 from sources.snapshots.reading import parse_snapshot
 from sources.snapshots.snapshot import Snapshot, dump_snapshot
-from tests.builders import make_cluster, make_node, make_pod, make_workload
+from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
+from tests.policies.eviction.scenes import assert_says, cases, scene
 from tests.policies.situations import make_situation
 from tests.raw import raw_pod
 
@@ -174,3 +181,44 @@ def test_only_a_relief_plan_moves_a_stateful_set_for_load(rule, refused):
     context = under_plan(make_situation(make_cluster([make_node("n1")], [pod]), policy=RECOMMENDED))
 
     assert bool(check_stateful_set(Candidate(pod=pod, node="n1", rule=rule, reason=""), context)) is refused
+
+
+TRACKED = {"policy": {"plan": {"alsoFor": ["devices"]}}}
+IN_PLAN = {"context": {"purpose": "plan"}}
+GPU, GPU_COUNTED = {"devices": ("gpu",)}, {"requests": Resources({f"{COUNTED}gpu": 1})}
+UNCLAIMED = GPU | {"node": None, "device_claims": (DeviceClaim(name="gpu"),)}
+
+
+@cases(
+    {
+        "no devices": ({}, None),
+        "claim": ({"pod": GPU}, "not tracked: gpu"),
+        "extended resource": ({"pod": GPU_COUNTED}, "not tracked: extended resources"),
+        "counted": (TRACKED | {"pod": GPU | GPU_COUNTED}, None),
+        "problem": (TRACKED | {"pod": {"device_problem": "shared"}}, "cannot be counted: shared"),
+        "nothing was read": (TRACKED | {"pod": UNCLAIMED}, "no ResourceSlices"),
+        "waits for its claim": (TRACKED | {"pod": UNCLAIMED | GPU_COUNTED}, "has not been created"),
+        "has its claim": (
+            TRACKED | {"pod": UNCLAIMED | GPU_COUNTED | {"device_claims": (DeviceClaim(name="gpu", claim="a"),)}},
+            None,
+        ),
+        "was tried": (TRACKED | {"pod": UNCLAIMED | GPU_COUNTED | {"unschedulable_since": NOW}}, None),
+        "is bound": (TRACKED | {"pod": UNCLAIMED | GPU_COUNTED | {"node": "n1"}}, None),
+    }
+)
+def test_why_devices_uncounted(given, expected):
+    candidate, context = scene(given)
+
+    assert_says(why_devices_uncounted(candidate.pod, context.policy), expected)
+
+
+@cases(
+    {
+        "for a waiting pod": (TRACKED | IN_PLAN, None),
+        "single move": (TRACKED, "only for a waiting pod"),
+        "not tracked": (IN_PLAN, "uses DRA devices: gpu"),
+        "not counted": (TRACKED | IN_PLAN | {"pod": GPU}, "cannot be counted"),
+    }
+)
+def test_pod_with_devices_moves_only_in_a_plan_that_counts_them(given, expected):
+    assert_says(check_device_claims(*scene({"pod": GPU | GPU_COUNTED} | given)), expected)

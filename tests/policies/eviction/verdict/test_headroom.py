@@ -2,10 +2,12 @@
 
 import math
 
+import numpy as np
 import pytest
 
-from policies.eviction.verdict.headroom import lacks_headroom, load_moved_to
+from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, load_moved_to, move_effects
 from tests.builders import make_node
+from tests.policies.drains.cases import table
 from tests.policies.situations import make_policy, make_record
 
 
@@ -39,3 +41,28 @@ def test_load_is_a_larger_share_of_a_smaller_node():
 
     assert load_moved_to(small, record, {"n1": make_node("n1")}) == {"cpu": 0.4, "cache": 0.1}
     assert load_moved_to(small, record, {}) == record.pod_scores
+
+
+# The scores of the source, the pod and a destination of the same size.
+GAINS = {
+    "lower peak": ({"cpu": 1.0}, {"cpu": 0.25}, {"cpu": 0.74}, True),
+    "the same peak": ({"cpu": 1.0}, {"cpu": 0.25}, {"cpu": 0.75}, False),
+    "idle pod": ({"cpu": 1.0}, {"cpu": 0.0}, {"cpu": 0.5}, False),
+    "no more than a rounding error": ({"cpu": 2e-9}, {"cpu": 1e-9}, {"cpu": 0.0}, False),
+    "another resource peaks": ({"cpu": 1.0, "io": 0.5}, {"cpu": 0.2, "io": 0.5}, {"cpu": 0.1, "io": 0.5}, False),
+    "which is not measured there": ({"cpu": 1.0, "io": 1.0}, {"cpu": 0.2, "io": 0}, {"cpu": 0.1, "io": math.nan}, True),
+    "or anywhere": ({"cpu": 1.0, "io": 1.0}, {"cpu": 0.2, "io": 0}, {"cpu": 0.1}, True),
+    "or for the pod": ({"cpu": 1.0, "io": 1.0}, {"cpu": 0.2}, {"cpu": 0.1, "io": 1.0}, True),
+    "unmeasured pod, quieter node": ({"cpu": 1.0}, {}, {"cpu": 0.99}, True),
+    "unmeasured pod, equal node": ({"cpu": 1.0}, {}, {"cpu": 1.0}, False),
+    "unmeasured destination": ({"cpu": 1.0, "io": 1.0}, {"cpu": 0.2, "io": 0.2}, {"cpu": math.nan, "io": 0.1}, False),
+    "unmeasured source": ({"io": 1.0}, {"cpu": 0.2, "io": 0.2}, {"cpu": 0.1, "io": 0.1}, False),
+}
+
+
+@table(("source", "pod", "destination", "gains"), GAINS)
+def test_move_gains_if_it_lowers_the_peak_of_both_nodes(source, pod, destination, gains):
+    columns, ratios = {name: np.array([one]) for name, one in destination.items()}, dict.fromkeys(pod, np.ones(1))
+    moves = BatchMoveScores(source=source, pod=pod, contested="cpu", destinations=columns, ratios=ratios)
+
+    assert list(move_effects(moves, keep=0.1).gains) == [gains]

@@ -4,8 +4,9 @@ import numpy as np
 import pytest
 
 from policies.eviction.forecast import forecast_cluster
-from policies.eviction.verdict.intents import ForecastGain
-from policies.eviction.verdict.judging import judge, recheck
+from policies.eviction.known_load import Samples
+from policies.eviction.verdict.intents import MAKE_ROOM, ForecastGain
+from policies.eviction.verdict.judging import check_move, judge, recheck
 from policies.scope import ENROLL
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
@@ -36,6 +37,7 @@ RESERVED = SERVED | {"policy": {"steering": {"reserveDestination": True}}}
 STEERED = WEBHOOK | SERVED | {"cluster": {"namespace_labels": {"default": {ENROLL: "true"}}}}
 # kube-scheduler prefers n3 to n2, whatever the webhook adds.
 OVERRULED = STEERED | {"nodes": {"n1": TAINTED, "n2": AVOIDED}}
+NO_SIGNALS = {"context": {"samples": Samples(failure="timed out")}}
 N3_FULL = {"demand": {"n3": 3.9}}
 
 
@@ -123,6 +125,7 @@ def test_only_a_reservation_weighs_the_pods_preferences(given, expected):
 @cases(
     {
         "followed": (STEERED | repair() | N3_FULL, "goes to n2."),
+        "followed to the better of two": (STEERED, "goes to n2."),
         "overruled": (OVERRULED | N3_FULL, "unsafe-landing: the pod's soft constraints"),
         "extender is not": (OVERRULED | N3_FULL | RESERVED, "goes to n2."),
         "harmless for a repair": (OVERRULED | gaining(1, 0), "goes to n2, unsteered."),
@@ -148,8 +151,14 @@ def test_webhook(given, expected):
         (repair() | NEW_NODE, None, None),
         (repair() | NEW_NODE, "n9", "n9 is gone"),
         (repair() | RESTART, None, None),
+        (NO_SIGNALS, "n2", "waiting for the signals to return: timed out"),
+        (NO_SIGNALS | repair() | NEW_NODE, None, "unknown-load"),
+        (NO_SIGNALS | repair() | RESTART, "n2", "unknown-load"),
+        (NO_SIGNALS | repair() | RESTART, None, None),
         (repair() | RESTART, "n9", "n9 is gone"),
         (repair() | RESTART | {"nodes": {"n1": TAINTED}}, None, "its own node cannot take"),
+        ({"cluster": {"pods": {}}}, "n2", "default/web-0 is gone"),
+        ({"victims": [victim()]}, "n2", "victims-per-node"),
         ({"victims": [victim(hypothetical=True)]}, "n2", None),
         ({"victims": [victim(hypothetical=True)], "hypothetical": True}, "n2", "victims-per-node"),
         (OVERRULED | repair() | N3_FULL | {"evidence": as_evidence(unsteered=True)}, "n2", "chosen without steering"),
@@ -177,3 +186,10 @@ def test_placeholder_is_preempted_only_as_a_last_resort(given, expected):
     answer = judge(candidate, forecast_cluster(context, standings, ()))
 
     assert ("will preempt a placeholder" in str(answer)) is expected
+
+
+def test_planned_move_to_a_deleted_node_is_refused():
+    candidate, context, standings = measured({})
+    move, forecast = Victim(candidate=candidate, destination="n9"), forecast_cluster(context, standings, ())
+
+    assert_says(check_move(move, MAKE_ROOM, forecast, shift={}, freed={}), "n9, the target of default/web-0, is gone")

@@ -1,5 +1,6 @@
 """Which nodes a move keeps off, for its intent and after earlier moves."""
 
+import math
 from dataclasses import replace
 
 import pytest
@@ -10,13 +11,14 @@ from policies.eviction.verdict.intents import Intent, Nodes
 from policies.eviction.verdict.nodes import allowed_nodes, closed_nodes
 from policies.values.evictions import Landing
 from policies.values.pods import Constraints, PodTerm
+from policies.values.signals import Confidence
 from tests.builders import HOUR, NOW
 from tests.policies.drains.cases import SIBLING
 from tests.policies.eviction.rules.repairs import evenly
 from tests.policies.eviction.scenes import REFUSED, RESTARTED, assert_says, cases, scene, victim
 from tests.policies.eviction.test_choosing_in_vain import RETURNED, SHAPE
 from tests.policies.feasibility.places import HOST, labelled
-from tests.policies.situations import make_record, make_standings
+from tests.policies.situations import make_record, make_standing, make_standings
 
 KEPT = {
     "policy": {"plan": {"keepRoom": [{"requests": {"cpu": "5"}}]}},
@@ -128,3 +130,21 @@ def test_move_causes_no_work_for_an_enabled_rule(rule, constraints, allowed, ena
     found = allowed_nodes(Intent(), forecast_cluster(context, {}, ()))(candidate.pod)
 
     assert list(found[1:]) == (allowed if enabled else [True, True])
+
+
+@cases(
+    {
+        "two have it": ([{"cpu": 0.2}, {"cpu": 0.2}, {"io": 0.2}], [True, True, False]),
+        "none has it": ([{"io": 0.2}] * 3, [True] * 3),
+        "none has a value": ([{"cpu": math.nan, "io": 0.2}] * 3, [True] * 3),
+    }
+)
+def test_where_no_node_is_fully_measured_those_that_lack_the_cpu_of_others_are_closed(given, expected):
+    standings = {
+        node: make_standing(node, 1, scores=scores, confidence=Confidence.PARTIAL)
+        for node, scores in zip(("n1", "n2", "n3"), given, strict=True)
+    }
+    forecast = forecast_cluster(scene({})[1], standings, ())
+
+    assert list(allowed_nodes(Intent(), forecast)(None)) == expected
+    assert allowed_nodes(Intent(ignores=Nodes.UNMEASURED), forecast)(None).all()
