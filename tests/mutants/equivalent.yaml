@@ -23,3 +23,9 @@ policies/eviction/rails/limits.py::limits_never_allow:
 policies/eviction/rails/workload.py::check_template:
   "else context.cluster.templates.get(pod.owner.uid) if [-pod.owner is None or-] template is None:":
     A pod without an owner has no template.
+policies/eviction/pace.py::most_at_once:
+  "context)) if most [-<=-]{+<+} 1 or candidate.pod.constraints.spread:":
+    With 1, the loop does not run, and 1 is returned too.
+policies/plans/targets.py::PlanTargets._judge:
+  "node, before = [-(step.target or '',-]{+(step.target,+} self.due[:self.due.index(step)]) more, less,":
+    Both callers pass only steps that have a target.

@@ -8,18 +8,29 @@ source:
   - descheduler/moves/surging.py
   - descheduler/plans/guard.py
   - descheduler/plans/surges.py
+  - policies/drains/add_ons.py
   - policies/drains/answers.py
+  - policies/drains/callers.py
   - policies/drains/deadlines.py
   - policies/drains/eligibility.py
   - policies/drains/holds.py
+  - policies/drains/new_nodes.py
+  - policies/drains/notices.py
+  - policies/drains/replacements.py
+  - policies/drains/room.py
   - policies/eviction/halting.py
-  - policies/eviction/surge_steps.py
+  - policies/eviction/jobs.py
+  - policies/eviction/lost_constraints.py
+  - policies/eviction/pace.py
   - policies/eviction/rails
+  - policies/eviction/rolling_update.py
+  - policies/eviction/surge_steps.py
   - policies/eviction/verdict
   - policies/plans/targets.py
   - policies/plans/validation.py
 # The tests that may kill a mutant, except for property tests. Each runs once without a mutant, so long ones are left out.
 tests:
+  - tests/bayplan/test_signs_of_state.py
   - tests/descheduler/cycle/test_scalable_owners.py
   - tests/descheduler/cycle/test_stuck_pods.py
   - tests/descheduler/drains
@@ -32,12 +43,19 @@ tests:
   - tests/descheduler/plans/test_planner.py
   - tests/descheduler/plans/test_repair.py
   - tests/descheduler/plans/test_surges.py
+  - tests/descheduler/plans/test_tied_pods.py
   - tests/descheduler/test_evictor.py
   - tests/descheduler/test_evictor_detached.py
   - tests/descheduler/test_evictor_edges.py
   - tests/descheduler/test_one_verdict.py
+  - tests/drains/test_lists.py
+  - tests/drains/test_misjudging.py
+  - tests/drains/test_needless.py
+  - tests/drains/test_undoing.py
   - tests/policies/drains
   - tests/policies/eviction
+  - tests/policies/feasibility/test_devices.py
   - tests/policies/field_cases
   - tests/policies/plans
+  - tests/policies/scoring/test_moves.py
   - tests/steering/test_overruling.py
