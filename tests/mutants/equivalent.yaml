@@ -29,3 +29,9 @@ policies/eviction/pace.py::most_at_once:
 policies/plans/targets.py::PlanTargets._judge:
   "node, before = [-(step.target or '',-]{+(step.target,+} self.due[:self.due.index(step)]) more, less,":
     Both callers pass only steps that have a target.
+policies/eviction/surge_steps.py::_check_spread:
+  "if placed is [-None or not placed.constraints.spread:-]{+None:+} return None occupancy":
+    It only saves time, as the filter rejects no node for a pod without constraints.
+policies/eviction/verdict/nodes.py::_other_platforms:
+  "forecast.replacements.of(pod).constraints if pod.node {+or True+} else pod.constraints return":
+    A pending pod only gains its scheduler profile's rules, from which no platform is read.

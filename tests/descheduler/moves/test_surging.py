@@ -3,6 +3,7 @@
 import pytest
 
 from descheduler.evictor import AnswerKind
+from descheduler.moves import detaching
 from descheduler.moves.evicting import draft_record
 from descheduler.moves.obstacles import ObstacleFinder
 from policies.model.drains import Drains
@@ -197,3 +198,16 @@ def test_no_second_surge_once_a_third_pod_has_turned_unready():
     move.site.server.put(merged(pods(move.site)[2], {"status": {"conditions": [{"type": "Ready", "status": "False"}]}}))
 
     assert "has changed since the decision" in prepare_second(move)
+
+
+@pytest.mark.parametrize(("seconds", "detached"), [(1, True), (2, False)])
+def test_pod_that_is_older_than_the_patch_ends_the_surge_only_if_that_was_held_up(move, monkeypatch, seconds, detached):
+    patch = detaching.detach
+
+    def patch_late(*args, **more):
+        patch(*args, **more)
+        return move.record.surge.started_at + seconds
+
+    monkeypatch.setattr(detaching, "detach", patch_late)
+
+    assert move.start() is detached

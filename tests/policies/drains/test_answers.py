@@ -159,6 +159,7 @@ PASSED = {
     "known as impatient, joins": ({"hold": {"caller": "other"}, "around": IMPATIENT}, "no-retries"),
     "turns out to be Ansible": ({"hold": {}, "around": ANSIBLE}, "no-retries"),
     "has stopped at this pod": ({"hold": {}, "around": STOPPED}, "no-retries"),
+    "replacement is Ready since an unknown time": (surging(replacement(ready=True)), "replaced"),
 }
 
 

@@ -165,6 +165,7 @@ NOT_NEEDED = {
     "sibling is detached": (ZONAL | {"others": [replace(SIBLING, **MARKS)]}, None),
     "sibling is asked for": (ZONAL | {"others": [replace(SIBLING, uid="leaving")]}, None),
     "sibling is cordoned": (ZONAL | {"others": [replace(SIBLING, node="n1")], "node": {"cordoned": True}}, None),
+    "sibling has just become Ready": (ZONAL | {"others": [replace(SIBLING, ready_since=NOW)]}, "other replicas serve"),
 }
 
 

@@ -209,6 +209,7 @@ JOINING = {
     "not paced": (SURGED, [], {"purpose": None}, False),
     "a sibling is just available": (EVICTED, [EVICTED], SLOW | {"pods": [{}, {"ready_since": NOW - 100}]}, True),
     "it is not yet": (EVICTED, [EVICTED], SLOW | {"pods": [{}, {"ready_since": NOW - 99}]}, False),
+    "unknown size": (EVICTED, [], {"wanted": None}, True),
 }
 
 

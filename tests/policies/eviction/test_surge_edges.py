@@ -183,3 +183,10 @@ def test_drain_ends_the_wait_for_a_pod_that_is_not_detached(uid):
     state = surge_steps.MoveState(context=scene(CORDONED)[1])
 
     assert surge_steps.after_refusal(record(pod_uid=uid), Refusal("pdb", ""), state).surge.cause is Cause.DRAIN
+
+
+@cases({"the same message": ({}, "; stuck"), "a new one": ({"message": "undone"}, "")})
+def test_postscript_lasts_as_long_as_its_message(given, expected):
+    stuck = surge_steps.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
+
+    assert surge_steps.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected

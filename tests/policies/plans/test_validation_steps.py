@@ -82,3 +82,19 @@ def test_eviction_is_not_worth_it_once_only_a_pod_of_its_own_priority_waits():
 
     assert step(plan, cluster) is None
     assert step(plan, with_pods(cluster, without=("high",))).startswith("plan-worth: ")
+
+
+def test_move_is_still_worth_it_when_the_eviction_beside_it_is_not():
+    high, peer = (
+        make_pod(name, node=None, owner=None, cpu=cpu, priority=at)
+        for name, cpu, at in (("high", 100, 9), ("peer", 900, 0))
+    )
+    running = [
+        make_pod(f"{app}-{at}", workload=app, node=f"n{at + 1}", cpu=500) for app in ("api", "web") for at in (0, 1)
+    ]
+    cluster = make_cluster([make_node("n1", cpu=1000), make_node("n2")], [*running, high, peer])
+    plan = make_plan(cluster, move={"api-0": "n2"}, evict=["web-0"], place={"high": "n1", "peer": "n1"})
+    later = with_pods(cluster, without=("high",))
+
+    assert step(plan, later) is None
+    assert step(plan, later, 1).startswith("plan-worth: ")

@@ -36,6 +36,10 @@ def test_headroom_with_a_pod(resource, score, added, freed, only_rising, lacks):
     assert bool(found) is lacks
 
 
+def test_freeing_one_resource_frees_no_other():
+    assert lacks_headroom({"cpu": 0.5, "io": 0.91}, {}, make_policy(), freed={"cpu": 0.3})
+
+
 def test_load_is_a_larger_share_of_a_smaller_node():
     record, small = make_record().noting(pod_scores={"cpu": 0.2, "cache": 0.1}), make_node("n2", cpu=2000)
 

@@ -7,6 +7,7 @@ import pytest
 from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.judging import judge
 from policies.eviction.verdict.platforms import other_platforms
+from policies.model.policy import Policy
 from policies.values.cluster import WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Landing, RecordState, Victim
@@ -15,7 +16,7 @@ from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.surges import Cause, Surge, SurgePhase
 from tests.builders import NOW, make_node, make_pod
 from tests.descheduler.plans.problems import paper
-from tests.descheduler.test_one_verdict import SINGLE_MOVES, Scene
+from tests.descheduler.test_one_verdict import SETTINGS, SINGLE_MOVES, Scene
 from tests.policies.situations import make_candidate, make_record
 
 ARCH, OS = "kubernetes.io/arch", "kubernetes.io/os"
@@ -132,3 +133,19 @@ def test_optional_moves_keep_off_a_node_where_a_replacement_failed(case):
 @pytest.mark.parametrize("kind", ["load", "repair"])
 def test_it_is_the_last_resort_of_other_moves(kind):
     assert Scene(records=[surge()]).ranked(kind) == ["n3", "n2"]
+
+
+@pytest.mark.parametrize(
+    ("steered", "avoids", "moves"), [(True, "5m", True), (True, "0s", False), (False, "5m", False)]
+)
+def test_only_the_extender_keeps_a_replacement_off_a_platform_that_is_left_out(steered, avoids, moves):
+    scene = mixed(
+        {OS: "windows"}, demands={"n1": 4.6, "n3": 1.5}, pods=[make_pod("db-0", workload="db", node="n3", cpu=2000)]
+    )
+    policy = Policy.model_validate(SETTINGS | {"steering": {"avoidSource": avoids}})
+    context = replace(scene.context, policy=policy, controls=scene.context.controls if steered else Controls())
+
+    answer = judge(make_candidate(scene.pod, needs_extender=False, **SINGLE_MOVES["repair"]), forecast_of(context))
+
+    assert isinstance(answer, Victim) is moves
+    assert moves or "could put the replacement on n2" in answer.message

@@ -3,9 +3,11 @@
 import pytest
 
 from policies.eviction.forecast import forecast_cluster
+from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import LOAD, REPAIR, ForecastGain
 from policies.eviction.verdict.tolerance import check_tolerated, intolerable_nodes
 from policies.scope import workload_of
+from policies.values.cluster import NodeCondition
 from policies.values.evictions import as_evidence
 from policies.values.tolerances import Service, Tolerances
 from tests.builders import make_pod
@@ -82,3 +84,16 @@ def test_no_limit_applies_without_a_signal_for_cpu():
 
     assert list(intolerable_nodes(candidate, intent, forecast)) == []
     assert check_tolerated(candidate, "n2", intent, forecast, shift=0, freed=0) is None
+
+
+SICK = {
+    "nodes": {"n1": {"conditions": (NodeCondition("KernelDeadlock", "True"),)}},
+    "policy": {"rules": {"nodeConditions": {"conditions": [{"type": "KernelDeadlock"}]}}},
+}
+
+
+@pytest.mark.parametrize(("given", "nodes"), [({}, {"n3"}), ({"rule": "memory"}, {"n2", "n3"}), (SICK, {"n2", "n3"})])
+def test_only_a_pod_that_must_leave_may_slow_a_service(given, nodes):
+    candidate, _, forecast = move({"x": 0.7}, n1=4.6, **given)
+
+    assert {one.node for one in search_destinations(candidate, forecast).ranked} == nodes
