@@ -19,11 +19,11 @@ def _policy(prometheus, **consolidation):
     pool = {"matchLabels": {karpenter.POOL_LABEL: POOL}}
     settings = {"nodeSelector": pool, "margin": "0%", "quietFor": "1m", "limits": _LIMITS} | consolidation
     return preset(
-        "recommended",
+        "recommended-v2",
+        enforce=["*"],
         scope={"schedulerNames": ["default-scheduler"], "enrolment": False},
         signals={"prometheus": {"url": prometheus}},
-        eviction={"mode": "enforce", "readyFor": "5s"},
-        drains={"enabled": True},
+        eviction={"readyFor": "5s"},
         plan={"consolidation": settings, "eviction": {"minPodAge": "1m"}},
     )
 
@@ -37,6 +37,8 @@ def enforcing(plane, prometheus, **consolidation):
     with (
         drain_rights(plane) as services,
         component(plane, "consolidation"),
+        component(plane, "devices"),
+        component(plane, "plan-autoscalers"),
         services.extender(policy, on=SYSTEM_NODE, kubeconfig=granted(plane, "extender")) as extender,
         services.descheduler(policy, kubeconfig=granted(plane, "descheduler")),
         serving(plane, policy),
