@@ -191,7 +191,7 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
     """Return the surge's replacement. Unless a record names it, it is taken to be the youngest pod."""
     if record is None or record.surge is None:
         younger = (one for one in state.members if one.pod.created_at >= state.old.pod.created_at)
-        return max(younger, key=lambda one: (one.pod.created_at, not one.pod.ready), default=None)
+        return max(younger, key=_youth, default=None)
     known = record.verification.replacement_uid
     since = record.surge.started_at // 1 - (0 if known else CLOCKS_APART)
     # One with the lowest cost has outlived a sibling's undo, which took this surge's replacement instead.
@@ -199,11 +199,16 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
         one for one in state.members if one.pod.uid == known or one.pod.created_at >= since or one.cost == LOWEST_COST
     )
 
-    def rank(one: Replica) -> tuple[bool, bool, float, bool]:
+    def rank(one: Replica) -> tuple[bool, bool, float, bool, float]:
         steered = one.pod.annotations.get(STEERED_TO, "") == record.destination
-        return one.pod.uid == known, steered, one.pod.created_at, not one.pod.ready
+        return one.pod.uid == known, steered, *_youth(one)
 
     return max(new, key=rank, default=None)
+
+
+def _youth(one: Replica) -> tuple[float, bool, float]:
+    """Order pods by creation. That has whole seconds, so within one the pod that is least far along is the youngest."""
+    return one.pod.created_at, not one.pod.ready, one.pod.bound_at or math.inf
 
 
 def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | None) -> list[Replica]:

@@ -93,3 +93,12 @@ def test_without_the_replica_sets_size_a_pod_that_awaits_adoption_stands_for_one
     risk = find_risk(state, None)
 
     assert (risk and risk.message) == ("its ReplicaSet might delete a instead of b2" if ready else None)
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_of_two_pods_of_one_second_the_one_bound_later_is_taken_for_the_replacement(order):
+    sibling = replica("sibling", age=5, node="n2", ready=False, bound_at=NOW - 5)
+    new = replica("new", age=5, node="n2", ready=False, bound_at=NOW - 2)
+    state = ReplicaSetState(old=replica("old"), related=(sibling, new)[::order], wanted=2, now=NOW)
+
+    assert find_risk(state, None).cheapen == new.pod
