@@ -163,12 +163,15 @@ class Undoer:
         """
         before = detaching.list_detached(self._api)
         records = self._read_records() or {}
-        for record in records.values():
-            if record.surging:
+        marked = {pod.detached.move for pod in before if pod.detached}
+        for move, record in records.items():
+            if record.surging and move not in marked:
                 self.give_back(record, Cause.HALTED, message)
-        for pod in before:
+        for pod in sorted(before, key=lambda pod: -pod.created_at):  # a replacement before the pod that it replaces
             move = pod.detached.move if pod.detached else ""
-            if move not in records or not records[move].surging:
+            if move in records and records[move].surging:
+                self.give_back(records[move], Cause.HALTED, message)
+            else:
                 self._restore(pod, move=move, record=records.get(move))
         left = detaching.list_detached(self._api)
         return [pod for pod in before if pod.uid not in {other.uid for other in left}], left

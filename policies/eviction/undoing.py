@@ -42,7 +42,7 @@ class ReplicaSetState:
 
     `related` holds the attached pods of all the workload's revisions. `wanted` is None if it could not be read.
     The same goes for `size`, the whole workload's replicas, of which a rollout keeps `least` Ready. `surging` counts
-    the ReplicaSet's other detached pods.
+    the ReplicaSet's other detached pods, and `youngest_surging` is the last of them to be created.
     """
 
     old: Replica
@@ -52,6 +52,7 @@ class ReplicaSetState:
     size: int | None = None
     least: int = 0
     surging: int = 0
+    youngest_surging: Pod | None = None
 
     @property
     def members(self) -> list[Replica]:
@@ -76,6 +77,8 @@ class Risk:
 
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
+    if first := _find_detached_replacement(state, record):
+        return Risk(message=f"the newer pod {first.name} is detached too, and must leave or be given back first")
     surplus = _find_surplus(state)
     leaving = {one.pod.uid for one in surplus}
     settled = replace(state, related=tuple(one for one in state.related if one.pod.uid not in leaving))
@@ -84,6 +87,18 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
     if state.wanted != 0 and not all(_stays_surplus(one, settled, record) for one in surplus):
         return Risk(message="its ReplicaSet has yet to delete another pod")
     return _find_settled_risk(settled, record)
+
+
+def _find_detached_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
+    """Return the surge's replacement if a drain has detached it in turn.
+
+    An undo now would cost that pod's own replacement, and its undo would then cost a bystander.
+    """
+    pod = state.youngest_surging
+    if pod is None or record is None or record.surge is None or state.wanted == 0:
+        return None
+    younger = pod.created_at > state.old.pod.created_at  # so that no two pods wait for each other
+    return pod if younger and pod.created_at >= record.surge.started_at // 1 - CLOCKS_APART else None
 
 
 def _find_surplus(state: ReplicaSetState) -> list[Replica]:

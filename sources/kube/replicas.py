@@ -41,6 +41,7 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
     replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
     others = [one for one in replicas if one.pod.uid != pod.uid and _is_related(one.pod, name)]
+    surging = [one.pod for one in others if one.pod.detached is not None and one.pod.owner == pod.owner]
     return ReplicaSetState(
         old=replace(old, pod=pod),
         related=tuple(one for one in others if one.pod.detached is None),
@@ -48,7 +49,8 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
         now=now,
         size=size,
         least=least,
-        surging=sum(one.pod.detached is not None and one.pod.owner == pod.owner for one in others),
+        surging=len(surging),
+        youngest_surging=max(surging, key=lambda one: one.created_at, default=None),
     )
 
 

@@ -8,6 +8,7 @@ import pytest
 from descheduler.ledger.keeper import LedgerKeeper
 from descheduler.moves.undoing import Undoer
 from policies.values.drains import HoldPhase
+from simulator.cluster import node
 from simulator.kube.faults import Before, Fail
 from simulator.kube.writes import Failure
 from simulator.services import OWN
@@ -142,3 +143,20 @@ def test_an_event_asks_to_delete_an_orphan_at_zero_if_its_budget_refuses(new_sit
     site.run(10)
 
     assert "scaled to zero, so delete the pod" in str(site.server.all("events"))
+
+
+def test_a_pod_and_its_drained_replacement_are_given_back_at_no_siblings_cost(new_site):
+    eviction = {"surge": {"enabled": True}, "minPodAge": "0s"}
+    site = new_site(eviction=eviction, drains={"fullCapacity": True})
+    site.add(replicas=3, patch={"spec": {"minReadySeconds": 120}}).start()
+    before = site.names()
+    site.edit("nodes", "n1", {"spec": {"taints": [{"key": "dedicated", "effect": "NoSchedule"}]}})
+    site.run(90)
+    site.server.put(node("n3"))
+    site.drain("n2")
+    site.run(3)
+    assert len(site.detached()) == 2
+
+    give_back(site)
+
+    assert (site.names(), site.detached()) == (before, [])

@@ -102,3 +102,15 @@ def test_of_two_pods_of_one_second_the_one_bound_later_is_taken_for_the_replacem
     state = ReplicaSetState(old=replica("old"), related=(sibling, new)[::order], wanted=2, now=NOW)
 
     assert find_risk(state, None).cheapen == new.pod
+
+
+@pytest.mark.parametrize(("age", "waits"), [(100, True), (500, False)], ids=["its replacement", "a sibling"])
+def test_an_undo_waits_for_another_detached_pod_only_if_that_is_newer_than_the_surge(age, waits):
+    related = (replica("new", age=5, node=None, ready=False, phase=Phase.PENDING),)
+    other = replica("other", age=age).pod
+    state = ReplicaSetState(old=replica("old"), related=related, wanted=1, now=NOW, surging=1, youngest_surging=other)
+    record = make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN))
+
+    risk = find_risk(state, record)
+
+    assert (risk and (risk.cheapen, risk.evict, risk.slight)) == ((None, None, False) if waits else None)
