@@ -69,6 +69,7 @@ def reattach(
         ApiError, MalformedObject: the pod may still be detached.
     """
     evicted, evictor = "", ApiEvictor(api, barred=lambda: None if leads() else "the lease was lost")
+    remedy_failed = False
     for left in reversed(range(detaching.ATTEMPTS)):
         raw = detaching.read_detached(api, pod, move=move)
         if raw is None:
@@ -76,12 +77,15 @@ def reattach(
         state = read_replica_set(api, raw, now=now())
         if is_orphan(state.old.pod):
             return _remove_orphan(api, state, evictor)
-        if (risk := find_risk(state, record)) is not None:
+        if (risk := find_risk(state, record)) is not None and not (risk.slight and remedy_failed):
             detaching.attach(api, raw, dry_run=True)  # or each retry would cost another replacement
             remedied = _remedy(api, risk, evictor)
             if remedied.removed or (remedied.obstacle and not risk.slight):
                 return remedied
             evicted = remedied.evicted or evicted
+            if left and remedied.obstacle:  # only a fresh prediction protects the other pods now
+                remedy_failed = True
+                continue
         if left and now() - state.now > _PREDICTION_HOLDS:  # the last attempt goes on, or a slow server would get none
             continue
         # At once, before the ReplicaSet's next pod can start.

@@ -338,3 +338,19 @@ def test_surge_whose_patch_a_siblings_successor_has_overtaken_costs_only_its_own
     process.run(after=15)
 
     assert (names(site), surge(site)["phase"]) == (before, "Undone")
+
+
+@pytest.mark.usefixtures("basic_fence")
+@pytest.mark.parametrize("turns_ready", [False, True])
+def test_victim_is_predicted_again_after_a_remedy_that_failed(turns_ready):
+    site, process, before, new = landed()
+    ready = site.server.find("pods", new)["status"]
+    fail_probe(site, "n2")
+    if turns_ready:
+        site.server.faults.add(Before(lambda: site.edit("pods", new, {"status": ready})), method="PATCH", path=POD)
+    site.server.faults.add(Fail(Failure(500, "InternalError", "etcd is slow")), method="POST", path="*/eviction")
+
+    CHANGES["paused"](site)
+    process.run(after=1)
+
+    assert names(site) == before
