@@ -1,14 +1,29 @@
 """A few of the runs of `make test-crashes`, and proof that they would notice a descheduler that does harm."""
 
 from collections import Counter
+from contextlib import closing
 
 import pytest
 
 from descheduler.drains.keeper import HoldKeeper
 from descheduler.moves import detaching, undoing
+from evaluation.crashes.drains import Drainer
 from evaluation.crashes.runs import run
 from policies.drains import answers
 from policies.eviction import surge_steps
+from simulator.cluster import SimulatedCluster, node
+
+
+def test_a_node_stays_cordoned_until_its_last_drain_ends():
+    with closing(SimulatedCluster()) as cluster:
+        cluster.server.put(node("n1"))
+        drainer = Drainer(cluster.server)
+        drainer.drain("n1", timeout=5)
+        drainer.drain("n1", timeout=15)
+
+        for cordoned in (True, False):
+            cluster.clock.advance(10)
+            assert cluster.server.find("nodes", "n1")["spec"]["unschedulable"] == cordoned
 
 
 def test_one_run_holds_a_drain_through_failures():

@@ -48,7 +48,8 @@ class Drainer:
     def _end(self, node: str) -> None:
         self.counts["drains given up"] += bool(self._pods_on(node))
         self._draining.remove(node)
-        self._cordon(node, cordoned=False, by_hand=False)
+        if node not in self._draining:  # on an open node, the other one would be no drain
+            self._cordon(node, cordoned=False, by_hand=False)
 
     def _cordon(self, node: str, *, cordoned: bool, by_hand: bool) -> None:
         managers = [{"manager": "kubectl", "fieldsV1": {"f:spec": {"f:unschedulable": {}}}}] if by_hand else None
