@@ -1,7 +1,7 @@
 """Tells which callers of the Eviction API a refusal would harm, by their names and by what they have done."""
 
 import json
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from typing import Final
 
@@ -23,6 +23,7 @@ _RETRYING: Final = tuple(
 )
 _PYTHON_CLIENT: Final = "OpenAPI-Generator"  # its field manager, and so that of Ansible's `k8s_drain`
 _ROUND: Final = 2.0  # seconds; requests that are closer together may have been sent at once
+_SECOND_ROUND_BY: Final = 15.0  # seconds
 _KUBECTL_RETRIED_BY: Final = 2 * NOTE_EVERY
 
 
@@ -97,11 +98,21 @@ def _why_in_turns(new: EvictionHold, drainer: Drainer, around: Surroundings, set
         stopped = has_stopped_at(first, drainer, around, now=now)
         failed = stopped and (first.pod_uid == new.pod_uid or around.has_left(first, fresh=True))
         return f"{caller} stopped at the first refusal" if failed else None
-    patience = settings.longest if drainer is Drainer.PATIENT else _ROUND
-    running = now - first.requested_at >= patience and not all(one.is_silent(now) for one in earlier)
+    running = now >= _end_of_first_turn(earlier, drainer, settings) and not all(one.is_silent(now) for one in earlier)
     if running and any(around.has_left(one, fresh=one is first) for one in reversed(earlier)):
         return f"{caller} evicts the node's pods in turns, so further holds would add up"
     return None
+
+
+def _end_of_first_turn(earlier: Sequence[EvictionHold], drainer: Drainer, settings: Drains) -> float:
+    """Return until when a hold may begin although a held pod has left. `earlier` has the oldest hold first."""
+    began = earlier[0].requested_at
+    if drainer is Drainer.PATIENT:
+        return began + settings.longest
+    if not any(one.requested_at - began < _ROUND for one in earlier[1:]):
+        return began + _ROUND
+    # The caller goes on after a refusal. It may have asked for this pod too, of a replica that died before it wrote.
+    return began + _SECOND_ROUND_BY
 
 
 def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:

@@ -94,3 +94,20 @@ def test_a_round_of_requests_packs_the_nodes_once(new_site, monkeypatch):
     monkeypatch.setattr(OpenRoom, "find_rivals", lambda room, *_, **__: packed.append(room) or set())
     site.drain()
     assert len(packed) == len(site.cluster.admission)
+
+
+def test_a_pod_whose_hold_died_with_a_replica_is_held_at_the_retry(new_site):
+    site = new_site().add("a").add("b").add("c").start(leader=False)
+    site.cordon()
+    a, b, c = site.names()
+    assert all(site.refusal(name, "tool") for name in (a, b))
+    site.run(1)
+    assert site.refusal(c, "tool")
+    site.kill_webhooks()
+    site.start_webhooks()
+    site.edit("pods", a, {"status": {"conditions": [{"type": "Ready", "status": "False"}]}})
+    site.run(4)
+    assert {hold.pod for hold in site.holds()} == {a, b}
+    assert not site.refusal(a, "tool")
+    site.run(1)
+    assert site.refusal(c, "tool")
