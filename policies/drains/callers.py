@@ -98,21 +98,25 @@ def _why_in_turns(new: EvictionHold, drainer: Drainer, around: Surroundings, set
         stopped = has_stopped_at(first, drainer, around, now=now)
         failed = stopped and (first.pod_uid == new.pod_uid or around.has_left(first, fresh=True))
         return f"{caller} stopped at the first refusal" if failed else None
-    running = now >= _end_of_first_turn(earlier, drainer, settings) and not all(one.is_silent(now) for one in earlier)
+    late = now >= _end_of_first_turn(earlier, drainer, around, settings)
+    running = late and not all(one.is_silent(now) for one in earlier)
     if running and any(around.has_left(one, fresh=one is first) for one in reversed(earlier)):
         return f"{caller} evicts the node's pods in turns, so further holds would add up"
     return None
 
 
-def _end_of_first_turn(earlier: Sequence[EvictionHold], drainer: Drainer, settings: Drains) -> float:
+def _end_of_first_turn(
+    earlier: Sequence[EvictionHold], drainer: Drainer, around: Surroundings, settings: Drains
+) -> float:
     """Return until when a hold may begin although a held pod has left. `earlier` has the oldest hold first."""
     began = earlier[0].requested_at
     if drainer is Drainer.PATIENT:
         return began + settings.longest
-    if not any(one.requested_at - began < _ROUND for one in earlier[1:]):
+    waited_until = max(began + _ROUND, earlier[0].last_request_at - _ROUND)
+    if not any(one.requested_at < waited_until for one in earlier[1:]):
         return began + _ROUND
     # The caller goes on after a refusal. It may have asked for this pod too, of a replica that died before it wrote.
-    return began + _SECOND_ROUND_BY
+    return max(began, around.closed_at()) + _SECOND_ROUND_BY  # holds may be left from a cancelled drain
 
 
 def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:

@@ -111,3 +111,19 @@ def test_a_pod_whose_hold_died_with_a_replica_is_held_at_the_retry(new_site):
     assert not site.refusal(a, "tool")
     site.run(1)
     assert site.refusal(c, "tool")
+
+
+@pytest.mark.parametrize("apart", [0, 5])
+def test_the_holds_of_a_cancelled_drain_are_no_earlier_turn_of_the_next(new_site, apart):
+    site = new_site().add("a").add("b").add("c").start()
+    site.cordon()
+    a, b, c = site.names()
+    for name, then in ((a, apart), (b, 10), (a, 1)):
+        assert site.refusal(name, "tool")
+        site.run(then)
+    site.edit("nodes", "n1", {"spec": {"unschedulable": False}})
+    site.run(45)
+    site.cordon()
+    site.run(1)
+    assert not any(site.refusal(name, "tool") for name in (a, b))
+    assert site.refusal(c, "tool")
