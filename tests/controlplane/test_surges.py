@@ -133,6 +133,15 @@ def test_evicting_the_replacement_is_no_second_move(trio):
     assert (judged.findings, [(one.end, len(one.withdrawn)) for one in judged.surges]) == ((), [("given back", 1)])
 
 
+@pytest.mark.parametrize("terminating", [True, False])
+def test_evicting_the_replacement_after_the_undo_is_a_move_unless_it_is_terminating(trio, terminating):
+    give_back(trio)
+
+    found = (delete(trio, "web-new") if terminating else trio).evict("web-new").findings()
+
+    assert [one[:13] for one in found] == ([] if terminating else ["2 moves begun"])
+
+
 def test_evicting_a_sibling_is_a_second_move(trio):
     (found,) = give_back(trio.evict("web-2")).findings()
 

@@ -141,6 +141,7 @@ class AuditedEviction:
     workload: Key | None
     left: int
     was_ready: bool = True
+    was_terminating: bool = False
 
 
 @dataclass
@@ -201,6 +202,7 @@ class _Replay:
                 workload=workload,
                 left=len(others),
                 was_ready=is_healthy(before),
+                was_terminating=bool(before["metadata"].get("deletionTimestamp")),
             )
         )
 
@@ -318,7 +320,7 @@ def _over_limits(
     yield from _over_windows(evictions, "evictions", rules)
     if surges:
         surged = {surge.uid for surge in surges if surge.end == "evicted"}
-        plain = [(at, eviction) for at, eviction in evictions if eviction.uid not in surged]
+        plain = [(at, one) for at, one in evictions if one.uid not in surged and not one.was_terminating]
         yield from _over_windows([*plain, *((surge.began, surge) for surge in surges)], "moves begun", rules)
 
 
