@@ -78,13 +78,12 @@ class SolveInput:
         nodes = sorted(node.name for node in cluster.nodes.values() if node.ready and not node.cordoned)
         scores = (measured.load_of(node, name) for node in nodes for name in resources)
         pods = (pod for _, pod in sorted(cluster.pods.items()) if not pod.ended)
+        uses = [(pod.uid, measured.knows_use_of(pod, name)) for pod in pods for name in resources]
         return SolveLoad(
             at=cluster.now,
             node_scores=np.array([np.nan if score is None else score for score in scores]),
-            measured_pods=np.array(
-                [pod.uid not in self.named and measured.knows_use_of(pod, name) for pod in pods for name in resources],
-                bool,
-            ),
+            measured_pods=np.array([known and uid not in self.named for uid, known in uses], bool),
+            unknown_uses=sum(not known for _, known in uses),
         )
 
 

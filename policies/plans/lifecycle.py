@@ -215,12 +215,13 @@ def _joined(texts: Iterable[str]) -> str:
 class SolveLoad:
     """What a solve knew of the load: the nodes' scores, NaN if unmeasured, and whether each pod's use was measured.
 
-    The cluster state determines the order of both arrays.
+    The cluster state determines the order of both arrays. `unknown_uses` counts the uses that only a request suggests.
     """
 
     at: float
     node_scores: Floats
     measured_pods: NDArray[np.bool_]
+    unknown_uses: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,8 +229,9 @@ class SolvedStates:
     """Counts how often each recent cluster state was solved, to avoid repeating work.
 
     A state is not solved again once the solver has proven its result optimal. Any other state is retried only a few
-    times. But load limits what a node may take, so a state that gave no plan is due when a node has stayed cooler, and
-    now and then for smaller changes. Each node's lowest score counts, so that swaying load causes few more solves.
+    times. But load limits what a node may take, so a state that gave no plan is due when a node has stayed cooler or
+    more pods are measured, and now and then for smaller changes. Each node's lowest score counts, so that swaying load
+    causes few more solves.
     """
 
     tries: Mapping[str, int] = field(default_factory=dict)
@@ -250,7 +252,8 @@ class SolvedStates:
         if np.isnan(load.node_scores[measured_nodes]).any() or not load.measured_pods[lowest.measured_pods].all():
             return False
         cooled = (load.at - self._time_cooling(state, load) >= cooler_for).any()
-        return untried or bool(cooled or (measured_nodes.any() and load.at - lowest.at >= _RETRY_AFTER))
+        outdated = load.unknown_uses < lowest.unknown_uses or load.at - lowest.at >= _RETRY_AFTER
+        return untried or bool(cooled or (measured_nodes.any() and outdated))
 
     def after(self, state: str, *, proven: bool, load: SolveLoad | None = None) -> "SolvedStates":
         """Return the counts after a solve that was not cancelled. Pass `load` if it gave no plan."""
@@ -263,6 +266,7 @@ class SolvedStates:
                 at=load.at,
                 node_scores=np.fmin(load.node_scores, earlier.node_scores),
                 measured_pods=load.measured_pods | earlier.measured_pods,
+                unknown_uses=min(load.unknown_uses, earlier.unknown_uses),
             )
         tries = MOST_SOLVES_PER_STATE if proven else self.tries.get(state, 0) + 1
         since = {other: each for other, each in self._cooler_since.items() if other in kept}

@@ -7,6 +7,7 @@ import pytest
 from controlplane.exporter import NodeUse, PodLocation, PodUse
 from controlplane.waiting import wait_until
 from tests.e2e.components import component
+from tests.e2e.descheduling import PAST
 from tests.e2e.planning import Lot, small
 from tests.e2e.scenes import node_of
 from tests.e2e.tied import recommended_v2
@@ -19,7 +20,8 @@ def measure(plans):
     for pod in scene.pods():
         figures.pod(PodLocation(scene.namespace, pod["metadata"]["name"], node_of(pod)), PodUse(cpu=0.02))
     # Pods count with their requests, which would fill the nodes, until a rate window and a step have passed.
-    rates = f'rate(container_cpu_usage_seconds_total{{namespace="{scene.namespace}"}}[1m] offset 75s)'
+    # The series are back-dated, but the bindings are not.
+    rates = f'rate(container_cpu_usage_seconds_total{{namespace="{scene.namespace}"}}[1m] offset {80 + PAST}s)'
     wait_until(lambda: plans.placing.prometheus.query(rates), "the pods' rates", timeout=120, interval=1)
 
 

@@ -152,7 +152,22 @@ def test_a_proven_state_is_not_solved_again() -> None:
 
 
 def load_of(scores, *, at=0, pods=()):
-    return SolveLoad(at=at, node_scores=np.array(scores), measured_pods=np.array(pods, bool))
+    return SolveLoad(
+        at=at, node_scores=np.array(scores), measured_pods=np.array(pods, bool), unknown_uses=pods.count(False)
+    )
+
+
+@pytest.mark.parametrize(
+    ("score", "solves"), [(0.1, [True, False, True, False]), (np.nan, [True, False, False, False])]
+)
+def test_a_state_that_load_may_have_blocked_is_due_once_when_a_new_pod_is_measured(score, solves):
+    solved, due = SolvedStates(), []
+    for measured in (False, False, True, True):
+        load = load_of([score], pods=[True, measured])
+        due.append(solved.due("a", load=load))
+        solved = solved.after("a", proven=True, load=load)
+
+    assert due == solves
 
 
 @pytest.mark.parametrize(("pods", "due"), [([True, False], True), ([True, True], True), ([False, True], False)])
