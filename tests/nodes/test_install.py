@@ -22,7 +22,7 @@ from tests.manifests import NAMESPACE
 from tests.nodes import guide, prerequisites
 from tests.nodes.deployments import GuidedInstallation, wait
 from tests.nodes.prerequisites import HOST, TOLERATIONS, WORKERS
-from tests.nodes.workloads import workload
+from tests.nodes.workloads import answers, workload
 
 pytestmark = pytest.mark.timeout(1800)  # the first one may have to build the images
 
@@ -39,10 +39,26 @@ def cluster(start_shared_cluster):
 def shop(cluster):
     """Workloads on the congested host. They are made first, to be older than `minPodAge` when needed."""
     with closing(Scene(cluster.plane)) as scene:
-        for app, replicas, cores in (("encoder", 3, 0.005), ("single", 1, 0.02)):
-            shape = workload(f"-cores={cores}", schedulerName="bayplan-scheduler", tolerations=TOLERATIONS)
+        shape = workload(schedulerName="bayplan-scheduler", tolerations=TOLERATIONS)
+        for app, replicas in (("encoder", 3), ("single", 1)):
             deploy(scene, app, [HOST] * replicas, shape, strategy="Recreate" if app == "single" else "RollingUpdate")
         yield scene
+
+
+@pytest.fixture(scope="class")
+def busy_shop(shop):
+    """One pod of each workload takes over a tenth of the host, since a smaller one is not worth moving."""
+
+    def load(app, cores):
+        pod = next(
+            pod for pod in shop.pods(app) if node_of(pod) == HOST and not pod["metadata"].get("deletionTimestamp")
+        )
+        assert answers(pod["status"]["podIP"], f"/load?cores={cores}")
+
+    load("encoder", 0.2)
+    load("single", 0.25)
+    yield
+    load("single", 0)
 
 
 def deploy(scene, app, nodes, shape, *, strategy):
@@ -241,6 +257,7 @@ class TestControlPlaneHost(EveryInstallation):
 class TestBase(TwoReplicas):
     settings = {"layout": "base"}
 
+    @pytest.mark.usefixtures("busy_shop")
     def test_observing_evicts_nobody(self, site, shop):
         wait(lambda: site.custom("evictionrecords") and shop.events("WouldEvict"), "an observed eviction", timeout=600)
 
@@ -256,6 +273,7 @@ class TestBase(TwoReplicas):
         assert HOST in queue
         assert shop.evicted() == []
 
+    @pytest.mark.usefixtures("busy_shop")
     def test_refusals_name_their_rail(self, site, shop):
         single = f"{shop.namespace}/{shop.pods('single')[0]['metadata']['name']}"
         wait(lambda: "ready-floor" in str(site.custom("deschedulerreports")), "a refusal", timeout=600)
@@ -264,6 +282,7 @@ class TestBase(TwoReplicas):
             # The run after an observed eviction reports only the node's limit.
             wait(lambda line=line: "ready-floor" in site.run(line), f"the rail in `{line}`", timeout=300, interval=5)
 
+    @pytest.mark.usefixtures("busy_shop")
     def test_cron_job_evicts_once_the_policy_enforces(self, site, shop):
         enforce_until_moved(site, shop)
 
@@ -274,6 +293,7 @@ class TestHelm(EveryInstallation):
     def test_page_is_served(self, site):
         assert_page_is_served(site)
 
+    @pytest.mark.usefixtures("busy_shop")
     def test_loop_evicts_once_the_policy_enforces(self, site, shop):
         enforce_until_moved(site, shop)
 

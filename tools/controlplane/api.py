@@ -3,7 +3,7 @@
 import contextlib
 import json
 from collections.abc import Iterator
-from time import monotonic
+from time import monotonic, sleep
 from types import TracebackType
 from typing import Self
 
@@ -15,6 +15,7 @@ from controlplane.objects import Object
 _REQUEST_TIMEOUT = 100.0
 # The API server closes a connection that is idle for 90 s, and a request sent just then is lost.
 _LONGEST_IDLE = 60.0
+_BUSY_RETRIES = 5
 
 
 class ApiRefusedError(RuntimeError):
@@ -75,7 +76,14 @@ class Api:
         return parsed
 
     def get(self, path: str, **query: str) -> Object:
-        """Read an object or a list."""
+        """Read an object or a list. The API server answers 429 while it fills its cache of a new kind."""
+        for _ in range(_BUSY_RETRIES):
+            try:
+                return self.call("GET", path, **query)
+            except ApiRefusedError as error:
+                if error.status != requests.codes.too_many_requests:
+                    raise
+            sleep(1)
         return self.call("GET", path, **query)
 
     def items(self, path: str, **query: str) -> list[Object]:
