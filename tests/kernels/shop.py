@@ -1,4 +1,4 @@
-"""A namespace on virtual nodes, and Bayplan with the preset `recommended` under its shipped rights.
+"""A namespace on virtual nodes, and Bayplan with the preset `recommended-v2` under its shipped rights.
 
 The services are processes of this machine, since an emulated processor is too slow for them.
 """
@@ -103,22 +103,20 @@ class Shop:
         return [*map(summary, self.scene.pods()), *self.decisions()]
 
     @contextmanager
-    def bayplan(self, *, drains):
-        """Run the services. The policy adds only where the signals are, that it enforces, and `drains`."""
+    def bayplan(self):
+        """Run the services. The policy adds only where the signals are, and that it enforces."""
         plane = self.plane
         authorities = plane.run.write("kubelets.crt", "".join(one.certificate.read_text() for one in self._nodes()))
         signals = {
             "prometheus": {"prometheus": {"url": self.prometheus.url}},
             "kubelet": {"source": "kubelet", "kubelet": {"caFile": str(authorities)}},
         }[self.source]
-        policy = {"preset": "recommended", "signals": signals, "eviction": {"mode": "enforce"}}
-        policy |= {"drains": {"enabled": True}} if drains else {}
+        policy = {"preset": "recommended-v2", "signals": signals, "eviction": {"mode": "enforce"}}
         self.policy_file.write_text(yaml.safe_dump(policy))
         self._grant_rights()
         with ExitStack() as stack:
-            if drains:
-                stack.enter_context(drains_installed(plane))
-                stack.enter_context(serving(plane, policy))
+            stack.enter_context(drains_installed(plane))
+            stack.enter_context(serving(plane, policy))
             self.extender = stack.enter_context(self._service("extender", policy))
             token = plane.service_account_token(OWN, SCHEDULER)
             plane.start_scheduler(SCHEDULER, patient_configuration(self.extender.url), token=token)
@@ -133,7 +131,7 @@ class Shop:
         self.plane.kubectl("create", "serviceaccount", SCHEDULER, f"--namespace={OWN}")
         self.plane.kubectl("apply", *(f"--filename={DEPLOY / name}" for name in _MANIFESTS))
         folder = self.plane.run.subfolder("components")
-        names = ("enrolment", "surge", "surge-extended")
+        names = ("enrolment", "surge", "surge-extended", "devices", "plan-autoscalers")
         components = [os.path.relpath(DEPLOY / "components" / name, folder) for name in names]
         (folder / "kustomization.yaml").write_text(f"components: {components}")
         self.plane.kubectl("apply", "-k", str(folder))
@@ -162,7 +160,7 @@ class Shop:
 
 
 @contextmanager
-def open_shop(count, source, *, drains=False, **shape):
+def open_shop(count, source, **shape):
     """Start virtual nodes, by default of one CPU and 2 GiB, Prometheus and, with a `source`, Bayplan."""
     keep = bool(os.environ.get("E2E_KEEP"))
     options = ControlPlaneOptions(kwok=False, scheduler=configs.without_extender(), keep=keep)
@@ -174,5 +172,5 @@ def open_shop(count, source, *, drains=False, **shape):
         cluster_objects.install(cluster.plane)
         shop = Shop(cluster, prometheus, source)
         if source:
-            stack.enter_context(shop.bayplan(drains=drains))
+            stack.enter_context(shop.bayplan())
         yield shop

@@ -25,7 +25,7 @@ def drain(shop, app):
 
 @pytest.mark.parametrize("failing", [FIRST, SECOND], ids=["source", "destination"])
 def test_workloads_recover_and_nothing_stays_detached(start_shop, record_property, failing):
-    shop = start_shop(3, drains=True)
+    shop = start_shop(3)
     kubectl, pods = shop.plane.kubectl, shop.scene.pods
     kubectl("label", "nodes", "--all", f"{POOL}=shop")
     kubectl("cordon", THIRD)
