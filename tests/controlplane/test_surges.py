@@ -127,6 +127,25 @@ def test_scaling_down_by_one_explains_one_deletion(trio, first, found):
     assert delete(trio, "web-2").findings() == found
 
 
+def wrongly_deleted(story):
+    return [one.split()[0] for one in story.findings() if one.endswith("expected the replacement")]
+
+
+@pytest.mark.parametrize(("victim", "wrong"), [("web-new", False), ("web-newer", False), ("web-1", True)])
+def test_undoing_one_surge_of_a_wave_may_cost_either_replacement(trio, victim, wrong):
+    relabel(trio, "web-2", MARKED, controlled=False).replace("web-1", "web-newer")
+
+    assert wrongly_deleted(delete(give_back(trio), victim)) == [victim] * wrong
+
+
+def test_undoing_must_not_cost_the_replacement_of_a_pod_of_the_wave_that_has_left(trio):
+    relabel(trio, "web-2", MARKED, controlled=False).replace("web-1", "web-newer").evict("web-0")
+
+    relabel(trio, "web-2", HASHED, controlled=True)
+
+    assert wrongly_deleted(delete(trio, "web-new")) == ["web-new"]
+
+
 def test_evicting_the_replacement_is_no_second_move(trio):
     judged = give_back(trio.evict("web-new")).judged()
 

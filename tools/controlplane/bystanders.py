@@ -22,10 +22,9 @@ from controlplane.surges import is_marked_for_drain
 
 @dataclass(slots=True, kw_only=True)
 class _Account:
-    """The pods that left a ReplicaSet, the UIDs of its pods when the first did, and how many of those may go."""
+    """The pods that left a ReplicaSet, each with the UIDs of its bystanders, and how many of those may go."""
 
-    moved: list[str]
-    earlier: frozenset[str]
+    moved: dict[str, frozenset[str]]
     allowed: int
 
 
@@ -47,17 +46,26 @@ class BystanderReplay:
             return
         if change.gone or "deletionTimestamp" in after["metadata"]:
             if key in self._accounts and self._surplus(key) and not condition(after, "DisruptionTarget"):
-                self._charge(replace(change, body=before), self._accounts[key])
+                self._charge(replace(change, body=before), key)
         elif replica_set_of(after) is None:
-            earlier = frozenset(pod["metadata"]["uid"] for pod in self._pods(key))
-            # A drain surges several pods at once, and the replacement of one is no bystander to the next.
-            if not (is_marked_for_drain(after) and key in self._accounts):
-                self._accounts[key] = _Account(moved=[], earlier=earlier, allowed=self._surplus(key))
-            self._accounts[key].moved.append(metadata["name"])
+            self._note_surge(after, key)
 
-    def _charge(self, seen: ObjectRevision, account: _Account) -> None:
-        pod, name = seen.body, seen.body["metadata"]["name"]
-        if pod["metadata"]["uid"] not in account.earlier or (name in account.moved and not is_healthy(pod)):
+    def _note_surge(self, pod: Object, key: Key) -> None:
+        name, moved = pod["metadata"]["name"], self._accounts[key].moved if key in self._accounts else {}
+        # A drain surges several pods at once, and the replacement of one is no bystander to the next.
+        if moved and is_marked_for_drain(pod):
+            moved.setdefault(name, [*moved.values()][-1])
+            return
+        wave = {other: uids for other, uids in moved.items() if self._is_detached(key, other)}
+        earlier = frozenset(one["metadata"]["uid"] for one in self._pods(key))
+        self._accounts[key] = _Account(moved=wave | {name: earlier}, allowed=self._surplus(key))
+
+    def _charge(self, seen: ObjectRevision, key: Key) -> None:
+        pod, name, account = seen.body, seen.body["metadata"]["name"], self._accounts[key]
+        # In a plan's wave, a replacement becomes a bystander once the pod that it replaces has left.
+        staying = (uids for other, uids in account.moved.items() if self._find_active(key, other))
+        earlier = next(staying, [*account.moved.values()][-1])
+        if pod["metadata"]["uid"] not in earlier or (name in account.moved and not is_healthy(pod)):
             return
         if account.allowed:
             account.allowed -= 1
@@ -66,9 +74,15 @@ class BystanderReplay:
             self.findings.append(Finding(text, Violation.WRONG_VICTIM, seen))
 
     def _is_at_rest(self, key: Key, account: _Account) -> bool:
-        moved = (self.state.find("Pod", key[1], name) for name in account.moved)
-        detached = any(pod is not None and is_active_pod(pod) and replica_set_of(pod) is None for pod in moved)
-        return not detached and not self._surplus(key)
+        return not any(self._is_detached(key, name) for name in account.moved) and not self._surplus(key)
+
+    def _is_detached(self, key: Key, name: str) -> bool:
+        pod = self._find_active(key, name)
+        return pod is not None and replica_set_of(pod) is None
+
+    def _find_active(self, key: Key, name: str) -> Object | None:
+        pod = self.state.find("Pod", key[1], name)
+        return pod if pod is not None and is_active_pod(pod) else None
 
     def _pods(self, key: Key) -> list[Object]:
         return [pod for pod in self.state.of("Pod", key[1]) if replica_set_of(pod) == key and is_active_pod(pod)]
