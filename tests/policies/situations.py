@@ -1,6 +1,7 @@
 """Situations, candidates, records and standings for tests of what an eviction must pass; adjusted by keyword only."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from policies.eviction.context import EvictionContext
@@ -51,6 +52,11 @@ def make_situation(cluster: Cluster | None = None, *, policy: Policy | None = No
         "observing": False,
     }
     return EvictionContext(**(defaults | changes))
+
+
+def with_objects(context: EvictionContext, **objects: Any) -> EvictionContext:
+    """Return a context whose cluster has these objects instead."""
+    return replace(context, cluster=replace(context.cluster, **objects))
 
 
 def make_candidate(pod: Pod | None = None, *, cpu: float | None = 0.2, **changes: Any) -> Candidate:

@@ -23,6 +23,7 @@ from sources.kube.trimming import trimmed_list
 from sources.kube.workloads import assemble_cluster
 from tests.builders import NOW, make_pod
 from tests.descheduler.builders import make_record
+from tests.policies.situations import with_objects
 
 preset = cache(load_preset)
 CRON = {"ownerReferences": [{"apiVersion": "batch/v1", "kind": "CronJob", "name": "c", "uid": "c", "controller": True}]}
@@ -145,10 +146,6 @@ def test_a_replacement_that_has_finished_is_not_awaited():
 
 def under(settings, context):
     return replace(context, policy=load(f"{{preset: recommended-v2, {settings}}}", file="").policy)
-
-
-def with_objects(context, **objects):
-    return replace(context, cluster=replace(context.cluster, **objects))
 
 
 def test_it_moves_only_where_the_extender_places_it():

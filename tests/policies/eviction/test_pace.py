@@ -23,7 +23,7 @@ from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.policies.drains.cases import make_pdb, table
 from tests.policies.eviction.scenes import assert_says, cases
 from tests.policies.eviction.test_surge_steps import BEGAN, record, state
-from tests.policies.situations import make_candidate, make_record, make_situation
+from tests.policies.situations import make_candidate, make_record, make_situation, with_objects
 
 # These pods have no template that could show a probe.
 V2 = load("{preset: recommended-v2, eviction: {surge: {withoutProbe: true}}}", file="p.yaml").policy
@@ -173,10 +173,6 @@ def after(context, *moves):
     """Return a context in which the first pods were chosen to move like these candidates."""
     chosen = (replace(one, pod=pod) for one, pod in zip(moves, PODS, strict=False))
     return replace(context, victims=tuple(Victim(candidate=one, destination=None) for one in chosen))
-
-
-def with_objects(context, **objects):
-    return replace(context, cluster=replace(context.cluster, **objects))
 
 
 def test_no_surge_can_be_joined_unless_a_deployments_generation_is_known():
