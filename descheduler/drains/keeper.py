@@ -139,7 +139,7 @@ class HoldKeeper:
             _LOG.warning("failed to read the descheduler's own Deployment: %s", error)
             return
         now, why = self._deps.watch.server_time.now(), "the descheduler is shutting down"
-        for hold in surging:
+        for hold in sorted(surging, key=lambda one: -one.started_at):  # a replacement before the pod that it replaces
             step = holds.in_phase(hold, HoldPhase.PASSING, now, why, PassCause.HALTED)
             for act in (self._reattach, self._store.update):
                 try:

@@ -171,7 +171,7 @@ class Undoer:
         for move, record in records.items():
             if record.surging and move not in marked:
                 self.give_back(record, Cause.HALTED, message)
-        for pod in sorted(before, key=lambda pod: -pod.created_at):  # a replacement before the pod that it replaces
+        for pod in _youngest_first(before):
             move = pod.detached.move if pod.detached else ""
             if move in records and records[move].surging:
                 self.give_back(records[move], Cause.HALTED, message)
@@ -215,7 +215,7 @@ class Undoer:
 
         `halted` means that no surge may continue, so pods are reattached even if the ledger cannot be read.
         """
-        pods = list(pods)
+        pods = _youngest_first(pods)
         if not pods or not self._leads():
             return []
         records = self._read_records()  # after the pods: a record is written before its pod is marked
@@ -285,6 +285,11 @@ class Undoer:
 
     def _mark(self, record: EvictionRecord) -> str:
         return f"{self._namespace}/{record.name}"
+
+
+def _youngest_first(pods: Iterable[Pod]) -> list[Pod]:
+    """Put a detached replacement before the pod that it replaces."""
+    return sorted(pods, key=lambda pod: -pod.created_at)
 
 
 def _is_giving_back(record: EvictionRecord) -> bool:

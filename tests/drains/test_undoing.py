@@ -6,8 +6,10 @@ from contextlib import contextmanager
 import pytest
 
 from descheduler.ledger.keeper import LedgerKeeper
+from descheduler.moves.detaching import list_detached
 from descheduler.moves.undoing import Undoer
 from policies.values.drains import HoldPhase
+from policies.values.surges import DELETION_COST
 from simulator.cluster import node
 from simulator.kube.faults import Before, Fail
 from simulator.kube.writes import Failure
@@ -34,10 +36,22 @@ def lagging(site):
                 controller.react(change, writer)
 
 
-def give_back(site):
+def undoer(site):
     clock = site.cluster.clock
     keeper = LedgerKeeper(site.server, namespace=OWN, writer="", clock=clock)
-    Undoer(site.server, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True).give_back_all("asked")
+    return Undoer(site.server, keeper=keeper, clock=clock, namespace=OWN, leads=lambda: True)
+
+
+def give_back(site):
+    undoer(site).give_back_all("asked")
+
+
+def sweep(site):
+    undoer(site).sweep(list_detached(site.server))
+
+
+def shut_down(site):
+    site.cluster.descheduler.process.undo_unfinished()
 
 
 @pytest.mark.parametrize("after", [3, 15], ids=["starting", "Ready"])
@@ -158,5 +172,23 @@ def test_a_pod_and_its_drained_replacement_are_given_back_at_no_siblings_cost(ne
     assert len(site.detached()) == 2
 
     give_back(site)
+
+    assert (site.names(), site.detached()) == (before, [])
+
+
+@pytest.mark.parametrize("undo", [give_back, sweep, shut_down])
+def test_a_drained_pod_and_its_drained_replacement_are_given_back_in_one_pass(new_site, undo):
+    site = new_site(drains={"fullCapacity": True})
+    site.add(replicas=1, patch={"spec": {"minReadySeconds": 120}}).start()
+    before = site.names()
+    site.edit("pods", before[0], {"metadata": {"annotations": {DELETION_COST: "-1"}}})  # the ReplicaSet's own choice
+    site.drain("n1")
+    site.run(40)
+    site.server.put(node("n3"))
+    site.drain("n2")
+    site.run(3)
+    assert len(site.detached()) == 2
+
+    undo(site)
 
     assert (site.names(), site.detached()) == (before, [])
