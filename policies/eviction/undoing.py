@@ -41,8 +41,8 @@ class ReplicaSetState:
     """A detached pod and the ReplicaSet that would adopt it.
 
     `related` holds the attached pods of all the workload's revisions. `wanted` is None if it could not be read.
-    The same goes for `size`, the whole workload's replicas, of which a rollout keeps `least` Ready. `surging` counts
-    the ReplicaSet's other detached pods, and `youngest_surging` is the last of them to be created.
+    The same goes for `size`, the whole workload's replicas, of which a rollout keeps `least` Ready. `surging` holds
+    the ReplicaSet's other detached pods.
     """
 
     old: Replica
@@ -51,8 +51,7 @@ class ReplicaSetState:
     now: float
     size: int | None = None
     least: int = 0
-    surging: int = 0
-    youngest_surging: Pod | None = None
+    surging: tuple[Pod, ...] = ()
 
     @property
     def members(self) -> list[Replica]:
@@ -77,11 +76,11 @@ class Risk:
 
 def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | None:
     """Return what could go wrong if the pod were given back now, or None. `record` is the surge's, as it is stored."""
-    if first := _find_detached_replacement(state, record):
-        return Risk(message=f"the newer pod {first.name} is detached too, and must leave or be given back first")
     surplus = _find_surplus(state)
     leaving = {one.pod.uid for one in surplus}
     settled = replace(state, related=tuple(one for one in state.related if one.pod.uid not in leaving))
+    if (newer := _find_newer_detached(settled, record)) and not _has_own_replacement(settled, record):
+        return Risk(message=f"the newer pod {newer.name} is detached too, and must leave or be given back first")
     if why := _why_rollout_is_short(settled, record):
         return Risk(message=why)
     if state.wanted != 0 and not all(_stays_surplus(one, settled, record) for one in surplus):
@@ -89,16 +88,28 @@ def find_risk(state: ReplicaSetState, record: EvictionRecord | None) -> Risk | N
     return _find_settled_risk(settled, record)
 
 
-def _find_detached_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
-    """Return the surge's replacement if a drain has detached it in turn.
+def _find_newer_detached(state: ReplicaSetState, record: EvictionRecord | None) -> Pod | None:
+    """Return a pod that was created during the surge, such as its replacement, and that a drain has detached in turn.
 
-    An undo now would cost that pod's own replacement, and its undo would then cost a bystander.
+    An undo must not cost that pod's own replacement, since its undo would then cost a bystander.
     """
-    pod = state.youngest_surging
+    pod = max(state.surging, key=lambda one: one.created_at, default=None)
     if pod is None or record is None or record.surge is None or state.wanted == 0:
         return None
     younger = pod.created_at > state.old.pod.created_at  # so that no two pods wait for each other
     return pod if younger and pod.created_at >= record.surge.started_at // 1 - CLOCKS_APART else None
+
+
+def _has_own_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> bool:
+    """Return whether a new pod is left for this surge once each of the other detached pods has one.
+
+    Unless the record names that pod, a drain may be waiting for it, so it counts only from the surge's deadline.
+    """
+    new = _find_replacement(state, record)
+    if new is None or record is None or record.surge is None or len(state.members) != state.wanted:
+        return False
+    named = new.pod.uid == record.verification.replacement_uid
+    return named or (state.now >= record.surge.deadline and new.pod.created_at > record.surge.started_at)
 
 
 def _find_surplus(state: ReplicaSetState) -> list[Replica]:
@@ -209,10 +220,11 @@ def _find_replacement(state: ReplicaSetState, record: EvictionRecord | None) -> 
         return max(younger, key=_youth, default=None)
     known = record.verification.replacement_uid
     since = record.surge.started_at // 1 - (0 if known else CLOCKS_APART)
+    pods = state.members
+    if _find_newer_detached(state, record):  # the youngest are left to the other detached pods
+        pods = sorted(pods, key=_youth, reverse=True)[len(state.surging) :]
     # One with the lowest cost has outlived a sibling's undo, which took this surge's replacement instead.
-    new = (
-        one for one in state.members if one.pod.uid == known or one.pod.created_at >= since or one.cost == LOWEST_COST
-    )
+    new = (one for one in pods if one.pod.uid == known or one.pod.created_at >= since or one.cost == LOWEST_COST)
 
     def rank(one: Replica) -> tuple[bool, bool, float, bool, float]:
         steered = one.pod.annotations.get(STEERED_TO, "") == record.destination
@@ -232,8 +244,8 @@ def _find_spare(new: Replica, state: ReplicaSetState, record: EvictionRecord | N
     They have not run, and are newer than the surge or replace other detached pods.
     """
     since = record.surge.started_at if record and record.surge else math.inf
-    youngest = sorted((one for one in state.members if one is not new), key=lambda one: -one.pod.created_at)
-    recent = (one for place, one in enumerate(youngest) if place < state.surging or one.pod.created_at > since)
+    youngest = sorted((one for one in state.members if one is not new), key=_youth, reverse=True)
+    recent = (one for place, one in enumerate(youngest) if place < len(state.surging) or one.pod.created_at > since)
     return [one for one in recent if one.pod.phase is Phase.PENDING and not _has_veto(one.pod)]
 
 

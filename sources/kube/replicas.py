@@ -41,7 +41,6 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
     page = listing.list_raw(api, f"/api/v1/namespaces/{pod.namespace}/pods", select={"labelSelector": labels})
     replicas = (decode_checked(_decode_replica, raw) for raw in page.items)
     others = [one for one in replicas if one.pod.uid != pod.uid and _is_related(one.pod, name)]
-    surging = [one.pod for one in others if one.pod.detached is not None and one.pod.owner == pod.owner]
     return ReplicaSetState(
         old=replace(old, pod=pod),
         related=tuple(one for one in others if one.pod.detached is None),
@@ -49,8 +48,7 @@ def read_replica_set(api: KubeApi, detached: _Raw, *, now: float) -> ReplicaSetS
         now=now,
         size=size,
         least=least,
-        surging=len(surging),
-        youngest_surging=max(surging, key=lambda one: one.created_at, default=None),
+        surging=tuple(one.pod for one in others if one.pod.detached is not None and one.pod.owner == pod.owner),
     )
 
 

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.undoing import Replica, ReplicaSetState, find_risk
-from policies.values.evictions import RecordState
+from policies.values.evictions import RecordState, Verification
 from policies.values.pods import Phase
 from policies.values.surges import DELETION_COST, LOWEST_COST, Surge, SurgePhase
 from simulator.controllers.ranking import in_deletion_order
@@ -73,7 +73,7 @@ def replica(name, *, age=1000, node="n1", **fields):
     return Replica(pod=pod, ready_at=pod.created_at if pod.ready else None)
 
 
-@pytest.mark.parametrize(("surging", "safe"), [(0, False), (1, True)])
+@pytest.mark.parametrize(("surging", "safe"), [((), False), ((replica("detached").pod,), True)])
 def test_the_unplaced_replacement_of_another_detached_pod_may_go_instead(surging, safe):
     unplaced = replica("other", age=110, node=None, ready=False, phase=Phase.PENDING)
     related = unplaced, replica("new", age=100, node="n2", ready=False)
@@ -108,9 +108,40 @@ def test_of_two_pods_of_one_second_the_one_bound_later_is_taken_for_the_replacem
 def test_an_undo_waits_for_another_detached_pod_only_if_that_is_newer_than_the_surge(age, waits):
     related = (replica("new", age=5, node=None, ready=False, phase=Phase.PENDING),)
     other = replica("other", age=age).pod
-    state = ReplicaSetState(old=replica("old"), related=related, wanted=1, now=NOW, surging=1, youngest_surging=other)
+    state = ReplicaSetState(old=replica("old"), related=related, wanted=1, now=NOW, surging=(other,))
     record = make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN))
 
     risk = find_risk(state, record)
 
     assert (risk and (risk.cheapen, risk.evict, risk.slight)) == ((None, None, False) if waits else None)
+
+
+@pytest.mark.parametrize(
+    ("age", "named", "left", "wanted", "goes"),
+    [
+        pytest.param(60, False, 0, 2, True, id="an added pod, at the deadline"),
+        pytest.param(60, False, 1, 2, False, id="an added pod, before the deadline"),
+        pytest.param(100, True, 1, 2, True, id="the named replacement"),
+        pytest.param(100, False, 0, 2, False, id="a pod that may be older than the surge"),
+        pytest.param(500, False, 0, 2, False, id="a sibling"),
+        pytest.param(60, False, 0, 3, False, id="a pod is yet to be created"),
+        pytest.param(60, False, 0, None, False, id="the size is unknown"),
+    ],
+)
+def test_an_undo_need_not_wait_for_a_newer_detached_pod_if_each_has_a_replacement(age, named, left, wanted, goes):
+    own, drained, its = replica("own", age=age, node="n2"), replica("drained", age=80), replica("its", age=20)
+    state = ReplicaSetState(old=replica("old"), related=(own, its), wanted=wanted, now=NOW, surging=(drained.pod,))
+    record = make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN, deadline=NOW + left))
+
+    risk = find_risk(state, replace(record, verification=Verification(replacement_uid=own.pod.uid if named else None)))
+
+    assert (risk.cheapen, "is detached too" in risk.message) == ((own.pod, False) if goes else (None, True))
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_of_two_pods_of_one_second_the_unplaced_one_is_taken_for_another_pods_replacement(order):
+    twins = replica("sibling", age=110), replica("other", age=110, node=None, ready=False, phase=Phase.PENDING)
+    related = *twins[::order], replica("new", age=100, node="n2", ready=False)
+    state = ReplicaSetState(old=replica("old"), related=related, wanted=3, now=NOW, surging=(replica("detached").pod,))
+
+    assert find_risk(state, make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN))) is None
