@@ -137,6 +137,8 @@ class ExtenderHandler:
             now = self._state.clock.monotonic()
             again = now + (_NEXT_SAMPLE_AFTER if skips else _RETRY_AFTER)
             self._state.holding.refuse(_key(pod), now=now, until=again, asleep=True, wakes=again, congested=False)
+        elif not decision.passed and _waits_for_headroom(pod, decision, view):
+            self._hold(pod, view, asleep=True, congested=False)  # nothing else would wake it after `maxHold`
         elif decision.exempt is None:
             self._state.holding.awaken(_key(pod))
         if _LOG.isEnabledFor(logging.DEBUG):
@@ -327,7 +329,7 @@ class ExtenderHandler:
         waits_for = None if since is None else self._state.clock.now() - since - _TIMESTAMP_RESOLUTION
         return hold_left(max_hold=longest, held_for=held_for, unschedulable_for=waits_for)
 
-    def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool) -> None:
+    def _hold(self, pod: Pod, view: PlacementView, *, asleep: bool, congested: bool = True) -> None:
         """Start or renew the hold of a pod that was refused every node.
 
         The pod is retried when the hold ends, or earlier if it no longer has to avoid the source node of an eviction.
@@ -336,7 +338,7 @@ class ExtenderHandler:
         until = now + self._hold_left(pod, compiled)
         ends = [at + compiled.policy.steering.avoid_source - self._state.clock.now() for at in view.steered.values()]
         wakes = min([until, *(now + left for left in ends)])
-        self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes)
+        self._state.holding.refuse(_key(pod), now=now, until=until, asleep=asleep, wakes=wakes, congested=congested)
 
     def _recheck(self, decision: FilterDecision) -> None:
         """Trigger a retry of the pod if a node recovered just after the filter refused that node for low buoyancy.
@@ -346,6 +348,13 @@ class ExtenderHandler:
         low = self._state.nodes.ratings.below
         if any(name not in low for name in decision.refused[Reason.BUOYANCY]):
             self._state.nudged.set()
+
+
+def _waits_for_headroom(pod: Pod, decision: FilterDecision, view: PlacementView) -> bool:
+    """Return whether the pod is a plan's replacement that is still kept off a node that it would congest."""
+    if view.plan is None or not view.plan.is_replacement or view.hold_over:
+        return False
+    return any(view.congests(pod, name) for name in decision.refused.get(Reason.PLANNED, ()))
 
 
 def _key(pod: Pod) -> str:

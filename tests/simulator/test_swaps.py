@@ -16,7 +16,7 @@ SLOW = {"name": "main", "readinessProbe": {"tcpSocket": {"port": 80}, "initialDe
 PINNED = {NO_EVICT: "true"}
 
 
-def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, **eviction):
+def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, buoyancy=None, **eviction):
     """n1 is at 110% and n2 at 65%. `big` fits on n2 only in exchange for `small`."""
     if siblings:
         shop.server.put(node("rest", cores=64) | {"spec": {"taints": [{"key": "rest", "effect": "NoSchedule"}]}})
@@ -32,6 +32,7 @@ def crowd(shop, *, requests=1, siblings=(), partner=None, plan=None, **eviction)
         "eviction": {"mode": "enforce", "readyFor": "5s", "minPodAge": "1m", "surge": {"withoutProbe": True}}
         | eviction,
         "plan": plan or {},
+        "buoyancy": buoyancy or {},
     }
     shop.cluster.install(yaml.safe_dump(policy))
 
@@ -74,6 +75,22 @@ def test_replacement_waits_for_its_target_rather_than_overload_a_third_node(shop
     run_until_a_plan_ends(shop)
 
     assert ([plan.phase for plan in plans(shop)], shop.places("big")["n2"]) == (["Completed"], 1)
+
+
+@pytest.mark.slow
+def test_replacement_waits_for_a_slow_partner_no_longer_than_max_hold(shop):
+    shop.server.put(node("n3", cores=8, gigabytes=32))
+    shop.deploy("warm", "n3", uses=6.2, requests=2, annotations=PINNED)
+    partner = {"containers": [SLOW | {"resources": {"requests": {"cpu": "3"}}}]}
+    crowd(shop, requests=3, siblings=["rest"], partner=partner, buoyancy={"maxHold": "45s"}, minReadyReplicas=1)
+
+    waited = 0
+    for _ in range(120):
+        shop.run(1)
+        waited += shop.places("big")[None]
+
+    assert 45 <= waited <= 50
+    assert (shop.places("big"), shop.places("small")) == ({"n3": 1, "rest": 1}, {"n2": 1, "rest": 1})
 
 
 @pytest.mark.slow
