@@ -19,7 +19,7 @@ from simulator.kube.objects import Failure, merged
 from simulator.prometheus import simulated_reader
 from simulator.services import OWN, policy_file
 from sources.kube.consolidation_report import encode_consolidation
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_status import REPORT, api, status  # noqa: F401  # a fixture
 from tests.builders import NOW
 from tests.manifests import rendered

@@ -1,6 +1,6 @@
 """What the doctor says about pods with DRA devices."""
 
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.devices import asking, raw_claimant, raw_class, raw_slice
 from tests.manifests import rendered
 

@@ -12,7 +12,7 @@ from simulator.cluster import deployment
 from simulator.kube.objects import merged
 from sources.kube.api import ACCESS_PATH, ApiResponse, Forbidden, NotFound, StatusCause, TooManyRequests
 from sources.kube.holds import encode_hold
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import DEPLOY, FOR_DRAINS, NAMESPACE, documents, rendered
 from tests.raw import raw_namespace, raw_pod

@@ -4,7 +4,7 @@ import pytest
 
 from bayplan.doctor.fences import check_fences
 from bayplan.doctor.installation import InstallationReader
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import LAYOUTS, NAMESPACE, pod_spec
 
 POLICY, BINDING = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"

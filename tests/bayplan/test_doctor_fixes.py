@@ -15,7 +15,7 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.scheduler import check_sampling
 from policies.model.loading import load
 from simulator.kube.objects import merged
-from tests.bayplan.test_doctor import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
+from tests.bayplan.fake_installation import FRESH, NONE_ALLOWED, PLANS, FakeInstallation
 from tests.manifests import DEPLOY, NAMESPACE, documents, identity, rendered
 from tests.raw import raw_node, raw_pdb, raw_workload
 

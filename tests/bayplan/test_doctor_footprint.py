@@ -13,7 +13,7 @@ from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.kube.run_usage import RUN_USAGE
 from sources.prometheus.usage import METER, QueryUsage
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import DEPLOY, LAYOUTS, NAMESPACE
 from tests.raw import raw_node, raw_object, raw_pod

@@ -1,6 +1,6 @@
 """What `doctor` says about `plan.keeper`."""
 
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import rendered
 
 

@@ -4,7 +4,7 @@ import copy
 
 import pytest
 
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.manifests import DEPLOY, documents
 
 STATS, TOKENS = "bayplan-kubelet-stats", "bayplan-kubelet-tokens"

@@ -10,8 +10,8 @@ from bayplan.cli import main
 from bayplan.doctor.command import CHECKS
 from bayplan.schedulers import GKE_SCHEDULER
 from sources.kube.api import ApiResponse
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_assess_layout import workload
-from tests.bayplan.test_doctor import FakeInstallation
 from tests.raw import raw_pod
 
 

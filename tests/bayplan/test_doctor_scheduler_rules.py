@@ -5,7 +5,7 @@ import textwrap
 import pytest
 import yaml
 
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 HARD = {"topologyKey": "kubernetes.io/hostname", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}

@@ -2,7 +2,8 @@
 
 from policies.values.controls import Pause
 from sources.kube.leases import encode_pause
-from tests.bayplan.test_doctor import NAMESPACE, FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
+from tests.manifests import NAMESPACE
 
 
 def test_a_pause_is_a_note_and_no_problem():

@@ -15,8 +15,8 @@ from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.custom_resources import encode_record
 from sources.kube.decode_fields import rfc3339
 from sources.kube.extender_proxy import AdminPage
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_assess_layout import workload
-from tests.bayplan.test_doctor import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE, find, rendered
 from tests.policies.eviction.rules.worlds import make_record

@@ -7,7 +7,7 @@ from sources.kube.api import ApiResponse, NotFound
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import rfc3339
 from sources.kube.fence import CILIUM_PATH, FENCE_PATH, OPENSHIFT_PATH
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import NOW
 from tests.manifests import DEPLOY, NAMESPACE, documents, rendered
 from tests.raw import raw_pod

@@ -8,7 +8,7 @@ from bayplan.doctor.installation import InstallationReader
 from bayplan.doctor.versions import SUPPORTED, check_cluster_version
 from controlplane.versions import VERSIONS
 from policies.values.pods import Owner
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.builders import make_pod
 from tests.manifests import DEPLOY, NAMESPACE
 

@@ -11,7 +11,7 @@ from simulator.kube.objects import merged
 from sources.kube.decode_fields import rfc3339
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_explain import explain
 from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.manifests import NAMESPACE, rendered

@@ -14,7 +14,7 @@ from policies.model.loading import load
 from policies.values.messages import RemarkCause
 from sources.kube.api import ApiResponse, Forbidden, NotFound
 from sources.kube.decode_fields import rfc3339
-from tests.bayplan.test_doctor import FRESH, FakeInstallation
+from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_namespace, raw_pod

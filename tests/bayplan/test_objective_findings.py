@@ -17,7 +17,7 @@ from policies.values.tolerances import Service, Tolerances
 from sources.kube.tolerances import TOLERANCES, encode_tolerances
 from sources.signals.latency_queries import title_of
 from sources.signals.probing import Report
-from tests.bayplan.test_doctor import FRESH, FakeInstallation
+from tests.bayplan.fake_installation import FRESH, FakeInstallation
 from tests.builders import NOW
 from tests.manifests import NAMESPACE
 from tests.raw import raw_workload

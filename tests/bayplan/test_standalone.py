@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from bayplan.cli import main
-from tests.bayplan.test_doctor import FakeInstallation
+from tests.bayplan.fake_installation import FakeInstallation
 from tests.bayplan.test_explain import Api
 from tests.descheduler.cycle.test_stuck_pods import add, alone, crash, fail
 
