@@ -19,6 +19,7 @@ from policies.values.resources import CPU, MEMORY
 from policies.values.tolerances import MARGIN, SHARED_UP_TO
 
 _SATURATED: Final = 0.98  # from here on, use no longer shows how much CPU is wanted
+_NEAR_LIMIT: Final = 0.1  # of a node; a learned limit may be this much too high, so it excuses no measured miss there
 
 
 class _Difference(NamedTuple):
@@ -66,8 +67,9 @@ class Comparison:
             margin = MARGIN if any(one.was_overloaded for one in left) else SMALL_SHARE
             without, with_moves = self._excess(self._without, node), self._excess(self._with, node)
             if left and without > margin and with_moves <= -MARGIN and node not in self._unsettled:
-                yield _Difference(node, self._namespace_of(left), 1, left)
-            elif came and without <= 0 < with_moves:
+                if not (self._observed and any(map(self._may_be_refused, left))):
+                    yield _Difference(node, self._namespace_of(left), 1, left)
+            elif came and self._is_newly_overloaded(node):
                 yield _Difference(node, self._namespace_of(came), -1, came)
 
     def misses(self) -> Iterator[_Difference]:
@@ -104,6 +106,9 @@ class Comparison:
         excesses = (load(node, name) - limit for name, limit in self._readings.limits.items())
         return max(filter(math.isfinite, excesses), default=math.nan)
 
+    def _is_newly_overloaded(self, node: str) -> bool:
+        return self._excess(self._without, node) <= 0 < self._excess(self._with, node)
+
     def _is_needless(self, move: FollowedMove) -> bool:
         """Return whether earlier observed moves would have taken the pod, or relieved the source, which stays busy."""
         node = move.source
@@ -111,8 +116,23 @@ class Comparison:
             return True
         if all(one.source != node for one in self._touching.get(node, ())) or self._excess(self._with, node) > 0:
             return False
-        staying = {workload_of(pod) for pod in self._readings.pods_on.get(node, ()) if pod.uid not in self._moved}
+        staying = self._staying_on(node)
         return all(self._is_cured(name, miss, node, node) for name, miss in move.misses.items() if name in staying)
+
+    def _may_be_refused(self, move: FollowedMove) -> bool:
+        """Return whether an observed move, on top of earlier ones, leaves its destination over a service's limit.
+
+        It was judged without them. Enforcing would have seen them, and might have found no other node.
+        """
+        node = move.destination
+        came = [one.pod for one in self._touching[node] if one.destination == node]
+        if move.pod == came[0] or self._is_newly_overloaded(node):  # the latter is subtracted instead
+            return False
+        services = self._staying_on(node) | {workload_of(self._readings.cluster.pods[uid]) for uid in came}
+        return self._with(node, CPU) > self._readings.tolerances.node_limit(services)
+
+    def _staying_on(self, node: str) -> set[str]:
+        return {workload_of(pod) for pod in self._readings.pods_on.get(node, ()) if pod.uid not in self._moved}
 
     def _add(self, move: FollowedMove) -> None:
         self._moved[move.pod] = move
@@ -169,10 +189,11 @@ class Comparison:
 
     def _is_harmed(self, service: str, source: str, destination: str) -> bool:
         """Return whether the added load explains a miss or, while observing, would bring one about."""
+        doubt, if_unknown = (MARGIN, HOT) if self._observed else (_NEAR_LIMIT, SHARED_UP_TO)
         for name in self._readings.use.keys() - {MEMORY}:
             without, with_moves = self._without(source, name), self._with(destination, name)
             limit = self._tolerated(service, name)
-            misses_from = limit - MARGIN if math.isfinite(limit) else HOT if self._observed else SHARED_UP_TO
+            misses_from = limit - doubt if math.isfinite(limit) else if_unknown
             if without <= min(limit + MARGIN, with_moves - MARGIN) and with_moves > misses_from:
                 return True
         return False

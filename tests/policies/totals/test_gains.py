@@ -224,6 +224,41 @@ def test_a_miss_at_the_destination_is_subtracted_if_the_load_explains_it(load, h
     assert meter.sample(n1=0.3, n2=load) == harm
 
 
+@pytest.mark.parametrize(("slack", "harm"), [(-0.1, {MISSED: -60}), (0.1, {})])
+def test_a_learned_limit_does_not_excuse_a_miss_that_is_measured_just_below_it(slack, harm):
+    meter = relieved()
+    meter.pods["db"], meter.slack = replace(meter.pods["db"], node="n2"), {"uid-db": slack}
+
+    assert meter.sample(n1=0.3, n2=0.64) == harm
+
+
+@pytest.mark.parametrize("first", ["db", "other"], ids=["the service would have come", "the service is there"])
+@pytest.mark.parametrize(("load", "gain"), [(0.38, {}), (0.3, {ENDED: 1})])
+def test_observed_moves_end_no_overload_if_together_they_break_a_limit_at_their_destination(first, load, gain):
+    meter = _Meter("observe").observe(first)
+    meter.now += 1
+    meter.observe().pods["db"] = make_pod("db", workload="db", node="n1" if first == "db" else "n2")
+    meter.measured = {f"uid-{first}": 0.04}
+
+    assert meter.sample(n2=load) == gain
+
+
+def test_observed_moves_that_together_overload_a_destination_pay_for_it_once():
+    meter = _Meter("observe").observe().observe("b")
+    meter.records[1] = replace(meter.records[1], node="n3")
+    meter.pods |= {"b": make_pod("b", node="n3"), "db": replace(meter.pods["db"], node="n2")}
+    meter.sample(n2=0.35, n3=0.95)
+
+    assert meter.sample() == {OVERLOAD: 60}
+
+
+def test_the_first_observed_move_to_a_node_was_judged_as_a_real_one_and_counts_though_the_load_there_rises():
+    meter = _Meter("observe").observe()
+    meter.pods["db"] = replace(meter.pods["db"], node="n2")
+
+    assert meter.sample(n2=0.5) == {ENDED: 1}
+
+
 @pytest.mark.parametrize(("uses", "restored"), [(0.3, 1), (0.2, None)])
 def test_an_observed_move_would_restore_an_objective_only_if_the_service_tolerates_what_is_left(uses, restored):
     meter = _Meter("observe").observe()

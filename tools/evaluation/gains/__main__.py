@@ -28,7 +28,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
             found[f"{one.figure}, {one.mode}"].append(one)
     for name, claims in found.items():
         claimed, true = sum(one.claimed for one in claims), sum(one.true for one in claims)
-        print(f"{name}: {claimed:.0f} of {true:.0f} claimed; too high in {sum(one.is_too_high for one in claims)} runs")
+        share, too_high = f" ({claimed / true:.0%})" if true > 0 else "", sum(one.is_too_high for one in claims)
+        print(f"{name}: {claimed:.0f} of {true:.0f} claimed{share}; too high in {too_high} runs")
     return int(any(one.is_too_high for claims in found.values() for one in claims))
 
 
