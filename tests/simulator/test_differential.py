@@ -119,6 +119,36 @@ def test_a_dip_is_excused_only_at_the_moment_of_its_cause(actor, at, name):
     assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
 
 
+def plan_excuses(*, recreate=True, replicas=2, dip=((50, 1), (60, 2)), rule="plan", seated=(0, 1)):
+    """Name the exceptions for a pod that Bayplan itself evicts after 50 s."""
+    alone = outcome(ready={"web": [(0, replicas)], "new": [(60, seated[0])]})
+    held = outcome(
+        ready={"web": [(0, replicas), *dip], "new": [(60, seated[1])]},
+        changes=[PodChange(50, "web", "web-0", "n1", "stopping")],
+        moved={"web-0": rule},
+    )
+    pair = Pair(scene=scene(workload=replace(WEB, nodes=("n1",) * replicas, recreate=recreate)), alone=alone, held=held)
+    return {name_exception(harm, pair) for harm in find_harms(pair)}
+
+
+PLAN_EXCUSES = {
+    "all the evidence": ({}, "room made without a surge"),
+    "it could surge": ({"recreate": False}, None),
+    "the only replica": ({"replicas": 1, "dip": ((50, 0), (60, 1))}, None),
+    "two at once": ({"replicas": 3, "dip": ((50, 1), (60, 3))}, None),
+    "it stays short": ({"dip": ((50, 1),)}, None),
+    "another moment": ({"dip": ((40, 1), (60, 2))}, None),
+    "another rule": ({"rule": "evenOut"}, None),
+    "in vain": ({"seated": (0, 0)}, None),
+    "needless": ({"seated": (1, 1)}, None),
+}
+
+
+@pytest.mark.parametrize(("case", "name"), PLAN_EXCUSES.values(), ids=PLAN_EXCUSES)
+def test_a_plan_may_only_take_one_spare_replica_that_cannot_surge(case, name):
+    assert plan_excuses(**case) == {name}
+
+
 @pytest.mark.parametrize(("findings", "code"), [((), 0), (("web is down",), 1)])
 def test_command_counts_exceptions_and_fails_on_anything_else(monkeypatch, capsys, findings, code):
     known = (KnownFinding("unseen notice", "web-0 loses 5 s"),)
