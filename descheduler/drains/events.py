@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Final
 
 from descheduler.reporting.events import EventWriter, Notice, about_pod, about_workload
+from policies.drains import stranded
 from policies.values.cluster import Cluster
 from policies.values.drains import Drainer, EvictionHold, HoldPhase, PassCause
 from policies.values.formatting import format_duration
@@ -24,6 +25,11 @@ _DRAINERS: Final = {
     Drainer.KUBECTL: "kubectl drain",
     Drainer.KARPENTER: "Karpenter",
     Drainer.CLUSTER_AUTOSCALER: "Cluster Autoscaler",
+}
+# The messages of these causes quote an administrator or the policy, or name another team's workload.
+_DISCREET: Final[dict[PassCause | None, str]] = {
+    PassCause.HALTED: "Bayplan is paused or stopped",
+    PassCause.STRANDED: stranded.describe("another workload of the node"),
 }
 
 
@@ -65,8 +71,7 @@ def _describe_step(before: EvictionHold, hold: EvictionHold) -> Iterator[tuple[s
     """Yield the reason and message of each Event."""
     is_new, who = not before.changed_at, _DRAINERS.get(hold.drainer, "another program")
     asks = f"{who} asked to evict {hold} from {hold.node}"
-    # A halt's message quotes an administrator, or the policy.
-    why = "Bayplan is paused or stopped" if hold.cause is PassCause.HALTED else hold.message
+    why = _DISCREET.get(hold.cause, hold.message)
     if hold.holding and (is_new or not before.holding):
         longest = format_duration(round(hold.deadline - hold.requested_at))
         yield "DrainHeld", f"{asks}; Bayplan holds that until a replacement is Ready, for at most {longest}"

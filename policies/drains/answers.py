@@ -4,7 +4,7 @@ import math
 from dataclasses import dataclass, replace
 from typing import Final
 
-from policies.drains import add_ons, callers, eligibility
+from policies.drains import add_ons, callers, eligibility, stranded
 from policies.drains.deadlines import deadline_of, end_by_notice, identify_drainer
 from policies.drains.holds import hidden_siblings, why_waiting
 from policies.drains.new_nodes import why_no_node_comes, why_room_stays_short
@@ -85,7 +85,14 @@ def _note_retry(
         alone = len(around.holds_on(hold.node)) == 1  # spares most retries a read
         if alone and callers.has_stopped_at(hold, _identify(request, context, around), around, now=context.now):
             return replace(hold, impatient=True)
+    if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, around)):
+        return replace(hold, stranded=workload, retried_at=context.now)
     return replace(hold, retried_at=context.now) if context.now - hold.last_request_at >= NOTE_EVERY else None
+
+
+def _find_stranded(pod: Pod, drainer: Drainer | None, context: EvictionContext, around: Surroundings) -> str:
+    """Name a workload for whose sake a pod goes unreplaced. One that its PDB keeps leaves sooner by a surge."""
+    return around.find_stranded(drainer) if eligibility.is_evictable(pod, context) else ""
 
 
 def _identify(request: EvictionRequest, context: EvictionContext, around: Surroundings) -> Drainer:
@@ -150,6 +157,8 @@ def _answer_first(
         return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
     if context.observing:
         return Answer("observing", eligibility.why_observed(context.policy, pod.namespace), note=hold)
+    if workload := _find_stranded(pod, drainer, context, around):  # the hold only tells the pod's owners why
+        return Answer("stranded", stranded.describe(workload), note=replace(hold, stranded=workload))
     advice = callers.advice_for(request.caller, drainer)
     return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
@@ -246,6 +255,8 @@ def _give_way(
     """Let a held pod go if the wait has turned out to be needless, harmful or in vain."""
     if not eligibility.is_evictable(pod, context):
         return None
+    if hold.stranded:
+        return Answer("stranded", stranded.describe(hold.stranded))
     if request.caller == hold.caller:
         scripted = hold.drainer is Drainer.UNKNOWN and callers.is_playbook(hold.caller, around, context.policy.drains)
         impatient = hold.impatient or (scripted and _identify(request, context, around) is Drainer.UNKNOWN)

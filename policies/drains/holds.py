@@ -9,7 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
-from policies.drains import eligibility, replacements
+from policies.drains import eligibility, replacements, stranded
 from policies.drains.autoscalers import end_of_veto, why_looping
 from policies.drains.deadlines import deadline_of, end_by_notice, longest_hold, slowdown_of
 from policies.drains.new_nodes import why_no_node_comes
@@ -30,7 +30,7 @@ NOT_READY: Final = "is not Ready"
 NOT_SCHEDULED: Final = "is not scheduled"
 _SILENT: Final = "the caller has stopped retrying"
 _MOST_ADDED: Final = 2  # replicas that an autoscaler on memory may add, as for a rule's surge
-_FITS_NOWHERE_AFTER: Final = 3.0  # seconds; before kubectl's first retry
+_REVOCABLE: Final = frozenset({PassCause.HALTED, PassCause.STRANDED})
 _TRY_AGAIN_AFTER: Final = 10.0
 _CLOCKS_DIFFER: Final = 2.0  # seconds; the webhook and the leader each estimate the API server's time
 _KEEP_ENDED: Final = 8 * 86_400.0  # seconds; until after a weekly run of the same caller
@@ -184,7 +184,7 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
         yield PassCause.OBSERVING, _why_only_observed(hold, context)
     if why := eligibility.why_out_of_scope(pod, context) or eligibility.why_cannot_surge(pod, context):
         yield PassCause.CANNOT_SURGE, why
-    if hold.cause is not None and hold.cause is not PassCause.HALTED and not _is_tried_again(hold, pod, context):
+    if hold.cause is not None and hold.cause not in _REVOCABLE and not _is_tried_again(hold, pod, context):
         yield hold.cause, hold.message
     if (halt := eligibility.find_drain_halt(context.policy, context.controls, hold.namespace)) is not None:
         yield PassCause.HALTED, halt.message
@@ -192,6 +192,8 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
         noticed = context.now >= end_by_notice(hold, pod, context)
         why = "timed out, to leave the pod its grace period on a spot node" if noticed else "timed out"
         yield PassCause.DEADLINE, prefixed(why, hold.message or "no leader started a replacement")
+    if hold.stranded and eligibility.is_evictable(pod, context):
+        yield PassCause.STRANDED, stranded.describe(hold.stranded)
     if pod.detached is not None:
         yield from ((PassCause.FAILED, why) for why in _failures(hold, pod, state))
     elif hold.phase is not HoldPhase.SURGING:
@@ -234,7 +236,7 @@ def _failures(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator[str]:
     if why := why_broken(new, context.now):
         yield why
     unfit_for = 0.0 if new.node else context.now - (new.unschedulable_since or context.now)
-    if unfit_for >= _FITS_NOWHERE_AFTER and not new.nominated_node and eligibility.is_evictable(pod, context):
+    if unfit_for >= stranded.FITS_NOWHERE_AFTER and not new.nominated_node and eligibility.is_evictable(pod, context):
         why = why_no_node_comes(new, hold.drainer, context.policy.drains, is_growing=state.is_growing)
         yield from [f"its replacement fits on no node, and {why}"] if why else ()
     stuck = unfit_for >= UNSCHEDULABLE_FOR
@@ -324,6 +326,8 @@ def _cause_of_leaving(hold: EvictionHold, context: EvictionContext) -> tuple[Pas
 
 
 def _cause_of_going_early(hold: EvictionHold, context: EvictionContext) -> _Reason:
+    if hold.stranded:
+        return PassCause.STRANDED, stranded.describe(hold.stranded)
     if hold.impatient:
         return (
             PassCause.FAILED,

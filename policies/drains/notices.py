@@ -47,6 +47,11 @@ def is_draining(node: Node) -> bool:
     return node.cordoned or node.terminating or any(marked)
 
 
+def is_doomed(node: Node, caller: str = "") -> bool:
+    """Return whether an autoscaler or a notice takes a node away, so that the end of its drain brings no room."""
+    return _is_handler(caller) or any(one.key in REMOVAL_TAINTS or one.key in _NOTICE_TAINTS for one in node.taints)
+
+
 def notice_of(node: Node | None, drainer: Drainer, caller: str = "") -> float:
     """Return how many seconds after the start of its drain a node may be switched off, or infinity."""
     if node is None:

@@ -11,11 +11,11 @@ from enum import StrEnum
 from functools import partial
 from typing import Final
 
-from policies.drains import add_ons, eligibility
+from policies.drains import add_ons, eligibility, stranded
 from policies.drains.added_nodes import AddedNodes
 from policies.drains.deadlines import longest_hold
 from policies.drains.new_nodes import may_grow, why_no_node_comes, why_room_stays_short
-from policies.drains.notices import notice_of, spare_time
+from policies.drains.notices import is_doomed, notice_of, spare_time
 from policies.drains.room import SHORT_OF_ROOM, OpenRoom, demand_of
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.limits import check_pdb, pdb_never_allows
@@ -112,6 +112,7 @@ class DrainPreviewer:
         self._down = {name for name, node in context.cluster.nodes.items() if not node.ready}
         self._serving: dict[WorkloadRef, Counter[str | None]] = {}
         self._starts: dict[WorkloadRef | None, float] = {}
+        self._stranded: dict[str, Pod | None] = {}  # by node
 
     def preview(self, pod: Pod) -> PodPreview:
         """Predict what a drain of its node does to a bound pod. One that needs no surge may still get one."""
@@ -188,7 +189,7 @@ class DrainPreviewer:
             why = self._why_not_awaited(pod)
             end = f"and {why}" if why else f"unless one is added within {deadline}"
             return found.without_surge(f"its replacement fits on no other node, {end}")
-        if pod.detached is None and (why := self._why_short_of_room(pod)):
+        if pod.detached is None and (why := self._why_short_of_room(pod) or self._why_hurried(pod)):
             return found.without_surge(f"no surge: {why}")
         message = "its replacement starts first"
         if start > (shortest := longest_hold(Drainer.CLUSTER_AUTOSCALER, None, settings)):
@@ -212,6 +213,28 @@ class DrainPreviewer:
             Drainer.KUBECTL, self._context.policy.drains, noticed=noticed, is_growing=self._is_growing
         )
         return f"{SHORT_OF_ROOM}, and {fixed}" if fixed and self._is_rival(pod) else None
+
+    def _why_hurried(self, pod: Pod) -> str | None:
+        context, node = self._context, self._context.cluster.nodes.get(pod.node or "")
+        if self._occupancy is None or node is None or is_doomed(node) or not eligibility.is_evictable(pod, context):
+            return None
+        if node.name not in self._stranded:
+            pods = context.view.pods_on.get(node.name, ())
+            blocked = any(stranded.blocks_drain(one, context) for one in pods)
+            self._stranded[node.name] = None if blocked else next(filter(self._would_be_stranded, pods), None)
+        found = self._stranded[node.name]
+        return stranded.describe(str(context.cluster.workload_of.get(found.uid))) if found else None
+
+    def _would_be_stranded(self, pod: Pod) -> bool:
+        context = self._context
+        if not stranded.is_replica(pod) or self._predict_plain(pod).outcome is not Outcome.GAP:
+            return False
+        bound = (one.priority for one in context.cluster.pods.values() if one.node and not one.ended)
+        lowest = context.view.memo(stranded.needs_free_room, lambda: min(bound))
+        if not stranded.needs_free_room(pod, lowest_priority=lowest):
+            return False
+        leaves = self._why_not_awaited(pod) or eligibility.why_not_held(pod, context)
+        return bool(leaves) and not self._fits_elsewhere(pod, surging=False)
 
     def _is_rival(self, pod: Pod) -> bool:
         view, node = self._context.view, pod.node or ""

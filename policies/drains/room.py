@@ -1,6 +1,7 @@
 """Tells whether the pods of a drain compete for room. A hold would then change which workload is left without."""
 
 from collections.abc import Callable, Iterable
+from functools import partial
 from typing import Final
 
 import numpy as np
@@ -45,21 +46,9 @@ class OpenRoom:
         It packs by best fit, decreasing. If PDBs let none go, nobody loses its room, and only a surge ends the drain.
         A system-critical pod that may find no room is always among them: its rivals are the pods that it would preempt.
         """
-        moving = sorted(filter(_gets_replacement, pods), key=demand_of, reverse=True)
-        moving.sort(key=lambda one: np.count_nonzero(self._allowed_for(one)))  # those with the least choice first
-        others, left = ~np.isin(self._names, [*{one.node or "" for one in moving}]), self._free.copy()
-
-        def fits(pod: Pod, room: NDArray[np.float64]) -> Mask:
-            cpu, memory, slots = demand_of(pod)
-            roomy: Mask = (room[0] >= cpu) & (room[1] >= memory) & (room[2] >= slots)
-            return self._allowed_for(pod) & others & roomy
-
-        def place(pod: Pod) -> bool:
-            if not (nodes := fits(pod, left)).any():
-                return False
-            left[:, np.where(nodes, left[0], np.inf).argmin()] -= demand_of(pod)
-            return True
-
+        moving, others = self._line_up(filter(_gets_replacement, pods))
+        left = self._free.copy()
+        fits, place = partial(self._fits, among=others), partial(self._place, room=left, among=others)
         unplaced = [one for one in moving if not place(one)]
         pushing = {one.uid for one in moving if unplaced and preempts_others(one) and not fits(one, left).any()}
         if not any(fits(one, self._free).any() for one in unplaced):
@@ -69,6 +58,28 @@ class OpenRoom:
             return pushing
         # What fits twice also fits if it comes last.
         return pushing | {one.uid for one in reversed(moving) if not place(one)}
+
+    def find_unplaced(self, pods: Iterable[Pod]) -> list[Pod]:
+        """Pack pods likewise, and return those that are left over."""
+        (moving, others), left = self._line_up(pods), self._free.copy()
+        return [one for one in moving if not self._place(one, left, among=others)]
+
+    def _line_up(self, pods: Iterable[Pod]) -> tuple[list[Pod], Mask]:
+        """Return pods in the order of packing, and the nodes that none of them leaves."""
+        moving = sorted(pods, key=demand_of, reverse=True)
+        moving.sort(key=lambda one: np.count_nonzero(self._allowed_for(one)))  # those with the least choice first
+        return moving, ~np.isin(self._names, [*{one.node or "" for one in moving}])
+
+    def _fits(self, pod: Pod, room: NDArray[np.float64], *, among: Mask) -> Mask:
+        cpu, memory, slots = demand_of(pod)
+        roomy: Mask = (room[0] >= cpu) & (room[1] >= memory) & (room[2] >= slots)
+        return self._allowed_for(pod) & among & roomy
+
+    def _place(self, pod: Pod, room: NDArray[np.float64], *, among: Mask) -> bool:
+        if not (nodes := self._fits(pod, room, among=among)).any():
+            return False
+        room[:, np.where(nodes, room[0], np.inf).argmin()] -= demand_of(pod)
+        return True
 
     def _allowed_for(self, pod: Pod) -> Mask:
         wants = pod.constraints

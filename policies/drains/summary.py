@@ -20,6 +20,7 @@ _OUTCOMES: Final[Mapping[str, str]] = {
     PassCause.DEADLINE: "timed out",
     PassCause.CANNOT_SURGE: "could not surge",
     PassCause.NOT_NEEDED: "needed no surge",
+    PassCause.STRANDED: "left early for a workload that needed the node back",
 }
 
 

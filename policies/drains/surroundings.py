@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from policies.drains.eligibility import keeps_serving
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import Node
-from policies.values.drains import EvictionHold
+from policies.values.drains import Drainer, EvictionHold
 from policies.values.pods import Pod
 
 
@@ -43,6 +43,10 @@ class Surroundings:
     def is_short_of_room(self) -> bool:
         """Return whether the pod competes with other drained pods for the room on the other nodes."""
         return False
+
+    def find_stranded(self, _drainer: Drainer | None = None, /) -> str:
+        """Name another workload that is down until the drain ends or, given its drainer, will be. Or return ""."""
+        return ""
 
     def neighbours(self) -> Iterable[Pod]:
         """Return the other pods of the node."""

@@ -50,6 +50,7 @@ class PassCause(StrEnum):
     CANNOT_SURGE = "cannot-surge"
     NOT_NEEDED = "not-needed"  # other replicas serve
     FAILED = "failed"
+    STRANDED = "stranded"  # another workload is down until the drain ends
 
 
 class Stake(StrEnum):
@@ -100,6 +101,7 @@ class EvictionHold:
     attempt: int = 1
     release_by: float = 0.0  # for a spot node's notice to leave the pod its grace period; 0 without a notice
     impatient: bool = False  # the caller has stopped at this refusal
+    stranded: str = ""  # another workload that is down until the drain ends
     observed: bool = False
 
     phase: HoldPhase = HoldPhase.WAITING

@@ -51,6 +51,7 @@ def _encode_spec(hold: EvictionHold) -> dict[str, Any]:
         "attempt": hold.attempt,
         "releaseBy": hold.release_by or None,
         "impatient": hold.impatient or None,
+        "stranded": hold.stranded or None,
         "mode": "observe" if hold.observed else "enforce",
     }
 
@@ -93,6 +94,7 @@ def decode_hold(raw: Mapping[str, Any]) -> EvictionHold:
         attempt=int(spec.get("attempt") or 1),
         release_by=float(spec.get("releaseBy") or 0),
         impatient=bool(spec.get("impatient")),
+        stranded=spec.get("stranded") or "",
         observed=spec.get("mode") == "observe",
         phase=decode_enum(HoldPhase, status.get("phase"), HoldPhase.PASSING),
         changed_at=float(status.get("changedAt") or 0),
@@ -135,7 +137,8 @@ class HoldStore:
 
     def note_retry(self, hold: EvictionHold) -> EvictionHold:
         """Store that the caller has asked again, whatever else has changed."""
-        spec = {"retriedAt": hold.retried_at} | ({"impatient": True} if hold.impatient else {})
+        found = {"impatient": hold.impatient, "stranded": hold.stranded}
+        spec = {"retriedAt": hold.retried_at} | {key: value for key, value in found.items() if value}
         return self._send("PATCH", hold.pod_uid, body={"spec": spec}, content_type=_MERGE)
 
     def update(self, hold: EvictionHold) -> EvictionHold:

@@ -3,7 +3,7 @@
 import pytest
 
 from controlplane.findings import Violation
-from tests.controlplane.draining import Script
+from tests.controlplane.draining import READY, Script
 
 
 def surging():
@@ -22,11 +22,21 @@ def protected(pods):
     return Script(pods).edit("PodDisruptionBudget", "web", spec={"selector": {}, "minAvailable": 1})
 
 
+def beside_unfit_pod(*, evicted):
+    owned = {"ownerReferences": [{"kind": "StatefulSet", "name": "db", "uid": "db", "controller": True}]}
+    unfit = {"type": "PodScheduled", "status": "False", "reason": "Unschedulable"}
+    script = Script().edit("Node", "n1", spec={"unschedulable": True}).edit("Node", "n2", metadata={"namespace": ""})
+    script.edit("Pod", "db-0", metadata=owned, spec={"nodeName": "n1"}, status={"conditions": [READY]})
+    script.edit("Pod", "db-1", metadata=owned, spec={}, status={"conditions": [unfit]})
+    return (script.delete("db-0") if evicted else script).wait(5)
+
+
 def kinds(script):
     return [one.kind for one in script.audit_holds().findings]
 
 
 IN_ORDER = {
+    "as another workload needed the node back": lambda: beside_unfit_pod(evicted=True).ask("a"),
     "replaced": lambda: surging().probe("new", ready=True).ask("a"),
     "unready, or unable to surge": lambda: Script().probe("a", ready=False).ask("a"),
     "at the deadline": lambda: surging().retry("a", 85).wait(5).ask("a"),
@@ -39,6 +49,7 @@ IN_ORDER = {
     ),
 }
 TOO_EARLY = {
+    "the other workload serves": lambda: beside_unfit_pod(evicted=False).ask("a"),
     "never held": lambda: Script().ask("a"),
     "unready replacement": lambda: surging().ask("a"),
     "short deadline for kubectl": lambda: surging().retry("a", 45).ask("a"),

@@ -119,6 +119,19 @@ def test_a_dip_is_excused_only_at_the_moment_of_its_cause(actor, at, name):
     assert [name_exception(harm, pair) for harm in find_harms(pair)] == [name]
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("free", "boot_time", "settings"), [(0, 1000, {}), (1, 0, {}), (0, 0, {}), (0, 60, {"waitForNodes": False})]
+)
+def test_no_hold_keeps_a_workload_waiting_for_its_node(free, boot_time, settings):
+    workloads = WEB, Workload(name="x", nodes=("n1",), cores=2, recreate=True), Workload(name="y", nodes=("n2",))
+    full = replace(scene(replace(KUBECTL, returns_after=20)), free={"n1": 0, "n2": free}, workloads=workloads)
+
+    result = judge(replace(full, boot_time=boot_time, settings=settings))
+
+    assert (result.findings, result.exceptions) == ((), ())
+
+
 def plan_excuses(*, recreate=True, replicas=2, dip=((50, 1), (60, 2)), rule="plan", seated=(0, 1)):
     """Name the exceptions for a pod that Bayplan itself evicts after 50 s."""
     alone = outcome(ready={"web": [(0, replicas)], "new": [(60, seated[0])]})

@@ -71,6 +71,7 @@ class HoldAudit:
     rules: HoldRules
     unfit_at: Sequence[float] = ()  # when a pod was found to fit on no node
     findings: list[Finding] = field(default_factory=list)
+    unfit_of: dict[str, list[float]] = field(default_factory=dict)  # the same, by the UID of the pod's owner
     counts: Counter[str] = field(default_factory=Counter)
     _state: ReplayedState = field(default_factory=ReplayedState)
     _holds: dict[str, Object] = field(default_factory=dict)  # by the pod's UID, like the next four
@@ -78,6 +79,7 @@ class HoldAudit:
     _created: dict[str, float] = field(default_factory=dict)
     _detached: dict[str, float] = field(default_factory=dict)
     _excuses: dict[str, str] = field(default_factory=dict)
+    _served_on: dict[str, dict[str, Object]] = field(default_factory=dict)  # a pod, by node and owner
     _spent: set[str] = field(default_factory=set)  # replacements for which a pod has left
     _blocked: dict[str, float] = field(default_factory=dict)  # by namespace: until when no pod could be created
     _reported: set[tuple[str, Violation]] = field(default_factory=set)
@@ -89,6 +91,8 @@ class HoldAudit:
         self._state.apply(change)
         if change.kind == "Pod":
             self._created.setdefault(metadata["uid"], change.at)
+            if is_healthy(body):
+                self._served_on.setdefault(body["spec"]["nodeName"], {})[_owner_of(body)] = body
             if before and replica_set_of(before) and not replica_set_of(body):
                 self._detached[metadata["uid"]] = change.at
                 if wait := self._waits.get(metadata["uid"]):
@@ -190,7 +194,19 @@ class HoldAudit:
         if not by_hand and any(0 <= at - request.at <= _ROUNDING for at in self.unfit_at):
             return "as room was short"
         gave_up = any(_shows_impatience(one, name, by_hand=by_hand) for one in self._holds.values())
-        return "as their drainer never waited" if gave_up else ""
+        return "as their drainer never waited" if gave_up else self._why_hurried(request)
+
+    def _why_hurried(self, request: DrainRequest) -> str:
+        """Look for another workload of the node that serves nowhere else, and whose new pod fits on no node."""
+        node = request.pod["spec"]["nodeName"]
+        for owner, pod in self._served_on.get(node, {}).items():
+            members = [*self._state.members(self._workload(pod))]
+            serves_on = {one["spec"]["nodeName"] for one in members if is_healthy(one)}
+            soon = any(0 <= at - request.at <= _ROUNDING for at in self.unfit_of.get(owner, ()))
+            down = (soon and serves_on <= {node}) or (not serves_on and any(map(_is_unfit, members)))
+            if down and self._workload(pod) != self._workload(request.pod):
+                return "as another workload needed the node back"
+        return ""
 
     def _judge_delay(self, request: DrainRequest, wait: _Wait) -> None:
         if request.answer == "held":
@@ -237,6 +253,14 @@ class HoldAudit:
             self.findings.append(Finding(f"{request.pod['metadata']['name']} {text}", kind, seen))
 
 
+def _owner_of(pod: Object) -> str:
+    return next((str(one["uid"]) for one in pod["metadata"].get("ownerReferences") or ()), "")
+
+
+def _is_unfit(pod: Object) -> bool:
+    return "status" in pod and condition(pod, "PodScheduled").get("reason") == "Unschedulable"
+
+
 def _blocks_pods(kind: str, body: Object) -> bool:
     if kind == "ResourceQuota":
         return bool(body["spec"]["hard"].get("pods") == "0")
@@ -261,10 +285,10 @@ def held_pods(requests: Sequence[DrainRequest]) -> frozenset[str]:
 
 def audit_holds(changes: Sequence[ObjectRevision], requests: Sequence[DrainRequest], rules: HoldRules) -> HoldAudit:
     """Replay the changes, and judge each request by the cluster as it was then."""
-    pods = (one for one in changes if one.kind == "Pod" and "status" in one.body)
-    audit = HoldAudit(
-        rules, [one.at for one in pods if condition(one.body, "PodScheduled").get("reason") == "Unschedulable"]
-    )
+    unfit = [one for one in changes if one.kind == "Pod" and _is_unfit(one.body)]
+    audit = HoldAudit(rules, [one.at for one in unfit])
+    for one in unfit:
+        audit.unfit_of.setdefault(_owner_of(one.body), []).append(one.at)
     events: Sequence[Sequence[ObjectRevision | DrainRequest]] = changes, requests
     for event in merge(*events, key=lambda one: one.revision):
         if isinstance(event, DrainRequest):

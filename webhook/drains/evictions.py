@@ -19,6 +19,7 @@ from webhook.drains.budget import OwnBudget
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
 from webhook.drains.room import RivalFinder
+from webhook.drains.stranded import StrandedFinder
 from webhook.drains.surroundings import ReadNeeded, Replica, WatchedSurroundings
 from webhook.reviewer import Response, ReviewerDependencies, Task
 
@@ -35,7 +36,8 @@ class EvictionReviewer:
         self.caches = Caches(deps.api, deps.policy, namespace=deps.namespace, clock=deps.clock, health=deps.health)
         self.watch = self.caches.watch
         self._notes = HoldNotes(HoldStore(deps.api, deps.namespace), partial(self.watch.get, HOLDS), deps.clock)
-        self._replica = Replica(deps.api, self.caches, self._notes, deps.clock, RivalFinder(self.caches))
+        room = RivalFinder(self.caches)
+        self._replica = Replica(deps.api, self.caches, self._notes, deps.clock, room, StrandedFinder(self.caches, room))
         self._budget = OwnBudget(self.caches, deps.pod_name)
         self._answers = Counter(
             "bayplan_webhook_evictions",

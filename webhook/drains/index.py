@@ -3,17 +3,24 @@
 import math
 import operator
 import threading
+from collections import Counter, deque
 from collections.abc import Callable, Iterator
 from collections.abc import Set as AbstractSet
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Final
 
 from policies.drains.callers import is_sign_of_impatience
 from policies.drains.notices import is_draining
 from policies.drains.room import demand_of
+from policies.drains.stranded import is_replica
 from policies.values.cluster import NODES, PODS, Node
 from policies.values.drains import HOLDS, EvictionHold
-from policies.values.pods import Pod
+from policies.values.pods import Owner, Pod
 from sources.kube.informers import ObjectChange
+from sources.kube.workload_index import workload_name
+
+_WATCHES_DIFFER: Final = 2.0  # seconds by which an eviction may show before its node's cordon
+_MOST_JUST_LEFT: Final = 250  # the pods of a very large node
 
 
 @dataclass(slots=True)
@@ -24,6 +31,7 @@ class _Closure:
     seen_open: bool  # otherwise it may have been closed long before this replica started
     cordoned_by: str | None = None
     pod_left_at: float = -math.inf
+    left: dict[Owner | None, Pod] = field(default_factory=dict)  # the last Ready pod of each controller
 
 
 class DrainIndex:
@@ -31,7 +39,10 @@ class DrainIndex:
 
     def __init__(self, now: Callable[[], float]) -> None:
         self.closures: dict[str, _Closure] = {}
+        self.openings = 0  # how often a node has begun to take pods
         self._now = now
+        self._priorities: Counter[int] = Counter()
+        self._just_left: deque[tuple[float, Pod]] = deque(maxlen=_MOST_JUST_LEFT)
         self._used: dict[str, tuple[int, ...]] = {}
         self._lock = threading.Lock()
         self._groups: dict[tuple[str, ...], dict[str, None]] = {}
@@ -41,7 +52,7 @@ class DrainIndex:
         if change.kind == NODES:
             self._heard_node((change.after or change.before).name, change.before, change.after)
         elif change.kind == PODS:
-            before, after = ({(PODS, one.node)} if one and one.node else set() for one in (change.before, change.after))
+            before, after = (set(_groups_of_pod(one)) for one in (change.before, change.after))
             self._move((change.after or change.before).uid, before, after)
             self._count(change.before, change.after)
             self._note_leaving(change.before, change.after)
@@ -52,6 +63,19 @@ class DrainIndex:
     def pods_on(self, node: str) -> list[str]:
         """Return the pods of a node."""
         return self._members(PODS, node)
+
+    def pods_of_owner(self, pod: Pod) -> list[str]:
+        """Return the replicas with a pod's controller, if the index of workloads does not have them."""
+        return self._members("owner", pod.owner.uid) if pod.owner else []
+
+    def pods_that_left(self, node: str) -> list[Pod]:
+        """Return a pod of each controller that has lost a Ready one in a node's current drain, as it was then."""
+        closure = self.closures.get(node)
+        return [] if closure is None else list(closure.left.values())
+
+    def lowest_priority(self) -> int:
+        """Return the lowest priority of any pod that keeps room."""
+        return min((priority for priority, count in dict(self._priorities).items() if count), default=0)
 
     def used_on(self, node: str) -> tuple[int, ...]:
         """Return the sum of `demand_of` over a node's pods."""
@@ -93,22 +117,37 @@ class DrainIndex:
     def _count(self, before: Pod | None, after: Pod | None) -> None:
         for pod, apply in ((before, operator.sub), (after, operator.add)):
             if pod is not None and pod.node:
+                self._priorities[pod.priority] = apply(self._priorities[pod.priority], any(demand_of(pod)))
                 used = self._used[pod.node] = tuple(map(apply, self.used_on(pod.node), demand_of(pod)))
                 if not any(used):
                     del self._used[pod.node]
 
     def _note_leaving(self, before: Pod | None, after: Pod | None) -> None:
-        closure = self.closures.get(before.node or "") if before and not before.terminating else None
-        if closure is not None and (after is None or after.terminating):
+        if before is None or not before.node or before.terminating or not (after is None or after.terminating):
+            return
+        if (closure := self.closures.get(before.node)) is not None:
             closure.pod_left_at = self._now()
+            closure.left |= {before.owner: before} if before.ready else {}
+        elif before.ready:
+            self._just_left.append((self._now(), before))
 
     def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
         if after is not None and is_draining(after):
-            self.closures.setdefault(name, _Closure(self._now(), seen_open=before is not None))
+            closure = self.closures.setdefault(name, _Closure(self._now(), seen_open=before is not None))
+            early = (pod for at, pod in list(self._just_left) if pod.node == name and closure.at - at < _WATCHES_DIFFER)
+            closure.left |= {pod.owner: pod for pod in early}
         else:
             self.closures.pop(name, None)
         was, now = ({(NODES,)} if one and one.ready and not is_draining(one) else set() for one in (before, after))
         self._move(name, was, now)
+        self.openings += bool(now - was)
+
+
+def _groups_of_pod(pod: Pod | None) -> Iterator[tuple[str, ...]]:
+    if pod is not None and pod.node:
+        yield PODS, pod.node
+    if pod is not None and pod.owner and not workload_name(pod) and is_replica(pod):
+        yield "owner", pod.owner.uid
 
 
 def _groups_of(hold: EvictionHold | None) -> Iterator[tuple[str, ...]]:

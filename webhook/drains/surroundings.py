@@ -9,11 +9,11 @@ from functools import cached_property
 from typing import Any, Final
 
 from policies.drains import eligibility
-from policies.drains.notices import is_draining
+from policies.drains.notices import is_doomed, is_draining
 from policies.drains.surroundings import Surroundings
 from policies.eviction.context import EvictionContext
 from policies.values.cluster import NODES, PODS, Node
-from policies.values.drains import EvictionHold, EvictionRequest
+from policies.values.drains import Drainer, EvictionHold, EvictionRequest
 from policies.values.pods import Pod
 from sources.kube import listing
 from sources.kube.api import ApiError, KubeApi, TimedOut
@@ -25,6 +25,7 @@ from sources.runtime import Clock
 from webhook.drains.caches import Caches
 from webhook.drains.notes import HoldNotes
 from webhook.drains.room import RivalFinder
+from webhook.drains.stranded import StrandedFinder
 
 _READ_WITHIN: Final = 2.0  # seconds for all reads of a request; the API server waits for 3
 _MOST_SIBLINGS_READ: Final = 5
@@ -65,6 +66,7 @@ class Replica:
     notes: HoldNotes
     clock: Clock
     rivals: RivalFinder
+    stranded: StrandedFinder
     spared: _SparedPods = field(default_factory=_SparedPods)
 
 
@@ -127,6 +129,16 @@ class WatchedSurroundings(Surroundings):
         if rivals is None:
             raise ReadNeeded  # it looks at every node
         return self._pod.uid in rivals
+
+    def find_stranded(self, drainer: Drainer | None = None, /) -> str:
+        """Look at the workloads of the node's pods. A watch that misses the cordon may also miss room for them."""
+        node, finder = super().node(), self._replica.stranded
+        if node is None or not self._seen_closed or is_doomed(node, self._request.caller):
+            return ""
+        found = (finder.known if self._reads_until is None else finder.find)(node.name, drainer, self._context.now)
+        if found is None:
+            raise ReadNeeded
+        return next((str(one) for one in found if one != self._watch.workload_of(self._pod)), "")
 
     def neighbours(self) -> Iterator[Pod]:
         """Return the node's other watched pods."""

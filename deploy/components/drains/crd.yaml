@@ -63,6 +63,7 @@ spec:
               attempt: {type: integer, description: How many drains in a row have asked for the pod.}
               releaseBy: {type: number, description: "When the pod must be let go, if a spot node's notice is running."}
               impatient: {type: boolean, description: Whether the caller has stopped at this refusal.}
+              stranded: {type: string, description: Another workload that is down until the drain ends.}
               mode:
                 type: string
                 enum: [observe, enforce]

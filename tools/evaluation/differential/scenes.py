@@ -13,6 +13,7 @@ NEWCOMER: Final = "new"
 ANONYMOUS: Final = "anonymous"
 STANDALONE, V2 = PRESETS = "standalone", "recommended-v2"
 _ACCOUNT: Final = "system:serviceaccount:kube-system:"
+_AUTOSCALERS: Final = frozenset({"Cluster Autoscaler", "Karpenter"})
 _PDBS: Final[tuple[Raw, ...]] = ({}, {"minAvailable": 1}, {"maxUnavailable": 1}, {"minAvailable": "50%"})
 _SETTINGS: Final[Raw] = {"heldCallers": ["*"], "fullCapacity": True}
 
@@ -82,7 +83,7 @@ def draw_scene(seed: int) -> Scene:
         second = _draw_actor(dice.choice(("n1", "n2", "n2", "n2")), largest, dice)
         if not (second.labels and actors[0].labels and second.node == "n1"):  # a node is in one cloud
             actors.append(replace(second, begins=dice.choice((0, 0, 3, 20))))
-    scales = any(one.kind in {"Cluster Autoscaler", "Karpenter"} for one in actors)
+    scales = any(one.kind in _AUTOSCALERS for one in actors)
     room = dice.choice((range(12, 25), range(12, 25), range(3), range(1)))
     scene = Scene(
         free={name: dice.choice(room) for name in nodes},
@@ -105,6 +106,8 @@ def draw_v2_scene(seed: int) -> Scene:
     if not dice.randrange(3):
         others.append(Workload(name="wide", nodes=("n1", "n2", "n3") * 4))
     returns = dice.choice((math.inf, 20, 60)) if len(scene.actors) == 1 else math.inf
+    if scene.actors[0].kind in _AUTOSCALERS:  # they delete the nodes that they have drained
+        returns = math.inf
     return replace(
         scene,
         preset=V2,

@@ -1,0 +1,56 @@
+"""Finds a workload that a drain strands: it is down until the node returns, and every hold there puts that off."""
+
+from collections.abc import Iterable
+from typing import Final
+
+from policies.drains import eligibility
+from policies.eviction.context import EvictionContext
+from policies.eviction.rails.failed_starts import why_broken
+from policies.feasibility.node_filters import tolerated
+from policies.values.cluster import Taint
+from policies.values.pods import Pod
+from policies.values.workload_kinds import traits_of
+
+FITS_NOWHERE_AFTER: Final = 3.0  # seconds; before kubectl's first retry
+_CORDON: Final = (Taint("node.kubernetes.io/unschedulable", "", "NoSchedule"),)
+
+
+def describe(workload: str) -> str:
+    """Return why a pod is not held beside a stranded workload."""
+    return f"{workload} fits on no other node, and may be down until the drain ends"
+
+
+def is_replica(pod: Pod) -> bool:
+    """Return whether a pod is there to serve, and would be replaced elsewhere. A placeholder is there to wait."""
+    kind = traits_of(pod.owner)
+    return not (pod.owner is None or pod.static or pod.ended or kind.per_node or kind.finishes or pod.pauses)
+
+
+def has_place(pod: Pod, now: float) -> bool:
+    """Return whether a pod serves, or is on its way to that."""
+    return bool(pod.node or pod.nominated_node) and not (pod.terminating or pod.ended or why_broken(pod, now))
+
+
+def is_stranded(replicas: Iterable[Pod], now: float) -> bool:
+    """Return whether none of a workload's pods has a place, and the scheduler finds none."""
+    refused = False
+    for one in replicas:
+        if has_place(one, now):
+            return False
+        waits = not (one.node or one.gated or one.terminating)
+        refused |= waits and now - (one.unschedulable_since or now) >= FITS_NOWHERE_AFTER
+    return refused
+
+
+def needs_free_room(pod: Pod, *, lowest_priority: int) -> bool:
+    """Return whether a pod's replacement can neither preempt another pod, nor start on the cordoned node."""
+    return not (pod.preempts and pod.priority > lowest_priority) and not tolerated(_CORDON, pod.constraints.tolerations)
+
+
+def blocks_drain(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a pod's PDB needs all of its replicas. While the drain waits for that, no hold delays it."""
+    ref = context.cluster.workload_of.get(pod.uid)
+    workload = context.cluster.workloads.get(ref) if ref else None
+    if workload is None or not pod.ready or pod.terminating or eligibility.is_evictable(pod, context):
+        return False
+    return any(pdb.healthy <= (workload.wanted or 0) <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
