@@ -84,6 +84,8 @@ def _note_retry(
     if request.caller == hold.caller and not hold.observed and eligibility.is_evictable(pod, context):
         alone = len(around.holds_on(hold.node)) == 1  # spares most retries a read
         if alone and callers.has_stopped_at(hold, _identify(request, context, around), around, now=context.now):
+            if callers.gets_another_round(hold, around, now=context.now):
+                return replace(hold, retried_at=hold.retried_at or context.now)
             return replace(hold, impatient=True)
     if hold.holding and not hold.stranded and (workload := _find_stranded(pod, None, context, around)):
         return replace(hold, stranded=workload, retried_at=context.now)
@@ -155,11 +157,17 @@ def _answer_first(
     )
     if why and around.is_short_of_room():
         return Answer("no-room", f"{SHORT_OF_ROOM}, and {why}")
+    return _begin(hold, pod, drainer, context, around)
+
+
+def _begin(hold: EvictionHold, pod: Pod, drainer: Drainer, context: EvictionContext, around: Surroundings) -> Answer:
+    """Note a new hold. Beside a stranded workload, that only tells the pod's owners why it was not held."""
+    if workload := _find_stranded(pod, drainer, context, around):
+        note = None if context.observing else replace(hold, stranded=workload)
+        return Answer("stranded", stranded.describe(workload), note=note)
     if context.observing:
         return Answer("observing", eligibility.why_observed(context.policy, pod.namespace), note=hold)
-    if workload := _find_stranded(pod, drainer, context, around):  # the hold only tells the pod's owners why
-        return Answer("stranded", stranded.describe(workload), note=replace(hold, stranded=workload))
-    advice = callers.advice_for(request.caller, drainer)
+    advice = callers.advice_for(hold.caller, drainer)
     return Answer("waiting", f"a replacement starts first; retry until it is Ready{advice}", held=True, note=hold)
 
 

@@ -74,6 +74,15 @@ def has_stopped_at(hold: EvictionHold, drainer: Drainer, around: Surroundings, *
     return suspect and len(around.holds_on(hold.node)) == 1 and around.has_unasked_pod(hold)
 
 
+def gets_another_round(hold: EvictionHold, around: Surroundings, *, now: float) -> bool:
+    """Return whether a caller that seems to have stopped at a hold is refused once more before it is judged.
+
+    It asks in the form and at the pace of kubectl's library, and a replica may have died with its other holds.
+    """
+    first_retry = not hold.retried_at or now - hold.retried_at < _ROUND
+    return first_retry and now - hold.requested_at < _SECOND_ROUND_BY and not around.asks_like_ansible()
+
+
 def why_impatient(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
     """Return why a caller cannot be expected to wait for a new hold, or None."""
     caller = new.caller
@@ -110,13 +119,14 @@ def _end_of_first_turn(
 ) -> float:
     """Return until when a hold may begin although a held pod has left. `earlier` has the oldest hold first."""
     began = earlier[0].requested_at
+    drain_began = max(began, around.seen_closing_at())  # holds may be left from a cancelled drain
     if drainer is Drainer.PATIENT:
-        return began + settings.longest
+        return drain_began + settings.longest
     waited_until = max(began + _ROUND, earlier[0].last_request_at - _ROUND)
     if not any(one.requested_at < waited_until for one in earlier[1:]):
         return began + _ROUND
     # The caller goes on after a refusal. It may have asked for this pod too, of a replica that died before it wrote.
-    return max(began, around.closed_at()) + _SECOND_ROUND_BY  # holds may be left from a cancelled drain
+    return drain_began + _SECOND_ROUND_BY
 
 
 def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:

@@ -32,6 +32,10 @@ class Surroundings:
         """Return when the node was cordoned or marked for removal."""
         return self._context.now
 
+    def seen_closing_at(self) -> float:
+        """Return when the node was seen to go from open to closed, or 0."""
+        return 0.0
+
     def has_open_node(self) -> bool:
         """Return whether any node may take pods."""
         return True

@@ -127,3 +127,35 @@ def test_the_holds_of_a_cancelled_drain_are_no_earlier_turn_of_the_next(new_site
     site.run(1)
     assert not any(site.refusal(name, "tool") for name in (a, b))
     assert site.refusal(c, "tool")
+
+
+@pytest.mark.parametrize("goes_on", [True, False])
+def test_a_caller_with_one_surviving_hold_is_judged_by_its_next_round(new_site, goes_on):
+    site = new_site().add("a").add("b").start(leader=False)
+    site.cordon()
+    a, b = site.names()
+    assert site.refusal(a, "tool", deleteOptions={})
+    site.run(1)
+    assert site.refusal(b, "tool", deleteOptions={})
+    site.kill_webhooks()
+    site.start_webhooks()
+    site.run(4)
+    assert site.hold().pod == a
+    assert all(site.refusal(name, "tool", deleteOptions={}) for name in ([a, b] if goes_on else [a]))
+    site.run(5)
+    assert bool(site.refusal(a, "tool", deleteOptions={})) == goes_on
+    site.run(1)
+    assert any(hold.impatient for hold in site.holds()) != goes_on
+
+
+def test_a_restart_of_the_webhook_begins_no_new_first_turn(new_site):
+    site = new_site().add("a").add("b").add("c").start()
+    site.cordon()
+    a, b, c = site.names()
+    assert all(site.refusal(name, "tool") for name in (a, b))
+    site.run(45)
+    site.kill_webhooks()
+    site.start_webhooks()
+    for name in (a, c):
+        assert not site.refusal(name, "tool")
+        site.run(1)

@@ -80,7 +80,9 @@ def test_a_hold_stays_where_it_lengthens_no_gap(new_site, db, drains, how, held)
 def test_a_pod_that_can_preempt_is_not_stranded(new_site):
     site = new_site().add("db", cores=1, patch=RECREATE).add()
     start(site).server.put(LOW)
-    site.add("low", cores=1.5, pod={"priorityClassName": "low", "nodeSelector": {"kubernetes.io/hostname": "n2"}}).run(2)
+    site.add("low", cores=1.5, pod={"priorityClassName": "low", "nodeSelector": {"kubernetes.io/hostname": "n2"}}).run(
+        2
+    )
     site.drain()
     site.run(7)
     assert hold_of_web(site).holding

@@ -112,6 +112,11 @@ class WatchedSurroundings(Surroundings):
         """Return when this replica first saw the node closed."""
         return self._closed_at(self._pod.node or "")
 
+    def seen_closing_at(self) -> float:
+        """Return 0 if this replica started in mid-drain."""
+        closure = self._drains.closures.get(self._pod.node or "")
+        return closure.at if closure is not None and closure.seen_open else 0.0
+
     def has_open_node(self) -> bool:
         """Return whether a node is open. A watch that misses the cordon may also miss a node just opened."""
         return not self._seen_closed or self._drains.has_open_node()

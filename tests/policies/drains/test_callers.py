@@ -66,6 +66,7 @@ def test_a_request_after_a_held_pod_has_left(drainer, earlier, passes):
         asks_like_ansible=lambda: False,
         is_known_impatient=lambda: False,
         only_open_hold=lambda: None,
+        seen_closing_at=lambda: 0.0,
         holds_on=lambda _: [make_hold(pod_uid="earlier", **earlier)],
         has_left=lambda *_, **__: True,
     )
@@ -127,6 +128,13 @@ EARLIER = {
     "retries on another node": (Drainer.UNKNOWN, [{"node": "n2"}], {}, None),
     "the first pod is still held": (Drainer.UNKNOWN, [OTHER], {}, None),
     "the first pod has just left": (Drainer.UNKNOWN, [{"age": 1}, OTHER], JUST_LEFT, "in turns"),
+    "patience is used up": (Drainer.PATIENT, [OTHER | {"age": 300, "retried_at": NOW}], JUST_LEFT, "in turns"),
+    "patience begins with the cordon": (
+        Drainer.PATIENT,
+        [OTHER | {"age": 300, "retried_at": NOW}],
+        JUST_LEFT | {"seen_closing_at": NOW - 1},
+        None,
+    ),
     "no kubectl, and the same pod": (Drainer.KUBECTL, [NO_RETRY], {}, "stopped at the first refusal"),
     "no kubectl, and the next pod": (Drainer.KUBECTL, [OTHER], JUST_LEFT, "stopped at the first refusal"),
     "a slow kubectl": (Drainer.KUBECTL, [OTHER], {}, None),
