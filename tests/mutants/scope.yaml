@@ -51,6 +51,7 @@ tests:
   - tests/drains/test_lists.py
   - tests/drains/test_misjudging.py
   - tests/drains/test_needless.py
+  - tests/drains/test_stranded.py
   - tests/drains/test_undoing.py
   - tests/policies/drains
   - tests/policies/eviction
