@@ -107,9 +107,12 @@ def test_a_new_node_helps_only_the_pods_that_may_run_on_it(assess):
     specs = {"a": {"nodeSelector": {HOST: "n1"}}, "b": alone_in(ZONE, "b"), "c": alone_in(HOST, "c")}
     apps = [*(App(name, ["n1"], spec=spec) for name, spec in specs.items()), App("d", ["n1"] * 2, allowed=1)]
 
-    rows = assess(Site(["n1"], apps, labels=EKS | {ZONE: "a"}).objects(), "-ojson")["workloads"]
+    def outcomes(apps):
+        rows = assess(Site(["n1"], apps, labels=EKS | {ZONE: "a"}).objects(), "-ojson")["workloads"]
+        return [one["drainWithBayplan"] for one in rows]
 
-    assert [one["drainWithBayplan"] for one in rows] == ["gap", "gap", "surges", "no-gap"]
+    assert outcomes(apps[1:]) == ["gap", "surges", "no-gap"]
+    assert outcomes(apps) == ["gap", "gap", "gap", "no-gap"]  # a needs n1 back, so c is not held
 
 
 def test_pods_that_were_placed_on_purpose_are_not_misplaced(assess):
