@@ -93,7 +93,7 @@ def test_pod_that_stalls_its_node_is_evicted(start_cluster, record_property, res
             site.wait_headroom("search", HOT, lambda headroom: headroom > 0.5)
 
         event = site.scene.events("Evicted")[0]
-        assert f"over {resource} at" in event["message"]
+        assert f"% of {resource} (limit 100%)" in event["message"]
         assert record["status"]["node"] == OTHER
         assert site.scene.evicted() == [taker]
         record_property("event", event["message"])
