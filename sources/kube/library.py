@@ -18,8 +18,9 @@ _DEFERRED: Final = {
     "oauthlib": ("oauthlib", "oauthlib.oauth2"),
     "requests_oauthlib": ("requests_oauthlib",),
 }
-# The parts of the client that Bayplan never uses. `stream` would bring the websocket library.
-_UNUSED: Final = ("kubernetes.dynamic", "kubernetes.stream", "kubernetes.informer", "kubernetes.watch")
+# The parts of the client that Bayplan never uses. `stream` would bring the websocket library, and in older
+# releases `utils` imports from within `dynamic`.
+_UNUSED: Final = tuple(f"kubernetes.{part}" for part in ("dynamic", "informer", "stream", "utils", "watch"))
 
 
 class _DeferredModule(ModuleType):
