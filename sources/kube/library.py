@@ -18,9 +18,8 @@ _DEFERRED: Final = {
     "oauthlib": ("oauthlib", "oauthlib.oauth2"),
     "requests_oauthlib": ("requests_oauthlib",),
 }
-# The parts of the client that Bayplan never uses. `stream` would bring the websocket library, and in older
-# releases `utils` imports from within `dynamic`.
-_UNUSED: Final = tuple(f"kubernetes.{part}" for part in ("dynamic", "informer", "stream", "utils", "watch"))
+# The parts of the client that Bayplan never uses. `stream` would bring the websocket library.
+_UNUSED: Final = tuple(f"kubernetes.{part}" for part in ("dynamic", "dynamic.client", "informer", "stream", "watch"))
 
 
 class _DeferredModule(ModuleType):
@@ -33,7 +32,7 @@ class _DeferredModule(ModuleType):
     def __getattr__(self, attribute: str) -> Any:  # noqa: ANN401  # any attribute of the module
         if attribute.startswith("__"):  # the import system's own questions
             raise AttributeError(attribute)
-        if attribute == "OAuth2Session":  # imported by name, but only ever called
+        if attribute in {"OAuth2Session", "DynamicClient"}:  # imported by name, but only ever called
             return lambda *args, **kwargs: self._load(attribute)(*args, **kwargs)  # noqa: PLW0108  # loads when called
         return self._load(attribute)
 
