@@ -101,6 +101,8 @@ def signature(one):
     """Return parameters as they are written, with `=` for any default; an Enum's are its members, each by its name."""
     if inspect.isclass(one) and issubclass(one, Enum):
         return ", ".join(("*", *(f"{member}=" for member in one.__members__)))
+    if inspect.isclass(one) and getattr(one.__init__, "__module__", "").startswith("kubernetes."):
+        return "*args"  # whatever the installed release of the client takes
     old = _old_keywords(one)
     try:
         told = str(inspect.Signature([_bare(each, old) for each in inspect.signature(one).parameters.values()]))
