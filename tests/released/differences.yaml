@@ -179,3 +179,8 @@
   old: nothing
   new: 'true'
   why: It has a default, and a blank one already failed in the templates.
+
+- item: importable > sources.kube.credentials > KubeConfiguration
+  old: host=, api_key=, api_key_prefix=, username=, password=, access_token=, server_index=, server_variabl...
+  new: '*args'
+  why: The parameters are inherited from the Kubernetes client, and differ between its releases.
