@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from controlplane.objects import PodShape, starts_after
+from controlplane.objects import NodeShape, PodShape, starts_after
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
 from sources.kube.totals import decode_daily_totals
@@ -83,6 +83,30 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
             assert text.count("is forbidden") == 1  # the policy
         assert "the pods cannot be listed" in explain("pod", "default/web", user, code=5)
         assert "mode is not known" in explain("pod", f"{namespace}/{new}", user, "--policy=standalone")
+
+
+@pytest.mark.parametrize("foreseen", [True, False])
+def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case, foreseen):
+    scene, card = case.scene, {"example.com/card": "1"}  # only the scheduler counts those
+    scene.plane.kubectl("cordon", case.source)
+    (case.source,) = scene.nodes(1, NodeShape(cpu="16", extended=card))
+    asks = {"containers": [{"name": "db", "image": "db", "resources": {"limits": {"cpu": "12"} if foreseen else card}}]}
+    scene.deployment("db", 1, PodShape(annotations={"bayplan.dev/surge": "false"}, spec=asks))
+    scene.deployment("web", 1)
+    running.use(drain_policy(ready_for="60s"))  # longer than the drain may take
+    try:
+        assert case.drain(timeout=30)
+    finally:
+        running.use(drain_policy())
+
+    def events():
+        return str(scene.plane.kubectl("-n", scene.namespace, "describe", "deployment", "web"))
+
+    wait_until(lambda: "Drained" in events(), "the Event")
+    (hold,) = (one for one in running.holds() if one["spec"]["node"] == case.source)
+    assert hold["spec"]["stranded"].endswith(f"{scene.namespace}/db")
+    assert ("another workload of the node fits on no other node" if foreseen else "DrainHeld") in events()
+    assert "/db" not in events()
 
 
 def test_a_dry_run_and_a_veto_start_nothing(running, case):
