@@ -191,7 +191,9 @@ def _reasons_to_pass(hold: EvictionHold, pod: Pod, state: HoldState) -> Iterator
     if context.now >= deadline_of(hold, context.policy.drains):
         noticed = context.now >= end_by_notice(hold, pod, context)
         why = "timed out, to leave the pod its grace period on a spot node" if noticed else "timed out"
-        yield PassCause.DEADLINE, prefixed(why, hold.message or "no leader started a replacement")
+        last = hold.message or "no leader started a replacement"
+        # Events quote this message, and those causes' own are not for the pod's owners.
+        yield PassCause.DEADLINE, why if hold.cause in _REVOCABLE else prefixed(why, last)
     if hold.stranded and eligibility.is_evictable(pod, context):
         yield PassCause.STRANDED, stranded.describe(hold.stranded)
     if pod.detached is not None:

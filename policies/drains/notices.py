@@ -48,8 +48,9 @@ def is_draining(node: Node) -> bool:
 
 
 def is_doomed(node: Node, caller: str = "") -> bool:
-    """Return whether an autoscaler or a notice takes a node away, so that the end of its drain brings no room."""
-    return _is_handler(caller) or any(one.key in REMOVAL_TAINTS or one.key in _NOTICE_TAINTS for one in node.taints)
+    """Return whether a node is being taken away, so that the end of its drain brings no room."""
+    marked = (one.key in REMOVAL_TAINTS or one.key in _NOTICE_TAINTS for one in node.taints)
+    return node.terminating or _is_handler(caller) or any(marked)
 
 
 def notice_of(node: Node | None, drainer: Drainer, caller: str = "") -> float:

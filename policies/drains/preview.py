@@ -223,11 +223,12 @@ class DrainPreviewer:
             blocked = any(stranded.blocks_drain(one, context) for one in pods)
             self._stranded[node.name] = None if blocked else next(filter(self._would_be_stranded, pods), None)
         found = self._stranded[node.name]
-        return stranded.describe(str(context.cluster.workload_of.get(found.uid))) if found else None
+        return stranded.describe(str(context.cluster.workload_of.get(found.uid, found))) if found else None
 
     def _would_be_stranded(self, pod: Pod) -> bool:
         context = self._context
-        if not stranded.is_replica(pod) or self._predict_plain(pod).outcome is not Outcome.GAP:
+        replaced = stranded.is_replica(pod) and stranded.is_sure_to_be_replaced(pod, context)
+        if not replaced or self._predict_plain(pod).outcome is not Outcome.GAP:
             return False
         bound = (one.priority for one in context.cluster.pods.values() if one.node and not one.ended)
         lowest = context.view.memo(stranded.needs_free_room, lambda: min(bound))

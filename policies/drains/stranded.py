@@ -7,7 +7,7 @@ from policies.drains import eligibility
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
 from policies.feasibility.node_filters import tolerated
-from policies.values.cluster import Taint
+from policies.values.cluster import Taint, Workload
 from policies.values.pods import Pod
 from policies.values.workload_kinds import traits_of
 
@@ -24,6 +24,12 @@ def is_replica(pod: Pod) -> bool:
     """Return whether a pod is there to serve, and would be replaced elsewhere. A placeholder is there to wait."""
     kind = traits_of(pod.owner)
     return not (pod.owner is None or pod.static or pod.ended or kind.per_node or kind.finishes or pod.pauses)
+
+
+def is_sure_to_be_replaced(pod: Pod, context: EvictionContext) -> bool:
+    """Return whether a new pod will follow this one. An unknown controller may run tasks, as a CI system does."""
+    kind, workload = traits_of(pod.owner), _workload_of(pod, context)
+    return kind.ordered or (kind.replaces_at_once and workload is not None and bool(workload.wanted))
 
 
 def has_place(pod: Pod, now: float) -> bool:
@@ -47,10 +53,18 @@ def needs_free_room(pod: Pod, *, lowest_priority: int) -> bool:
     return not (pod.preempts and pod.priority > lowest_priority) and not tolerated(_CORDON, pod.constraints.tolerations)
 
 
-def blocks_drain(pod: Pod, context: EvictionContext) -> bool:
-    """Return whether a pod's PDB needs all of its replicas. While the drain waits for that, no hold delays it."""
-    ref = context.cluster.workload_of.get(pod.uid)
-    workload = context.cluster.workloads.get(ref) if ref else None
-    if workload is None or not pod.ready or pod.terminating or eligibility.is_evictable(pod, context):
+def blocks_drain(pod: Pod, context: EvictionContext, replicas: Iterable[Pod] = ()) -> bool:
+    """Return whether a pod's PDB needs all of its replicas. While the drain waits for that, no hold delays it.
+
+    `replicas` are counted if the context lacks the workload, as the webhook's does for a StatefulSet.
+    """
+    if not is_replica(pod) or not pod.ready or pod.terminating or eligibility.is_evictable(pod, context):
         return False
-    return any(pdb.healthy <= (workload.wanted or 0) <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
+    workload = _workload_of(pod, context)
+    wanted = (workload.wanted or 0) if workload else sum(not one.ended for one in replicas)
+    return any(0 < pdb.healthy <= wanted <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
+
+
+def _workload_of(pod: Pod, context: EvictionContext) -> Workload | None:
+    ref = context.cluster.workload_of.get(pod.uid)
+    return context.cluster.workloads.get(ref) if ref else None

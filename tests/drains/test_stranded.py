@@ -11,6 +11,7 @@ from tests.drains.test_preview import preview
 pytestmark = pytest.mark.slow
 WHY = "fits on no other node, and may be down until the drain ends"
 LOW = {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "low"}, "value": -5}
+SLOW_TO_STOP = {"terminationGracePeriodSeconds": 60}
 AVOIDING = {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "other"}}}
 APART = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [AVOIDING]}}}
 
@@ -104,3 +105,67 @@ def test_holds_last_while_a_pdb_blocks_the_drain_anyway(new_site):
     site.run(16)
     assert drain.took
     assert not {"kept", "web"} & set(site.gaps)
+
+
+def is_web_held(site):
+    return "only a delay" in site.refusal(site.names(on="n1")[-1], "admin")
+
+
+@pytest.mark.parametrize("deleted", [False, True])
+def test_a_workload_that_was_stopped_for_the_drain_is_not_stranded(new_site, deleted):
+    site = start(new_site().add("db", cores=3, patch=RECREATE, pod=SLOW_TO_STOP).add())
+    if deleted:
+        site.server.connect("admin").request("DELETE", "/apis/apps/v1/namespaces/default/deployments/db")
+    else:
+        site.edit("deployments", "db", {"spec": {"replicas": 0}})
+    site.run(2)
+    assert (len(site.names(on="n1")), len(site.server.all("pods"))) == (1, 3)
+    assert is_web_held(site)
+
+
+def test_a_pod_that_nothing_may_replace_is_not_stranded(new_site):
+    site = new_site().add()
+    owner = {"apiVersion": "argoproj.io/v1alpha1", "kind": "Workflow", "name": "build", "uid": "w", "controller": True}
+    raw = deployment("build", namespace="default", replicas=1, cores=3)["spec"]["template"]
+    raw["metadata"] |= {"name": "build", "namespace": "default", "ownerReferences": [owner]}
+    site.server.put({"apiVersion": "v1", "kind": "Pod"} | raw)
+    assert "build" in start(site).names(on="n1")
+    assert not any(WHY in one.held.message for one in preview(list_cluster(site.server)))
+    assert is_web_held(site)
+
+
+@pytest.mark.parametrize(("minutes", "held"), [(10, False), (20, True)])
+def test_a_workload_that_left_long_ago_hurries_no_later_drain(new_site, minutes, held):
+    site = start(new_site().add("db", cores=3, patch=RECREATE).add())
+    assert not site.refusal(site.names(on="n1")[0], "admin")
+    site.run(2)
+    site.cluster.clock.advance(minutes * 60)
+    site.run(5)
+    assert is_web_held(site) == held
+
+
+def test_a_node_that_is_being_deleted_does_not_come_back(new_site):
+    site = start(new_site().add("db", cores=3, patch=RECREATE).add())
+    site.edit("nodes", "n1", {"metadata": {"finalizers": ["example.com/drain"]}})
+    site.server.connect("admin").request("DELETE", "/api/v1/nodes/n1")
+    site.run(1)
+    assert is_web_held(site)
+
+
+def test_holds_last_while_a_stateful_set_blocks_the_drain_as_the_preview_says(new_site):
+    site = new_site().add("db", cores=3, patch=RECREATE).add()
+    start(site.add("kept", patch={"kind": "StatefulSet"}, pdb={"minAvailable": 1}))
+    assert not any(WHY in one.held.message for one in preview(list_cluster(site.server)))
+    assert is_web_held(site)
+
+
+def test_a_time_out_does_not_name_the_workload_to_its_neighbours(new_site):
+    site = start(new_site(drains={"deadline": "10s", "longDeadline": "10s"}).add().add("db", cores=3, patch=RECREATE))
+    name = site.names(on="n1")[-1]
+    # The webhook lets the pod go, but the API server does not.
+    assert site.refusal(name, "admin", deleteOptions={"preconditions": {"resourceVersion": "1"}})
+    site.run(12)
+    assert not site.refusal(name, "admin")
+    site.run(2)
+    assert "timed out" in told(site)["Drained"]
+    assert "default/db" not in told(site)["Drained"]

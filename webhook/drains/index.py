@@ -15,11 +15,12 @@ from policies.drains.room import demand_of
 from policies.drains.stranded import is_replica
 from policies.values.cluster import NODES, PODS, Node
 from policies.values.drains import HOLDS, EvictionHold
-from policies.values.pods import Owner, Pod
+from policies.values.pods import Pod
 from sources.kube.informers import ObjectChange
 from sources.kube.workload_index import workload_name
 
 _WATCHES_DIFFER: Final = 2.0  # seconds by which an eviction may show before its node's cordon
+_SAME_DRAIN: Final = 900.0  # seconds; arbitrary: a node may stay cordoned for weeks
 _MOST_JUST_LEFT: Final = 250  # the pods of a very large node
 
 
@@ -31,7 +32,7 @@ class _Closure:
     seen_open: bool  # otherwise it may have been closed long before this replica started
     cordoned_by: str | None = None
     pod_left_at: float = -math.inf
-    left: dict[Owner | None, Pod] = field(default_factory=dict)  # the last Ready pod of each controller
+    left: deque[tuple[float, Pod]] = field(default_factory=lambda: deque(maxlen=_MOST_JUST_LEFT))
 
 
 class DrainIndex:
@@ -69,9 +70,10 @@ class DrainIndex:
         return self._members("owner", pod.owner.uid) if pod.owner else []
 
     def pods_that_left(self, node: str) -> list[Pod]:
-        """Return a pod of each controller that has lost a Ready one in a node's current drain, as it was then."""
-        closure = self.closures.get(node)
-        return [] if closure is None else list(closure.left.values())
+        """Return the Ready replicas that have left a node in its current drain, in order and as they were then."""
+        closure, since = self.closures.get(node), self._now() - _SAME_DRAIN
+        with self._lock:
+            return [] if closure is None else [pod for at, pod in closure.left if at > since]
 
     def lowest_priority(self) -> int:
         """Return the lowest priority of any pod that keeps room."""
@@ -125,19 +127,25 @@ class DrainIndex:
     def _note_leaving(self, before: Pod | None, after: Pod | None) -> None:
         if before is None or not before.node or before.terminating or not (after is None or after.terminating):
             return
-        if (closure := self.closures.get(before.node)) is not None:
-            closure.pod_left_at = self._now()
-            closure.left |= {before.owner: before} if before.ready else {}
-        elif before.ready:
-            self._just_left.append((self._now(), before))
+        now = self._now()
+        with self._lock:  # the nodes' watch has a thread of its own
+            if (closure := self.closures.get(before.node)) is not None:
+                closure.pod_left_at = now
+            if before.ready and is_replica(before):
+                (self._just_left if closure is None else closure.left).append((now, before))
+
+    def _close(self, node: str, *, seen_open: bool) -> None:
+        closure = _Closure(self._now(), seen_open=seen_open)
+        since = closure.at - _WATCHES_DIFFER
+        with self._lock:
+            closure.left += ((at, pod) for at, pod in self._just_left if pod.node == node and at > since)
+            self.closures[node] = closure
 
     def _heard_node(self, name: str, before: Node | None, after: Node | None) -> None:
-        if after is not None and is_draining(after):
-            closure = self.closures.setdefault(name, _Closure(self._now(), seen_open=before is not None))
-            early = (pod for at, pod in list(self._just_left) if pod.node == name and closure.at - at < _WATCHES_DIFFER)
-            closure.left |= {pod.owner: pod for pod in early}
-        else:
+        if after is None or not is_draining(after):
             self.closures.pop(name, None)
+        elif name not in self.closures:
+            self._close(name, seen_open=before is not None)
         was, now = ({(NODES,)} if one and one.ready and not is_draining(one) else set() for one in (before, after))
         self._move(name, was, now)
         self.openings += bool(now - was)

@@ -46,9 +46,12 @@ class StrandedFinder:
         pods = [one for one in left if stranded.is_stranded(self._replicas_of(one), now)]
         if drainer is not None and not pods:
             pods = self._foresee(node, drainer, left, now)
-        if pods and any(stranded.blocks_drain(one, caches.context_with(one, ())) for one in caches.pods_on(node)):
+        if pods and any(map(self._blocks_drain, caches.pods_on(node))):
             return []
         return [*filter(None, map(caches.watch.workload_of, pods))]
+
+    def _blocks_drain(self, pod: Pod) -> bool:
+        return stranded.blocks_drain(pod, self._caches.context_with(pod, ()), self._replicas_of(pod))
 
     def _foresee(self, node: str, drainer: Drainer, left: Iterable[Pod], now: float) -> list[Pod]:
         """Return a pod of each workload that leaves unreplaced, and for which the other nodes have no room."""
@@ -68,8 +71,10 @@ class StrandedFinder:
     def _goes_down(self, pod: Pod, drainer: Drainer) -> bool:
         """Return whether neither a PDB nor a hold keeps a workload serving, if it fits nowhere else."""
         replicas, context = [*self._replicas_of(pod)], self._caches.context_with(pod, ())
+        if not stranded.is_sure_to_be_replaced(pod, context):
+            return False
         if not (serving := sum(one.ready and not one.terminating for one in replicas)):
-            return bool(replicas)
+            return any(not one.ended and one.node in {None, pod.node} for one in replicas)
         pod, settings = context.cluster.pods[pod.uid], context.policy.drains
         if any((pdb.disruptions_allowed or 0) < serving for pdb in context.view.pdbs_of(pod)):
             return False
