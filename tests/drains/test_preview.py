@@ -14,6 +14,7 @@ from sources.kube.listing import list_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import make_cluster, make_node, make_pod
+from tests.policies.drains.cases import POD, add_on, make_context, table
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
@@ -112,3 +113,36 @@ def test_what_cannot_be_read_is_unknown(kind, plain):
 
     assert (found.plain.outcome, found.held.outcome) == (plain, "unknown")
     assert preview(cluster, siblings_unknown=cluster.pods)[0].plain.outcome == "unknown"
+
+
+SPOT = {"labels": {"karpenter.sh/capacity-type": "spot"}}
+
+
+@table(
+    ("given", "outcome", "words"),
+    {
+        "a quick exit from a spot node": ({"node": SPOT}, "surges", "starts first"),
+        "a slow one": ({"node": SPOT, "pod": {"grace_seconds": 120}}, "gap", "a spot node's whole notice"),
+        "an add-on with room": (add_on(), "surges", "starts first"),
+        "one without": (add_on() | {"others": [make_pod("db", workload="db", node="n2", cpu=4000)]}, "gap", "preempt"),
+    },
+)
+def test_no_surge_is_promised_that_would_cost_a_shutdown_or_another_pod(given, outcome, words):
+    context = make_context(given)
+
+    (found,) = preview(context.cluster, context.policy)
+
+    assert found.held.outcome == outcome
+    assert words in found.held.message
+
+
+@pytest.mark.parametrize(("priority", "outcome"), [(0, "gap"), (10, "surges")])
+def test_no_surge_is_promised_beside_a_pod_that_neither_fits_elsewhere_nor_can_preempt(priority, outcome):
+    db = make_pod("db-0", workload="db", owner=Owner("StatefulSet", "db"), cpu=3000, priority=priority)
+    others = [make_pod("web-1", labels=POD.labels), db, make_pod("api", workload="api", node="n2", cpu=2000)]
+    context = make_context({"workload": {"wanted": 2}, "others": others})
+
+    *web, _ = preview(context.cluster, context.policy)
+
+    assert [one.held.outcome for one in web] == [outcome] * 2
+    assert ("default/db fits on no other node" in web[0].held.message) == (outcome == "gap")

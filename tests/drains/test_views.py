@@ -13,7 +13,9 @@ from extender.memory import ReplicaState
 from extender.page.drains import HoldWatch
 from extender.state import CompiledPolicy
 from policies.drains.holds import is_detached_for_drain
+from policies.drains.summary import describe_holds
 from policies.model.loading import dump
+from policies.values.drains import HoldPhase
 from simulator.kube.rbac import rights_of
 from simulator.kube.server import NonBlockingApi
 from simulator.prometheus import SimulatedPrometheus
@@ -23,7 +25,9 @@ from sources.kube.listing import list_cluster
 from sources.snapshots.masking import mask
 from sources.snapshots.snapshot import Snapshot, write_snapshot
 from tests.bayplan.test_status import DEPLOYMENT, listed
+from tests.builders import NOW
 from tests.manifests import DEPLOY, documents
+from tests.policies.drains.cases import make_hold
 
 RECREATE = {"spec": {"strategy": {"type": "Recreate"}}}
 PINNED = {"nodeSelector": {"kubernetes.io/hostname": "n1"}}
@@ -309,3 +313,16 @@ def test_a_preview_tells_listed_namespaces_from_observed_ones(new_site, desk_at,
     assert [drain[key]["gap"] for key in ("withoutDrains", "now", "withDrains")] == [3, 2, 1]
     assert "(in neither enforce nor drains.enforce: default)" in text
     assert "and not named in drains.enforce" in text
+
+
+def test_a_pod_that_is_being_given_back_is_shown_as_still_held():
+    (shown,) = describe_holds([make_hold(phase=HoldPhase.GIVING_BACK)], None, now=NOW)["open"]
+
+    assert (shown["state"], shown["held"]) == ("being undone", True)
+
+
+@pytest.mark.parametrize(("gap", "words"), [(0.0, "none of these had a gap"), (None, "1 not seen Ready again")])
+def test_an_unmeasured_gap_is_not_reported_as_none(gap, words):
+    ended = describe_holds([make_hold(phase=HoldPhase.DONE, gap=gap)], None, now=NOW)["ended"]
+
+    assert ended["message"].split("; ")[1:] == [words]

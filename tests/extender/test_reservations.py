@@ -165,3 +165,9 @@ def test_large_request_stays_packed_for_other_pods():
     decision, _ = filter_packed(make_pod(node=None), packed([one.node for one in QUIET]), view, table_of(QUIET, view))
 
     assert decision.refused == {Reason.AWAITING: [QUIET[3].node]}
+
+
+def test_a_bare_pod_is_no_replacement():
+    replica = Replica()
+
+    assert (replica.passed("web-bare", owner=None), replica.passed()) == (["n2", "n4", "n5"], ["n3"])

@@ -160,3 +160,16 @@ def test_swap_for_cpu_leaves_memory_for_both_pods_at_once(node_uses, partner_use
     site.signals = WithMemory(nodes=NODES, pods_use=site.signals.pods_use, memory=memory)
 
     assert bool(swapped(site)) is swaps
+
+
+@pytest.mark.parametrize(
+    ("include", "rate", "swaps"), [("filter", 150, True), ("filter", 105, False), ("score", 105, True)]
+)
+def test_no_swap_with_a_node_that_the_filter_closes_for_its_slack(include, rate, swaps):
+    site = site_of(NODES | {"n1": 1.03, "n2": 0.45}, {"big": ("n1", 2.0), "small": ("n2", 1.3), "api": ("n2", 0.1)})
+    slo = {"name": "rate", "selector": {}, "indicator": "rate", "age": "rate_age", "atLeast": 100}
+    other = make_policy(slos=[slo], buoyancy={"includeSlack": include})
+    site.policy = site.policy.model_copy(update={"slos": other.slos, "buoyancy": other.buoyancy})
+    site.signals.slos = {"rate": {"default/api-0": rate}}
+
+    assert bool(swapped(site)) is swaps

@@ -160,3 +160,9 @@ def test_only_callers_that_may_not_retry_get_advice():
 @pytest.mark.parametrize("caller", ["web", "system:serviceaccount:ops:web", "system:serviceaccount:default:db"])
 def test_a_pod_runs_only_the_account_of_its_name_and_namespace(caller):
     assert not is_drainer(POD, caller)
+
+
+def test_a_caller_is_not_taken_to_have_stopped_while_the_nodes_other_pods_are_unknown():
+    around = make_surroundings(make_context({}), holds_on=[make_hold()])
+
+    assert not has_stopped_at(make_hold(), Drainer.UNKNOWN, around, now=NOW)

@@ -6,9 +6,11 @@ import pytest
 
 from policies.eviction.choosing import choose
 from policies.eviction.known_load import Samples
+from policies.eviction.unlisted import listed_proposals, unlisted_proposals
 from policies.eviction.verdict.judging import recheck
 from policies.model.eviction import Limit
 from policies.model.plan import Plan
+from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Candidate, Proposal, Refusal, Scope, Victim
 from tests.builders import make_cluster, make_node, make_pod
 from tests.policies.situations import (
@@ -223,3 +225,13 @@ def test_a_victim_stays_if_the_signals_were_lost_since_the_decision():
     )
 
     assert recheck(_victim(), situation, {}, ()).rail == "unknown-load"
+
+
+@pytest.mark.parametrize(("namespace", "listed"), [("shop", True), ("other", False)])
+def test_a_workloads_refusal_is_reported_once_as_enforced_or_as_observed(namespace, listed):
+    policy = make_policy().model_copy(update={"enforce": ("shop",)})
+    refused = [make_proposal(workload=WorkloadRef("Deployment", namespace, "web"), refusal=Refusal("veto", ""))]
+
+    found = [*listed_proposals(refused, policy)], [*unlisted_proposals(refused, (), policy)]
+
+    assert found == ((refused, []) if listed else ([], refused))

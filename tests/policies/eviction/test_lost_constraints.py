@@ -138,3 +138,10 @@ def test_loss_is_reported_as_lasting_with_what_ends_it(pod, lasts):
     found = [one.message for one in lasting_refusals(pod, context) if one.rail == "failed-surge"]
 
     assert ["restart the workload" in one for one in found] == [True] * lasts
+
+
+def test_a_loss_is_not_held_against_the_workloads_next_template():
+    pod = replace(POD, owner=Owner("ReplicaSet", "web-next"))
+    view = ClusterIndex(replace(cluster_of(POD), pods={pod.uid: pod}), losses(60))
+
+    assert why_constraint_is_at_risk(pod, view, surging=False) is None

@@ -221,3 +221,14 @@ def test_explain_names_the_leak():
     verdict = judge_eviction(EvictionCase(context=context, measured=("n1",), **signals), "uid-web-0")
 
     assert [one.refusal.rail for one in verdict.declined] == ["memory-leak"]
+
+
+@pytest.mark.parametrize(("verified", "node", "share"), [(True, "n2", 0.2), (False, "n2", 0), (True, "gone", 0)])
+def test_a_young_pods_growth_counts_if_sizes_are_verified_and_its_node_is_known(verified, node, share):
+    pods = [(pod("web-0", "n1"), 20), (pod("web-1", node, age=60), 1)]
+    cluster, history, past = measure({"n1": 0.97, "n2": 0.3}, pods)
+    seen = analysis.analyse_signals(cluster, history, records=(), policy=POLICY)
+
+    seen = analysis.with_memory(seen, analysis.pods_to_size(seen), replace(past, verified=verified), None)
+
+    assert analysis.with_memory_growth(seen, np.zeros((1, 2)))[0] == pytest.approx([0, share])

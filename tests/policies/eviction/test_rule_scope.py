@@ -25,6 +25,7 @@ PODS = (POD, make_pod("web-1"), make_pod("db-0", workload="db", priority=50, pri
         ("ownerKinds", {"include": ["Deployment"]}, {"exclude": ["ReplicaSet"]}),
         ("priorityBelow", 11, 10),
         ("priorityBelow", "gold", "unused"),
+        ("priorityBelow", "system-cluster-critical", "system-unused"),
         ("minReplicas", 2, 3),
         ("minPodAge", "1h", "61m"),
         ("onlyWithPdb", False, True),
@@ -58,3 +59,10 @@ def test_a_workload_s_limit_grows_with_its_replicas(replicas, refused):
     context = make_situation(cluster, policy=policy, records=(make_record(),))
 
     assert (check_limits(make_candidate(POD), context) is not None) is refused
+
+
+def test_bare_pods_are_not_each_others_replicas():
+    pods = [make_pod(name, owner=None) for name in "ab"]
+    scope = CompiledRuleScope(RuleScope(min_replicas=2), ClusterIndex(make_cluster(pods=pods), ()))
+
+    assert scope.excluded_by(pods[0]) == "minReplicas"

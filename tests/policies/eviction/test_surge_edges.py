@@ -5,14 +5,26 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction import surge_steps
+from policies.eviction.needless_surges import needless_surges
 from policies.values.cluster import NodeCondition
 from policies.values.controls import Controls
 from policies.values.evictions import Landing, Refusal, as_evidence
 from policies.values.health import PodHealth
 from policies.values.surges import Cause, Detachment, Strategy, SurgePhase
-from tests.builders import NOW
+from tests.builders import NOW, make_pod
 from tests.policies.drains.cases import MARKS, POD, SIBLING, WEB, replacement
-from tests.policies.eviction.scenes import RESTARTED, SURGES, UNREAD, UNREADY, WEBHOOK, assert_says, cases, scene
+from tests.policies.eviction.scenes import (
+    REPAIR,
+    RESTARTED,
+    SURGES,
+    UNREAD,
+    UNREADY,
+    WEBHOOK,
+    assert_says,
+    cases,
+    scene,
+    surged,
+)
 from tests.policies.eviction.test_surge_steps import BEGAN, record, unready_with
 from tests.policies.situations import make_record
 
@@ -190,3 +202,24 @@ def test_postscript_lasts_as_long_as_its_message(given, expected):
     stuck = surge_steps.in_phase(record(), SurgePhase.GIVING_BACK, message="late; stuck", postscript="; stuck")
 
     assert surge_steps.in_phase(stuck, SurgePhase.UNDONE, **given).surge.postscript == expected
+
+
+@cases(
+    {
+        "the taint is gone": ({}, True),
+        "the pod no longer serves": ({"pod": MARKS | UNREADY}, False),
+        "another surge's pod is gone": ({"records": [surged("Detached", ago=200)]}, True),
+        "the pod is another surge's replacement": (
+            {
+                "records": [surged("Detached", ago=200, pod_uid="uid-web-1", replacement="web-0")],
+                "others": [make_pod("web-1", **MARKS)],
+            },
+            False,
+        ),
+    }
+)
+def test_a_needless_surge_is_undone_only_if_its_pod_can_stay(given, expected):
+    record = surged("Detached", pod_uid="uid-web-0", **REPAIR)
+    _, context = scene({"pod": MARKS} | given | {"records": [*given.get("records", ()), record]})
+
+    assert [*needless_surges(context)] == [record] * expected

@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.eviction.undoing import Replica, ReplicaSetState, find_risk
-from policies.values.evictions import RecordState, Verification
+from policies.values.evictions import SETTLES_AFTER, RecordState, Verification
 from policies.values.pods import Phase
 from policies.values.surges import DELETION_COST, LOWEST_COST, Surge, SurgePhase
 from simulator.controllers.ranking import in_deletion_order
@@ -145,3 +145,34 @@ def test_of_two_pods_of_one_second_the_unplaced_one_is_taken_for_another_pods_re
     state = ReplicaSetState(old=replica("old"), related=related, wanted=3, now=NOW, surging=(replica("detached").pod,))
 
     assert find_risk(state, make_record("old", surge=Surge(phase=SurgePhase.GIVING_BACK, started_at=BEGAN))) is None
+
+
+@pytest.mark.parametrize(
+    ("cost", "message"), [(0, "its ReplicaSet has yet to delete another pod"), (LOWEST_COST, None)]
+)
+def test_an_undo_waits_for_a_due_deletion_that_it_could_turn_on_another_pod(cost, message):
+    surplus, new = replica("surplus", age=5, node="n2"), replica("new", age=100, node="n3")
+    related = replace(surplus, cost=cost), replace(new, cost=cost), replica("sibling")
+
+    risk = find_risk(ReplicaSetState(old=replica("old"), related=related, wanted=2, now=NOW), None)
+
+    assert (risk and risk.message) == message
+
+
+@pytest.mark.parametrize(("overdue", "evicts"), [(SETTLES_AFTER - 1, False), (SETTLES_AFTER, True)])
+def test_a_replacement_is_not_evicted_while_the_old_pods_eviction_may_arrive(overdue, evicts):
+    new = replica("new", age=100, node="n2")
+    state = ReplicaSetState(old=replica("old"), related=(new, replica("sibling")), wanted=2, now=NOW)
+    surge = Surge(phase=SurgePhase.DETACHED, started_at=BEGAN, deadline=NOW - overdue)
+
+    risk = find_risk(state, make_record("old", state=RecordState.INTENT, surge=surge))
+
+    assert (risk.cheapen, risk.evict) == (new.pod, new.pod if evicts else None)
+
+
+@pytest.mark.parametrize(("old", "safe"), [({}, True), ({"restarts": (2, 0)}, False), ({"ready_at": None}, False)])
+def test_of_two_pods_that_are_known_to_be_ready_equally_long_the_one_with_more_restarts_goes(old, safe):
+    new = replace(replica("new", age=100), restarts=(1, 0))
+    old = replace(replica("old"), **{"ready_at": new.ready_at} | old)
+
+    assert (find_risk(ReplicaSetState(old=old, related=(new,), wanted=1, now=NOW), None) is None) is safe

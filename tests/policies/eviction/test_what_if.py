@@ -2,6 +2,7 @@
 
 from dataclasses import replace
 
+import numpy as np
 import pytest
 
 from policies.eviction import obstacles
@@ -171,3 +172,17 @@ def test_a_higher_maximum_allows_for_the_places_that_are_kept():
     found = leaves(replace(case, context=replace(case.context, cluster=cluster, policy=policy)))
 
     assert found["eviction.limits allows 6 per namespace in 10m"] == ()
+
+
+@pytest.mark.parametrize(
+    ("measured", "varied"), [("web-0", ["p99 latency of default/web-0 stays 101% higher"]), ("web-1", [])]
+)
+def test_an_objective_in_one_line_is_varied_only_for_a_pod_that_is_measured(measured, varied):
+    policy = make_policy("cpu", objectives={"latency": {"default/web": "p99 <= 1s"}})
+    case = changed(make_case(load=0.8), policy=policy)
+    grid = make_grid({f"default/{measured}": steady(0.5)})
+    history = replace(
+        case.history, slos={"p99 latency": grid}, slo_ranges={"p99 latency": np.full_like(grid.values, 60)}
+    )
+
+    assert [one for one in leaves(replace(case, history=history)) if "latency" in one] == varied

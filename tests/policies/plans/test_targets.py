@@ -213,3 +213,7 @@ def test_pending_pod_may_go_to_a_congested_node_that_the_plan_cools(given, expec
     )
 
     assert (PlanTargets(plan, context, PENDING_PODS).check_open(plan.entries[-1:]) is None) is expected
+
+
+def test_without_samples_none_of_a_departed_pods_load_is_taken_to_have_faded():
+    assert Samples().still_shown("n1", "cpu", left_at=NOW - 3600) == 1

@@ -3,12 +3,12 @@
 import pytest
 
 from policies.totals.adding import add_entries, open_account
-from policies.totals.moves import count_moves, count_plan
-from policies.values.evictions import Landing, RecordState
+from policies.totals.moves import count_aftermath, count_moves, count_plan
+from policies.values.evictions import Landing, RecordState, Verification
 from policies.values.plans import Plan, PlanAction, PlanEntry, PlanPhase, PlanProgress
 from policies.values.surges import Cause, Surge, SurgePhase
-from tests.builders import NOW
-from tests.descheduler.builders import landed, make_record
+from tests.builders import NOW, make_cluster, make_pod
+from tests.descheduler.builders import landed, make_policy, make_record
 
 RETURNED = make_record(verification=landed(Landing.RETURNED))
 UNDONE = Surge(phase=SurgePhase.UNDONE, cause=Cause.NOT_READY)
@@ -53,3 +53,12 @@ def test_plans_that_are_observed_for_the_same_pods_count_once():
     entries = [entry for name in "pq" for entry in count_plan(plan(name, observing=True))]
 
     assert summed(entries, observed=True) == {"podsSeated": 1, "moves": 1}
+
+
+@pytest.mark.parametrize(("took", "expected"), [(40, {"gapSeconds": 40}), (None, {}), (2900, {})])
+def test_the_gap_of_a_pod_that_returned_ends_when_it_first_is_ready(took, expected):
+    seen = Verification(landing=Landing.RETURNED, replacement_uid="uid-new")
+    record = make_record(at=NOW - 3000, verification=seen).noting(has_gap=True)
+    new = make_pod("new", ready=bool(took), ready_since=took and record.at + took)
+
+    assert summed(count_aftermath([record], make_cluster(pods=[new]), make_policy())) == expected

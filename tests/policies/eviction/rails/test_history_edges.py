@@ -162,3 +162,9 @@ def test_broken_workloads_of_one_namespace_rest_a_rule_only_there(given, expecte
     candidate, context = scene(given | {"rule": "buoyancy"})
 
     assert (history.check_resting(candidate, context) is not None, any(history.resting_rules(context))) == expected
+
+
+def test_an_undone_move_is_passed_over_among_the_predecessors():
+    records = [make_record("first", replacement="second"), make_record("second", replacement="web-0", **REFUSED)]
+
+    assert [*history.moves_that_led_to(*scene({"records": records}))] == records[:1]

@@ -8,7 +8,7 @@ from policies.eviction.rules import analysis, buoyancy
 from policies.model.signals import Signals
 from policies.values.evictions import RecordState, Scope
 from policies.values.pods import Owner
-from tests.builders import make_node, make_pod
+from tests.builders import NOW, make_node, make_pod
 from tests.policies.eviction.rules.worlds import (
     COLUMNS,
     Given,
@@ -301,3 +301,13 @@ def test_the_cheapest_of_the_pods_that_would_do_is_proposed_first(settings, web_
 
     assert names(proposal) == order
     assert proposal.candidates[0].reason.endswith("costs less to move than default/db-0") == bool(settings)
+
+
+@pytest.mark.parametrize(("grace", "offered"), [(30, [["small"]]), (3600, [])])
+def test_only_a_pod_that_stops_soon_follows_one_that_runs_on(grace: int, offered: list[list[str]]) -> None:
+    evicted = make_pod("slow", terminating=True, grace_seconds=3600, grace_ends_at=NOW + 2700)
+    pods = evicted, make_pod("big", grace_seconds=3600), make_pod("small", grace_seconds=grace)
+
+    found = hot(pods=pods, records=[make_record("slow", ago=900).noting(grace=3600)]).proposals()
+
+    assert (victims(found), rails(found)) == (offered, ["still-terminating"])

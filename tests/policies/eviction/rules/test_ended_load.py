@@ -1,5 +1,7 @@
 """Which newest samples call a move off."""
 
+from dataclasses import replace
+
 import pytest
 
 from policies.eviction.rules import buoyancy, soft_slo
@@ -7,7 +9,7 @@ from policies.eviction.rules.ended_load import without_ended_load
 from sources.signals.queries import newest_queries
 from tests.builders import make_pod
 from tests.policies.eviction.rules.breaches import breached
-from tests.policies.eviction.rules.worlds import Given, make_policy, rails, steady
+from tests.policies.eviction.rules.worlds import Given, make_policy, rails, steady, victims
 from tests.policies.scoring.histories import make_grid, make_history
 
 CASES = {
@@ -53,3 +55,13 @@ def test_a_move_for_an_objective_is_called_off_once_its_node_has_room(score, ref
 )
 def test_only_rates_of_counters_have_newest_samples(query, newest):
     assert newest_queries(make_policy("cpu", signal={"node": query}), "cpu").get("cpu.node") == newest
+
+
+def test_the_candidates_on_other_nodes_stay_when_one_nodes_load_ends():
+    scores, pods = {"n1": steady(1.1), "n2": steady(1.1)}, [make_pod("a"), make_pod("b", node="n2")]
+    world = Given(scores={"cpu": scores}, use={"cpu": {"a": 2.0, "b": 2.0}}, pods=pods).world()
+    first, second = buoyancy.propose(world)
+
+    found = confirmed([replace(first, candidates=first.candidates + second.candidates)], world, "n1", [1.2, 0.5])
+
+    assert (victims(found), rails(found)) == ([["b"]], ["load-ended"])

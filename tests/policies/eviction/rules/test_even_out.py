@@ -7,7 +7,11 @@ import pytest
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.evening.heaps import count_heaps
+from policies.eviction.evening.piles import Pile
+from policies.eviction.forecast import forecast_cluster
 from policies.eviction.rails.order import first_refusal
+from policies.eviction.verdict.destinations import search_destinations
+from policies.eviction.verdict.intents import check_needed
 from policies.scope import steered_nodes
 from policies.values.cluster import Cluster, Pdb, Taint
 from policies.values.evictions import as_evidence
@@ -23,7 +27,7 @@ from tests.policies.eviction.rules.settling import Settling
 from tests.policies.eviction.rules.test_soft_placement import ON_SSD, PREFERS_SSD, SSD, nodes, replicas, zones
 from tests.policies.eviction.scenes import surged
 from tests.policies.preferring import near, of_app, preferring
-from tests.policies.situations import make_candidate, make_record
+from tests.policies.situations import make_candidate, make_record, make_situation
 
 SMALL = Resources({"cpu": 100, "pods": 1})
 EVENED = {"rule": "evenOut", "evidence": as_evidence(evens_out=True, is_optional=True)}
@@ -252,3 +256,33 @@ def test_heaps_follow_the_pods_and_leave_earlier_counts_alone():
     assert second.heaps == {("n3", owner): 3}
     assert {node: len(times) for node, times in second.arrivals.items()} == {"n1": 2, "n3": 3}
     assert first == count_heaps(replace(before, pods=dict(before.pods)))
+
+
+@table(
+    ("given",),
+    {
+        "all nodes have GPUs": ({"among": nodes(*[sized(8, **{"nvidia.com/gpu": 8})] * 3)},),
+        "an evened workload is gone": ({"records": [make_record("x", workload="gone", ago=60, **EVENED)]},),
+    },
+)
+def test_an_evening_begins_although(given):
+    assert [one.destination for one in Evening(**given).cycle()] == ["n2"]
+
+
+@pytest.mark.parametrize(("destination", "counts"), [("n2", [5, 1, 6]), ("gone", [5, 0, 6])])
+def test_a_moving_pod_counts_on_its_destination_while_that_exists(destination, counts):
+    context = make_situation(Evening().cluster, records=(make_record("web-0", destination=destination, **EVENED),))
+    (web,) = context.cluster.workloads.values()
+
+    found = Pile(web, context.cluster.pods["uid-web-1"], context=context, occupancy=context.new_occupancy())
+
+    assert found.counts.tolist() == counts
+
+
+def test_a_move_is_no_longer_needed_once_its_workload_is_gone():
+    site = Evening()
+    candidate = site.decide()[0].victim.candidate
+    forecast = forecast_cluster(make_situation(replace(site.cluster, workloads={}), policy=site.policy), {}, ())
+
+    assert check_needed(candidate, forecast).rail == "resolved"
+    assert [one.node for one in search_destinations(candidate, forecast).ranked] == ["n2"]

@@ -43,3 +43,11 @@ def test_unverified_slack_is_kept_apart() -> None:
 
 def test_an_objective_without_a_number_is_neither_kept_nor_breached() -> None:
     assert math.isnan(soft_limit(make_slo().model_copy(update={"at_most": None}), consecutive=3).objective)
+
+
+def test_a_lower_bound_is_put_into_words() -> None:
+    policy = make_policy("cpu", slos=[make_slo("hits", at_most=None, at_least=0.9)])
+
+    (objective,) = Given(policy=policy, scores={"cpu": {"n1": steady(0.5)}}).world().objectives
+
+    assert objective.text == "hits >= 0.9"

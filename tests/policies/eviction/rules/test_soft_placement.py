@@ -4,12 +4,16 @@ from dataclasses import replace
 
 import pytest
 
+from policies.eviction.verdict.destinations import MAX_ALTERNATIVES
+from policies.eviction.verdict.judging import recheck
 from policies.values.cluster import Taint
 from policies.values.evictions import RecordState, Verification
 from policies.values.pods import Constraints, Owner, Toleration
-from tests.builders import make_node, make_pod
+from tests.builders import NOW, make_node, make_pod
+from tests.policies.eviction import scenes
 from tests.policies.eviction.rules.settling import Settling
 from tests.policies.preferring import HOST, SPOT, ZONE, away_from, near, on_nodes, preferring, spread
+from tests.policies.situations import make_situation
 
 SSD = {"labels": {"disk": "ssd"}}
 RESERVED = {"taints": (Taint("reserved", "", "NoSchedule"),)}
@@ -238,3 +242,30 @@ def test_observing_reports_no_more_moves_than_enforcing_would_make():
     cluster.cluster = replace(cluster.cluster, now=observed[-1].at + 3600)
 
     assert [outcome.victim for outcome in cluster.decide(observing=True, records=observed)] == [None]
+
+
+def test_a_pod_that_is_away_from_those_it_avoids_is_not_proposed():
+    pods = replicas(1, **preferring(pods=[away_from("db")])) + replicas(0, 2, app="db")
+
+    assert Settling(PLAIN, pods, {"preferredPodAffinity": {}}).decide() == ()
+
+
+def test_a_return_also_rules_out_the_nodes_that_its_record_had_no_room_for():
+    many = nodes({}, *[SSD] * (MAX_ALTERNATIVES + 1))
+    cluster = Settling(many, replicas(1, **PREFERS_SSD), ALL, eviction={"coolDown": {"max": "10m"}})
+    cluster.cycle(landing="n1")
+
+    assert not cluster.cycle()
+
+    added = make_node("new", created_at=NOW + 1, **SSD)
+    cluster.cluster = replace(cluster.cluster, nodes={**cluster.cluster.nodes, "new": added})
+    assert [victim.destination for victim in cluster.cycle()] == ["new"]
+
+
+def test_without_the_extender_the_last_check_also_waits_for_an_unknown_landing():
+    cluster = Settling(PLAIN, replicas(2), {"duplicates": {}}, steered=False)
+    victim, context = cluster.decide()[0].victim, make_situation(cluster.cluster, policy=cluster.policy)
+    earlier = scenes.victim("db-0", pod={"workload": "db", "node": "n3"}, to=None)
+
+    assert recheck(victim, context, {}, ()) is None
+    assert "this cycle's other evictions" in recheck(victim, context.plus(earlier), {}, ()).message

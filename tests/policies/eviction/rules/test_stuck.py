@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from policies.eviction.rules.registry import RuleInput, rules_for
+from policies.eviction.rules.stuck import why_stuck
 from policies.model.loading import load
 from policies.values.evictions import Action
 from simulator.kube.encoding import encode_pod
@@ -106,3 +107,18 @@ def test_masked_snapshots_and_the_simulator_keep_what_the_rules_read():
     (masked,) = mask(snapshot, salt="s").cluster.pods.values()
 
     assert masked.health == decode_pod(encode_pod(subject, now=NOW)).health == subject.health
+
+
+@pytest.mark.parametrize(
+    ("rule", "settings", "reason"),
+    [
+        ("podLifetime", "olderThan: 59m", "1 h old"),
+        ("podLifetime", "olderThan: 2h", ""),
+        ("tooManyRestarts", "threshold: 1", ""),
+        ("nodeTaints", "", ""),
+    ],
+)
+def test_only_its_age_can_be_held_against_a_pod_without_a_status_of_containers(rule, settings, reason):
+    policy = load(f"preset: cautious\nrules: {{{rule}: {{{settings}}}}}", file="p").policy
+
+    assert why_stuck(policy.rules[rule], make_pod(), NOW) == reason

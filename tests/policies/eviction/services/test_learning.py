@@ -11,12 +11,12 @@ from policies.model.scope import Selector
 from policies.values.pods import LATENCY, Owner
 from policies.values.tolerances import NO_TOLERANCES, CurvePoint, Service, Tolerances
 from tests.builders import NOW, make_pod
-from tests.policies.eviction.rules.worlds import Given, make_policy, make_slo, rails, steady, victims
+from tests.policies.eviction.rules.worlds import Given, make_policy, make_record, make_slo, rails, steady, victims
 
 POLICY = make_policy("cpu", slos=[make_slo(selector=Selector())], rules={"objectives": {}})
 
 
-def look(use, *, batch=(), changed=None, policy=POLICY, **slacks):
+def look(use, *, batch=(), changed=None, policy=POLICY, records=(), **slacks):
     """Return nodes at these uses, a replica of each service for each slack, and batch pods' shares of n0."""
     places = {(app, at): slack for app, some in slacks.items() for at, slack in enumerate(some)}
     pods = [make_pod(f"{app}-{at}", node=f"n{at}", owner=Owner("StatefulSet", app, app)) for app, at in places]
@@ -28,6 +28,7 @@ def look(use, *, batch=(), changed=None, policy=POLICY, **slacks):
         slack={
             "p99": {str(pod): steady(one) for pod, one in zip(pods, places.values(), strict=True) if one is not None}
         },
+        records=records,
         use={"cpu": cores},
         pods=[*pods, *(make_pod(f"batch-{at}", node="n0", owner=None) for at in range(len(batch)))],
     ).world()
@@ -40,8 +41,8 @@ def learned(*looks):
     return known
 
 
-def proposed(*looks):
-    known = learned(*looks)
+def proposed(*looks, known=None):
+    known = known or learned(*looks)
     cluster = replace(looks[-1].cluster, now=known.at)
     given = RuleInput(cluster, POLICY, replace(looks[-1], cluster=cluster, tolerances=known))
     return [one for rule in rules_for(POLICY) for one in rule.proposals(given)]
@@ -195,3 +196,59 @@ def test_twenty_nodes_are_examined_at_a_time_and_each_gets_its_turn():
 
     assert {*map(len, turns)} == {20}
     assert len(set().union(*turns)) == 24
+
+
+@pytest.mark.parametrize(
+    ("unreadable", "running", "days", "kept"),
+    [
+        pytest.param(["deployments"], ["web"], 0, True, id="its annotation cannot be read"),
+        pytest.param(["pods"], [], 0, True, id="no pod can be read"),
+        pytest.param(["deployments"], ["api"], 0, False, id="its pods are gone"),
+        pytest.param(["deployments"], ["web"], 365, False, id="its samples have faded"),
+        pytest.param([], ["web"], 0, False, id="its objective was removed"),
+    ],
+)
+def test_a_failed_list_does_not_erase_what_was_learned(unreadable, running, days, kept):
+    known = learned(look([0.81, 0.25], web=[-1.0, 0.74]))
+    seen = look(QUIET, policy=make_policy("cpu"), **{app: [None] for app in running})
+    cluster = replace(seen.cluster, now=NOW + days * 86_400, unreadable=dict.fromkeys(unreadable, "timeout"))
+
+    services = learn(known, replace(seen, cluster=cluster)).services
+
+    assert [one.tolerates for one in services.values()] == [pytest.approx(0.7, abs=0.01)] * kept
+
+
+@pytest.mark.parametrize("names", ["ab", "ba"])
+def test_a_replica_is_judged_by_its_worst_objective(names):
+    slack = {"a": {"default/web-0": steady(-1.0)}, "b": {"default/web-0": steady(0.5)}}
+    policy = make_policy("cpu", slos=map(make_slo, names))
+    seen = Given(policy=policy, scores={"cpu": {"n1": steady(0.8)}}, slack=slack, pods=[make_pod()]).world()
+
+    ((replica,),) = replicas_by_service(seen).values()
+
+    assert replica.objective.slo.name == "a"
+
+
+def test_a_miss_far_below_the_stored_limit_is_not_blamed_on_the_node():
+    known = Tolerances(at=NOW, services={"default/web": Service(tolerates=0.9)})
+
+    (proposal,) = proposed(look([0.7], web=[-0.2]), known=known)
+
+    assert proposal.refusal.message.endswith("at 70% CPU, but this service usually does well on nodes below 90%")
+
+
+def test_nothing_moves_for_a_pod_whose_use_is_not_measured():
+    (proposal,) = proposed(replace(look([0.81, 0.25], web=[-1.0, 0.74], batch=[0.3]), pod_scores={}))
+
+    assert not proposal.candidates
+    assert proposal.refusal.message.endswith("no fresh, verified measurement of its cpu")
+
+
+@pytest.mark.parametrize(("share", "offered"), [(0.01, ["n0"]), (0.3, [])])
+def test_no_second_move_is_offered_if_enough_load_is_about_to_leave(share, offered):
+    record = make_record("old-0", node="n0", ago=590).noting(pod_scores={"cpu": share}, grace=600)
+    ending = {"old-0": {"terminating": True, "grace_ends_at": NOW + 10}}
+
+    found = proposed(look([0.81, 0.25], web=[-1.0, 0.74], old=[None], changed=ending, records=[record]))
+
+    assert ([one.node for one in found], rails(found)) == (offered, [])

@@ -3,14 +3,23 @@
 import numpy as np
 import pytest
 
+from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.known_load import Samples
+from policies.eviction.landing import predict_scheduling
+from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.services.attempts import service_keys
+from policies.eviction.services.cure_gain import CureGain
+from policies.eviction.steering import why_move_would_miss
 from policies.eviction.verdict.intents import MAKE_ROOM, ForecastGain
 from policies.eviction.verdict.judging import check_move, judge, recheck
+from policies.model.buoyancy import Buoyancy
 from policies.scope import ENROLL
+from policies.scoring.overload import risk_model
 from policies.values.cluster import Taint
 from policies.values.controls import Controls
 from policies.values.evictions import PlacementGain, Refusal, Victim, as_evidence
+from policies.values.pods import Owner
 from tests.policies.eviction.scenes import (
     CLEAN_UP,
     OPTIONAL,
@@ -24,7 +33,7 @@ from tests.policies.eviction.scenes import (
     victim,
 )
 from tests.policies.eviction.test_placeholders import SPARE
-from tests.policies.situations import make_standings
+from tests.policies.situations import make_proposal, make_standings
 
 NO = Refusal("own", "no")
 TAINTED = {"taints": (Taint("a", "", "NoSchedule"),)}
@@ -38,6 +47,7 @@ STEERED = WEBHOOK | SERVED | {"cluster": {"namespace_labels": {"default": {ENROL
 # kube-scheduler prefers n3 to n2, whatever the webhook adds.
 OVERRULED = STEERED | {"nodes": {"n1": TAINTED, "n2": AVOIDED}}
 NO_SIGNALS = {"context": {"samples": Samples(failure="timed out")}}
+MODEL = risk_model(Buoyancy())
 N3_FULL = {"demand": {"n3": 3.9}}
 
 
@@ -193,3 +203,63 @@ def test_planned_move_to_a_deleted_node_is_refused():
     move, forecast = Victim(candidate=candidate, destination="n9"), forecast_cluster(context, standings, ())
 
     assert_says(check_move(move, MAKE_ROOM, forecast, shift={}, freed={}), "n9, the target of default/web-0, is gone")
+
+
+ONLY_N1 = {"n1": {"cpu": 100}, "n2": {"cordoned": True}, "n3": {"cordoned": True}}
+
+
+@cases(
+    {
+        "another node takes it at once": ({"nodes": ONLY_N1 | {"n2": {}}}, [False, True, False]),
+        "it waits for the old pod's room": ({"nodes": ONLY_N1}, [True, False, False]),
+    }
+)
+def test_a_replacement_is_expected_on_its_full_node_only_if_no_other_takes_it(given, expected):
+    candidate, context = scene(given | WEBHOOK)
+
+    _, possible = predict_scheduling(candidate, forecast_cluster(context, {}, ()))
+
+    assert possible.tolist() == expected
+
+
+@cases(
+    {
+        "weighed": ({}, "to 0% on n2"),
+        "an earlier victim's node is gone": (
+            {"victims": [victim("db-0", pod={"workload": "db", "node": "gone"})]},
+            "to 0% on n2",
+        ),
+        "no destination to weigh": (NOWHERE | ANYWHERE, "takes most of cpu."),
+        "its node is gone": ({"pod": {"node": "gone"}}, "node gone is not known"),
+    }
+)
+def test_a_move_for_load_is_weighed_only_between_known_nodes(given, expected):
+    candidate, context, standings = measured({"gain": OverloadGain("cpu", MODEL), "cpu": 0.3} | given)
+
+    (outcome,) = choose([make_proposal(candidates=(candidate,))], context, standings, ())
+
+    assert_says(f"{outcome.victim.candidate.reason}." if outcome.victim else outcome.refused[0][1], expected)
+
+
+@pytest.mark.parametrize(("node", "expected"), [("n2", "the move gains 0.000"), ("gone", None)])
+def test_a_cure_is_called_worthless_on_a_quiet_node_but_not_on_an_unknown_one(node, expected):
+    candidate, context, standings = measured({"pod": {"node": node}})
+    candidate = candidate.noting(for_services=service_keys("default/web"))
+
+    assert_says(CureGain("cpu", MODEL).check_worth(candidate, forecast_cluster(context, standings, ())), expected)
+
+
+@pytest.mark.parametrize(("checked", "expected"), [(1, "may miss n2"), (5, None)])
+def test_if_the_destination_would_lose_the_schedulers_sample_must_hold_an_alternative(checked, expected):
+    many = {f"m{at}": {} for at in range(200)}
+    candidate, context = scene(STEERED | {"nodes": many | {"n2": AVOIDED}})
+    move = Victim(candidate=candidate, destination="n2", alternatives=(*many,)[:checked])
+
+    assert_says(why_move_would_miss(move, forecast_cluster(context, {}, ())), expected)
+
+
+@pytest.mark.parametrize(("grace", "expected"), [(30, "goes to n2."), (3600, "goes to n2, unsteered.")])
+def test_a_repair_that_can_be_steered_nowhere_keeps_its_best_destination(grace, expected):
+    pod = {"owner": Owner("StatefulSet", "web", "uid-web"), "grace_seconds": grace}
+
+    assert verdict(STEERED | gaining(2, 1) | {"pod": pod, "nodes": {"n1": TAINTED}}) == expected
