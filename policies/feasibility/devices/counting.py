@@ -137,8 +137,7 @@ class _Tally:
             except UncountableError as error:
                 return str(error)
         for name in self._extended.keys() & pod.requests.amounts.keys():
-            if pod.requests[name]:
-                self._further[name] = self._supply.offer(self._extended[name]).sizes
+            self._further[name] = self._supply.offer(self._extended[name]).sizes
         return (pod.node and self._why_not_as_asked(pod.node, demand, requests)) or requests
 
     def _convert(self, asked: tuple[tuple[Selection, int | None], ...], constraints: Constraints | None) -> Resources:

@@ -141,9 +141,8 @@ class SpreadCheck(EnforcedByScheduler):
 
     def find(self, occupancy: Occupancy) -> Iterator[Violation]:
         """Yield a violation for each set of pods with the same constraints that is not spread as they require."""
-        for group in occupancy.rows.in_order(broken_groups(occupancy, _terms_of, _violation)):
-            if (violation := _violation(group, occupancy)) is not None:
-                yield violation
+        broken = occupancy.rows.in_order(broken_groups(occupancy, _terms_of, _violation))
+        yield from filter(None, (_violation(group, occupancy) for group in broken))
 
     def applies(self, pod: Pod, occupancy: Occupancy) -> bool:
         """Return whether a pod's domain still exceeds `maxSkew`, or its node lacks a topology key."""
