@@ -96,6 +96,7 @@ def test_json_has_the_curve_unless_the_policy_ignores_it():
     ("changes", "words"),
     [
         ({"tolerates": None, "curve": WEB.curve[2:]}, "no node is quiet enough"),
+        ({"tolerates": 1.0}, "a busy node is not known to slow it"),
         ({"tolerates": None, "curve": ()}, "no limit is known yet"),
         ({"curve": WEB.curve[2:]}, "is taken to do well on nodes below 70% CPU"),
         ({"measured": 0, "missing": 0}, "no replica is measured for p99 <= 250ms"),

@@ -774,3 +774,117 @@
     scope: {excludeNodes: [{}]}
   errors:
   - "p.yaml:3: scope.excludeNodes[0]: expected matchLabels or matchExpressions, got an empty selector, which matches every node"
+
+- name: a list of drains while they are off
+  body: |
+    preset: recommended-v2
+    enforce: [shop]
+    drains: {enabled: false, enforce: [shop]}
+  warnings:
+  - "p.yaml:5: drains.enforce: has no effect while drains.enabled is false"
+
+- name: victims that are no count
+  body: |
+    plan: {eviction: {victimsPerWorkload: all}}
+  errors:
+  - "p.yaml:3: plan.eviction.victimsPerWorkload: expected a positive integer, 'any' or 'rolling-update', got 'all'"
+
+- name: a margin of everything
+  body: |
+    preset: recommended-v2
+    plan: {consolidation: {margin: 100%}}
+  warnings:
+  - "p.yaml:4: plan.consolidation.margin: with 100%, no node is emptied"
+
+- name: an SLO without a source
+  body: |
+    signals: {source: none}
+    slos: [{name: p99, selector: {matchLabels: {app: web}}, indicator: p99, atMost: 1}]
+  errors:
+  - "p.yaml:4: slos: signals.source: none cannot measure SLOs: remove them, or set signals.source: prometheus"
+
+- name: packing without the extender
+  body: |
+    preset: recommended-v2
+    steering: {by: webhook}
+    scope: {schedulerNames: [default-scheduler]}
+    plan: {consolidation: {pack: true}}
+  warnings:
+  - "p.yaml:6: plan.consolidation.pack: no pod is packed: only the extender places new pods, but steering.by is webhook"
+
+- name: the memory rule without the working set
+  body: |
+    signals: {resources: {memory: {node: a, pod: b, podPer: one}}}
+    rules: {memory: {}}
+  warnings:
+  - "p.yaml:3: signals.resources.memory: has no age query: it can score nodes, but never refuse one or evict a pod"
+  - "p.yaml:3: signals.resources.memory: has no podAge query: no pod is ever evicted for it"
+  - "p.yaml:4: rules.memory: has no effect: signals.resources.memory is not the working set; see the preset recommended"
+
+- name: an objective without a source
+  body: |
+    preset: recommended-v2
+    signals: {source: none}
+    objectives: {latency: {shop/web: p99 <= 250ms}}
+  warnings:
+  - "p.yaml:5: objectives.latency: has no effect: signals.source is none"
+
+- name: a histogram that no objective reads
+  body: |
+    preset: cautious
+    objectives: {histograms: {grpc: {metric: grpc_seconds}}}
+  warnings:
+  - "p.yaml:4: objectives.histograms: has no effect without namespaces or latency"
+
+- name: objectives out of scope
+  body: |
+    preset: recommended-v2
+    objectives: {namespaces: [kube-system]}
+  warnings:
+  - "p.yaml:4: objectives.namespaces: 'kube-system' is not in scope: objectives there are ignored"
+
+- name: rules as a list
+  body: |
+    rules: [failedPods]
+  errors:
+  - "p.yaml:3: rules: expected a mapping, got a list with 1 item"
+
+- name: a rule as a switch
+  body: |
+    rules: {failedPods: true}
+  errors:
+  - "p.yaml:3: rules.failedPods: expected a mapping, got True (a boolean)"
+
+- name: a built-in rule under another name
+  body: |
+    rules: {mine: {type: buoyancy}}
+  errors:
+  - "p.yaml:3: rules.mine: there is only one rule of type buoyancy: name it buoyancy"
+
+- name: a condition that matches all
+  body: |
+    rules: {podLifetime: {conditions: [{}]}}
+  errors:
+  - "p.yaml:3: rules.podLifetime.conditions[0].type: expected at least one of type, status, reason and lasting"
+
+- name: a history without a workload query
+  body: |
+    signals: {resources: {cpu: {node: a, pod: b, history: c}}}
+  warnings:
+  - "p.yaml:3: signals.resources.cpu: has no age query: it can score nodes, but never refuse one or evict a pod"
+  - "p.yaml:3: signals.resources.cpu: has no podAge query: no pod is ever evicted for it"
+  - "p.yaml:3: signals.resources.cpu.history: has no effect: it needs an additive resource with a workload query"
+
+- name: what is available, of a share
+  body: |
+    signals: {resources: {memory: {node: a, available: b}}}
+  errors:
+  - "p.yaml:3: signals.resources.memory.available: requires `nodePer: allocatable`"
+
+- name: a resource that metrics-server lacks, beside a kept history
+  body: |
+    preset: recommended-v2
+    signals: {source: metrics-server, resources: {llc: {node: a}}}
+  errors:
+  - "p.yaml:4: signals.resources.llc: metrics-server does not measure 'llc', only cpu and memory"
+  - "p.yaml:4: signals.resources.llc.node: metrics-server does not support queries: remove this one, or set source: prometheus"

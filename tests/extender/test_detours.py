@@ -8,16 +8,18 @@ from extender.detours import DetourTracker
 from extender.state import PodAndNodeCache
 from policies.eviction.reservations import Reservation, ReservedNodes
 from policies.placement.filter import Reason
+from policies.placement.node_columns import NodeColumns
 from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node, Taint
-from policies.values.pods import NOT_IN_SAMPLE, Constraints, PodTerm, Preferences
-from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.pods import NOT_IN_SAMPLE, Constraints, HostPort, PodTerm, Preferences
+from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
 from sources.kube.decode_pods import decode_lean_pod
 from tests.builders import make_node, make_pod
 from tests.descheduler.builders import make_record
 from tests.extender.planned import BIG, Scene
 from tests.policies.placement.cases import make_view
-from tests.policies.plans.making import make_plan, make_quota, pending
+from tests.policies.plans.making import in_force, look_at, make_plan, make_quota, pending
+from tests.policies.preferring import HOST, near, on_nodes, spread
 from tests.raw import raw_pod
 
 NODES = {f"n{at}": Node(name=f"n{at}") for at in range(300)}
@@ -237,3 +239,85 @@ def test_restarted_replica_takes_back_an_earlier_nomination(called, due):
 @pytest.mark.parametrize(("congested", "passed"), [(0, ["n7"]), (10, [])])
 def test_restarted_replica_checks_a_node_that_was_nominated_earlier(congested, passed):
     assert Replica(congested=congested).ask(replace(REFUSED, nominated_node="n7"), ["n7"]).passed == passed
+
+
+def having(key):
+    return {"node_terms": (NodeSelectorTerm((Requirement(key, Operator.EXISTS),)),)}
+
+
+HARD = {
+    "a label that the node has": (having(HOST), True),
+    "a label that it lacks": (having("gpu"), False),
+    "one of two terms": ({"node_terms": (on_nodes(HOST, "n0")[1], on_nodes(HOST, "n200")[1])}, True),
+    "a partner there": ({"affinity": (near("web")[1],)}, True),
+    "a partner elsewhere": ({"affinity": (near("db")[1],)}, False),
+    "a term without a selector": ({"anti_affinity": (PodTerm(HOST, None, frozenset({"default"})),)}, True),
+    "within the skew": ({"spread": (spread("web", HOST, 2),)}, True),
+    "beyond the skew": ({"spread": (spread("web", HOST),)}, False),
+    "a replica has the port": ({"host_ports": (HostPort(port=80),)}, False),
+}
+
+
+@pytest.mark.parametrize(("hard", "goes"), HARD.values(), ids=HARD)
+def test_hard_constraints_decide_whether_a_pod_tries_its_preferred_node(hard, goes):
+    replica = indexed(make_pod("old", node="n200"), make_pod("db", node="n0", workload="db"))
+
+    assert replica.ask(preferring("n200", **hard)).passed == ([] if goes else SAMPLE)
+
+
+def test_the_first_pod_of_a_group_tries_its_preferred_node():
+    assert indexed().ask(preferring("n200", affinity=(near("web")[1],))).passed == []
+
+
+def test_a_request_of_zero_fits_an_overcommitted_preferred_node():
+    pod = replace(preferring("n200"), requests=Resources({"cpu": 0}))
+
+    assert indexed(make_pod("big", node="n200", cpu=5000)).ask(pod).passed == []
+
+
+@pytest.mark.parametrize(("partner", "passed"), [("n50", SAMPLE), ("n200", [])])
+def test_a_pod_skips_a_sample_that_lacks_the_node_of_its_preferred_partner(partner, passed):
+    pod = replace(REFUSED, constraints=Constraints(preferences=Preferences(pods=(near("db"),))))
+
+    assert indexed(make_pod("db", node=partner, workload="db")).ask(pod).passed == passed
+
+
+@pytest.mark.parametrize(("promised", "tried", "node"), [(1, (), "n200"), (1, NODES, None), (40, (), None)])
+def test_no_node_is_preferred_that_was_tried_or_whose_room_a_plan_needs(promised, tried, node):
+    pod, plan = preferring("n200"), make_plan(make_quota("other", "n200", wanted=promised))
+    replica = indexed(plan=look_at(pod, in_force(plan, [make_node("n200")])))
+
+    assert replica.tracker.preferences.choose(pod, SAMPLE, replica.view, skip=tried) == node
+
+
+def test_a_node_that_overflows_the_index_is_preferred_once_that_is_rebuilt():
+    replica, pod = indexed(), preferring("new199")
+    for name in (f"new{at}" for at in range(200)):
+        replica.cache.nodes[name] = make_node(name)
+        replica.tracker.preferences.node_changed(name)
+    assert replica.ask(pod).passed == SAMPLE
+
+    replica.tracker.preferences.step(wanted=True)
+
+    assert replica.tracker.preferences.choose(pod, SAMPLE, replica.view, skip=()) == "new199"
+
+
+def test_pods_are_counted_only_while_few_enough_label_sets_match():
+    pods = [make_pod(f"p{at}", labels={"app": "web", "index": str(at)}) for at in range(501)]
+    columns, (_, term) = NodeColumns({"n1": make_node()}, pods), near("web")
+    assert not columns.in_domain(term).any()
+
+    columns.set_pod("uid-p0", None)
+
+    assert columns.in_domain(term)[columns.row["n1"]] == 500
+
+
+def test_the_index_drops_an_unused_column_and_builds_it_again_from_current_nodes():
+    columns = NodeColumns({"n1": make_node()}, [])
+    dropped, row = columns.allocatable("cpu"), columns.row["n1"]
+    for at in range(128):
+        columns.domains(f"label-{at}")
+
+    columns.set_node("n1", make_node(cpu=8000))
+
+    assert (dropped[row], columns.allocatable("cpu")[row]) == (4000, 8000)

@@ -3,13 +3,15 @@
 import random
 from dataclasses import replace
 
+import numpy as np
 import pytest
 
 from extender.packed_calls import score_fullest
 from policies.placement.filter import PlacementView
 from policies.placement.gathering import emptiest_zones
-from policies.placement.packing import Packing
+from policies.placement.packing import Packing, choose_fullest_node, choose_fullest_row
 from policies.placement.prioritize import decide_prioritize
+from policies.scoring.ranking import Ratings
 from tests.extender.test_packed_calls import packed
 from tests.extender.test_ranking import POLICY, Extender, pod
 
@@ -41,3 +43,25 @@ def test_same_node_as_by_testing_all(seed):
 
     assert node == min(ranked, default=(0, None))[1]
     assert scores.tolist() == decide_prioritize(new, names, view)
+
+
+def test_no_pod_is_packed_before_the_nodes_are_ranked():
+    packing = Packing(requested={"n1": 0.5}, zones={}, replicas={}, coming={})
+
+    assert choose_fullest_node(pod("shop"), ["n1"], packing, Ratings(), avoid=()) is None
+    assert choose_fullest_row(pod("shop"), np.arange(1), packing, Ratings(), avoid=()) is None
+
+
+@pytest.mark.parametrize(("workload", "fits"), [("shop", True), ("unknown", False)])
+def test_a_pod_fits_an_idle_node_only_if_its_peak_is_known(workload, fits):
+    ranking = Extender({"n3": 0.1}).board.ratings.ranking
+
+    assert ranking.fits_at_peak(pod(workload), ["n3"], {}).tolist() == [fits]
+
+
+def test_all_coming_pods_count_when_there_are_more_than_are_remembered(monkeypatch):
+    monkeypatch.setattr("policies.scoring.ranking._MOST_PACKED", 1)
+    ranking = Extender({"n3": 0.1, "n4": 0.1}).board.ratings.ranking
+    coming = {"n3": [pod("shop", name) for name in "abc"]}
+
+    assert ranking.fits_at_peak(pod("shop"), ["n3", "n4"], coming).tolist() == [False, True]

@@ -303,3 +303,11 @@ def test_values_of_rare_scrapes_stay_fresh_between_them(scene: Scene) -> None:
     scene.board.take(Readings(history=slow), now=NOW)
 
     assert (usual, scene.board.expires()) == (NOW + 10, NOW + 190)
+
+
+def test_a_victim_without_requests_promises_no_relief(scene: Scene) -> None:
+    pod = make_pod(requests=make_resources())
+    scene.cache.put(pod, now=NOW)
+    scene.read(0.9)
+
+    assert scene.board.option("n1", Victims((pod.uid,), 0, {})).most() == 0.0

@@ -213,3 +213,21 @@ def test_what_a_rolling_update_discards_is_no_pin(kind, volume, rail):
 def test_with_enrolment_the_scheduler_pins_no_pod():
     policy = load("{apiVersion: bayplan.dev/v1alpha1, kind: Policy, scope: {enrolment: true}}", file="p").policy
     assert ImmovablePods(policy, "bayplan").rail_of(make_pod(scheduler_name="default-scheduler")) is None
+
+
+def test_explain_on_a_snapshot_names_the_node_that_a_pod_is_packed_on():
+    pod, board = ranked_pod("shop", "new"), Extender({"a": 0.1, "b": 0.2}).board
+    cluster = make_cluster([*map(make_node, "ab")], [make_pod(node="b", cpu=2000), pod])
+    context = EvictionContext(cluster=cluster, policy=compiled(more="pack: true").policy, observing=False)
+    view = replace(view_of_snapshot(pod, context, {}), ratings=board.ratings)
+
+    found = describe_placement(ask_filter(pod, [*"ab"], view, board.standing), cluster.nodes, board.standing)
+
+    assert found["packedOn"] == "b"
+
+
+def test_explain_says_which_nodes_open_when_reservations_end():
+    pod = make_pod("new", node=None)
+    view = view_for(pod, tracking(), reserved=ReservedNodes(others=frozenset("a")))
+
+    assert ask_filter(pod, [*"ab"], view, {}.get).opened == {"the reserved destinations are filled or lapse": {"a"}}

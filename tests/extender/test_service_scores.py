@@ -142,3 +142,11 @@ def test_among_many_nodes_the_best_is_found_and_a_harmful_one_gets_nothing():
     harmful, best, *others = extender(cpu, {"day": 0.6}).scores([*cpu])
 
     assert (harmful, best, {*others}) == (0, 4, {1, 2, 3})
+
+
+def test_a_suspect_node_is_described_as_such_without_a_limit():
+    ranking = extender({"n1": 0.1}, {"shop": None}, suspects={"n1": NOW + 1}).board.ratings.ranking
+
+    found = ranking.describe("n1", pod("shop"))["cpu"]
+
+    assert (found["suspect"], found.get("tolerated")) == (True, None)

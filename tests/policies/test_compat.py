@@ -4,6 +4,7 @@ import dataclasses
 import importlib
 import inspect
 import pkgutil
+import py_compile
 import subprocess
 import sys
 import threading
@@ -13,15 +14,22 @@ from types import SimpleNamespace
 import pytest
 from prometheus_client import CollectorRegistry
 
+import policies
 from descheduler.moves.evicting import EvictionGate
+from descheduler.moves.surging import Mover
 from descheduler.plans.guard import GuardedEvictor, PlanGuard
 from descheduler.plans.planner import Planner
 from descheduler.plans.service import PlanService, PlanServiceSettings
-from policies._compat import moved
+from policies._compat import moved, retired
 from policies._compat.renames import renamed
 from policies.eviction.rails.order import first_refusal
+from policies.feasibility.violations.base import constrained_pods
+from policies.feasibility.violations.of_nodes import NodeAffinityCheck
 from policies.values.plans import CONSOLIDATION
 from simulator.clock import ManualClock
+from tests.builders import make_node, make_pod, make_resources
+from tests.policies.eviction.scenes import SURGES, assert_says, scene, surged
+from tests.policies.feasibility.places import apart, limited, occupied
 from tests.released.code import shipped
 
 
@@ -170,3 +178,63 @@ def test_a_plan_service_still_connects_the_handover_of_its_settings():
 
     assert service.planner.controllers[CONSOLIDATION].__self__.keeper is keeper
     assert keeper.on_work == service.continue_consolidation
+
+
+def test_a_planners_handover_can_still_be_assigned():
+    planner, keeper = Planner(None, None, None), SimpleNamespace()
+
+    planner.handover = keeper
+
+    assert planner.controllers[CONSOLIDATION].__self__.keeper is keeper
+
+
+def test_a_module_that_is_installed_without_its_source_is_imported(tmp_path, monkeypatch):
+    (source := tmp_path / "source").write_text("ANSWER = 42")
+    py_compile.compile(source, tmp_path / "compiled.pyc")
+    monkeypatch.setattr(policies, "__path__", [*policies.__path__, str(tmp_path)])
+
+    assert pkgutil.resolve_name("policies.compiled:ANSWER") == 42
+
+    del sys.modules["policies.compiled"], policies.compiled
+
+
+def test_a_mover_still_adds_its_lookups_to_a_context():
+    mover = SimpleNamespace(obstacle=lambda pod: f"no quota for {pod}", find_autoscaler=lambda _: "hpa")
+
+    with pytest.warns(DeprecationWarning, match="Mover.inform is now"):
+        context = Mover.inform(mover, scene({})[1])
+
+    assert (context.surge_obstacle("web-0"), context.autoscaler_of(None)) == ("no quota for web-0", "hpa")
+
+
+def test_retired_functions_write_and_read_evidence():
+    written = retired.evidence(node={"cpu": 0.9}, pod={"cpu": 0.2}, grace=5, pressure=None)
+    assert written == {"node.cpu": 0.9, "pod.cpu": 0.2, "grace": 5}
+
+    written |= retired.requests_of(make_resources(cpu=100))
+
+    assert (retired.pod_scores_in(written), retired.requests_in(written)) == ({"cpu": 0.2}, {"cpu": 100})
+    assert (retired.grace_in(written), retired.grace_in({})) == (5, 30)
+
+
+@pytest.mark.parametrize(("given", "why"), [(SURGES, None), ({}, "eviction.surge.enabled is false")])
+def test_retired_functions_say_whether_a_pod_can_surge(given, why):
+    assert retired.why_never_surges(*scene(given)) == why
+    assert (retired.check_surge_instead(None, *scene(given), resting={}) is None) == (why is None)
+
+
+@pytest.mark.parametrize(("wanted", "why"), [(1, None), (2, "gained 1 replica during its last surge")])
+def test_a_retired_function_says_why_not_to_surge_again(wanted, why):
+    grown = surged("Done", surge={"replicas": 1, "added": 1})
+    candidate, context = scene({"workload": {"wanted": wanted}, "records": [grown]})
+
+    assert_says(retired.why_not_again(context.workload(candidate), context.view), why)
+
+
+def test_released_lookups_still_find_the_constrained_pods():
+    choosy = make_pod("choosy", constraints=limited(anti_affinity=(apart(app="db"),)))
+    occupancy = occupied([make_node()], [make_pod(), choosy])
+
+    assert constrained_pods(occupancy) == [[choosy]]
+    assert occupancy.view.constrained_on == {"n1": (choosy,)}
+    assert NodeAffinityCheck().concerns(make_node())

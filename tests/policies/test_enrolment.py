@@ -10,7 +10,7 @@ from policies.eviction.rails.pod import check_scope
 from policies.eviction.rails.workload import check_template
 from policies.feasibility.replacement import Replacements
 from policies.model.policy import Policy
-from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, with_enrolment
+from policies.scope import is_stranded, relies_on_enrolment, wanted_enrolment, why_not_opted_in, with_enrolment
 from policies.values.controls import Controls
 from policies.values.enrolment import ENROLL, ENROLLED, Enrolment
 from policies.values.evictions import Candidate
@@ -136,3 +136,16 @@ def test_only_unbound_pods_that_admission_enrolled_are_stranded():
 
     assert is_stranded(waiting)
     assert not any(map(is_stranded, others))
+
+
+def test_admission_is_switched_off_when_the_webhook_steers():
+    given = policy(scope={}, steering={"by": "webhook", "reserveDestination": True})
+
+    wanted = wanted_enrolment(WORKING, given, own_namespace="ops", live=True)
+
+    assert (wanted.enabled, wanted.message) == (False, "steering.by is webhook in the policy")
+
+
+def test_the_list_enforce_opts_a_namespace_in_whatever_its_label():
+    assert why_not_opted_in(PLAIN, context_of(PLAIN, label="").cluster, policy(enforce=["default"])) is None
+    assert "enforce" in why_not_opted_in(PLAIN, context_of(PLAIN).cluster, policy(enforce=["shop"]))

@@ -128,3 +128,12 @@ def test_a_copy_of_the_preset_adapts_too():
     copied = load(json.dumps(policy_to_dict(named.policy)), file="p")
 
     assert (copied.preset, copied.for_single_run().policy.signals.source) == (None, "none")
+
+
+def test_a_run_protects_no_namespace_for_a_prometheus_outside_the_cluster():
+    loaded = load(
+        "preset: recommended-v2\nsignals: {source: kubelet, prometheus: {url: 'http://p.example.invalid'}}", file="p"
+    )
+    followed = loaded.for_single_run().policy
+
+    assert (followed.signals.source, followed.eviction) == ("none", loaded.policy.eviction)

@@ -2,6 +2,7 @@
 
 import re
 import threading
+from dataclasses import replace
 from functools import reduce
 
 import pytest
@@ -10,10 +11,21 @@ from bayplan.consolidation import describe_gain
 from descheduler.consolidation.gains import find_gains
 from descheduler.consolidation.survey import ConsolidationInput
 from policies.plans.consolidation.immovable import ImmovablePods
+from policies.plans.consolidation.limits import under_consolidation
+from policies.plans.consolidation.remedies import Remedies
 from policies.values.cluster import Pdb
 from policies.values.handover import NODE_POOL
 from policies.values.pods import DO_NOT_DISRUPT, NO_EVICT, SAFE_TO_EVICT, SAFE_VOLUMES, NodeVolume
-from tests.descheduler.consolidation.clusters import ZONE, cluster_of, context_of, find, pins_of, selector, term
+from tests.descheduler.consolidation.clusters import (
+    ZONE,
+    cluster_of,
+    context_of,
+    find,
+    pins_of,
+    selector,
+    term,
+    under_karpenter,
+)
 from tests.descheduler.consolidation.test_no_trouble import ONLY_N1, preferring, zones
 from tests.manifests import DEPLOY, documents
 
@@ -48,6 +60,7 @@ def test_a_replicated_add_on_with_a_pdb_pins_its_node_only_by_default(dns):
         (LAYOUT | {"n2": "web"}, {}, (), "a drain would take down the only replica"),
         (LAYOUT, {"annotations": {NO_EVICT: "true"}}, (PDB,), "veto"),
         (LAYOUT, {"grace_seconds": 7200}, (PDB,), "Cluster Autoscaler cuts grace periods"),
+        (LAYOUT, {}, (replace(PDB, desired_healthy=0, disruptions_allowed=2),), "lets drains take all replicas"),
         (LAYOUT, SCRATCH, (PDB,), "local-storage"),
         (LAYOUT, {"cpu": 2100}, (PDB,), "the last pods request 55% of the node's cpu"),
     ],
@@ -186,3 +199,26 @@ def test_no_gain_is_promised_that_would_not_come_or_would_lose_a_database(dns):
 
 def test_a_pin_whose_lifting_gains_nothing_is_not_advised():
     assert gains_in(cluster_of({"n1": "dns", "n2": "dns"}, pods={"dns": SLOW}))[1] == ()
+
+
+@pytest.mark.parametrize(
+    ("cluster", "pod", "change"),
+    [
+        (under_karpenter({"disruptions_allowed": None}), "logs-n1", None),
+        (
+            under_karpenter(annotations={DO_NOT_DISRUPT: "true"}),
+            "logs-n1",
+            f"if DaemonSet default/logs can do without it, remove the annotation {DO_NOT_DISRUPT}",
+        ),
+        (
+            cluster_of(LAYOUT, pods={"dns": CRITICAL}),
+            "dns-0",
+            "give Deployment default/dns a PDB with maxUnavailable: 1",
+        ),
+    ],
+    ids=["a pin that passes", "a veto without a PDB", "last pods are left already"],
+)
+def test_a_remedy_names_only_what_must_change(cluster, pod, change):
+    remedy = Remedies(under_consolidation(context_of(cluster, **LEAVE))).of(cluster.pods[f"uid-{pod}"])
+
+    assert (remedy and remedy.changes) == (change and (change,))

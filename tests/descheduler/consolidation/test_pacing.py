@@ -230,3 +230,18 @@ def test_node_stays_open_for_its_pending_pod_without_a_quiet_time(ago, kept):
     policy = make_policy(plan={"consolidation": {"quietFor": "0s"}})
 
     assert unquiet_nodes(replace(context, policy=policy), ()).keys() == kept
+
+
+@pytest.mark.parametrize("most", [0, 1, 2])
+def test_no_more_pods_move_at_once_than_a_plan_may_disrupt(most):
+    context = context_of(cluster_of(LAYOUT), plan={"maxDisruptions": most})
+
+    assert next_of(context, web_0="n2", api_0="n3") == (["web_0", "api_0"][:most], None)
+    assert math.isinf(seconds_needed(moves(context, web_0="n2"), context)) == (most == 0)
+
+
+def test_a_pod_that_waits_for_a_siblings_replacement_does_not_hold_up_the_others():
+    cluster = cluster_of(LAYOUT)
+    record = make_record(ago=5, rule=CONSOLIDATION, workload=cluster.workload_of["uid-web-0"])
+
+    assert next_of(context_of(cluster, records=(record,)), web_0="n2", api_0="n3")[0] == ["api_0"]

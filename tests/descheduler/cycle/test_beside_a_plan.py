@@ -5,6 +5,8 @@ from dataclasses import replace
 import pytest
 
 from descheduler.cycle.state import stranded_pods
+from policies.plans.claimed import PlanClaims
+from policies.plans.purposes.base import PlanPurpose
 from policies.plans.purposes.registry import purpose_of
 from policies.values.cluster import WorkloadRef
 from policies.values.evictions import Outcome, Proposal, Refusal
@@ -18,6 +20,7 @@ from tests.descheduler.cycle.test_swapping import NODES, PODS
 from tests.descheduler.cycles import hot, refusals
 from tests.descheduler.site import WIDE
 from tests.descheduler.surging import layout, single
+from tests.policies.eviction.scenes import CLEAN_UP, RESTART, assert_says, scene
 from tests.policies.situations import make_candidate
 from tests.raw import raw_node
 
@@ -180,3 +183,16 @@ def test_pod_that_must_leave_for_memory_is_stranded_before_its_node_is_overloade
     repair = replace(outcome, proposal=replace(outcome.proposal, rule="nodeTaints"))
 
     assert [*stranded_pods([outcome, repair], (), {"memory"})] == ["uid-web-0"]
+
+
+@pytest.mark.parametrize(("given", "why"), [(RESTART, "needs the room on n1"), (CLEAN_UP, None)])
+def test_a_clean_up_needs_nothing_that_a_plan_claims(given, why):
+    candidate, context = scene(given)
+    claims = PlanClaims(Plan(name="plan-1", entries=(awaiting("n1"),)), purpose_of("periodic"), context)
+
+    assert_says(claims.check(candidate, None), why)
+
+
+def test_a_purpose_must_say_itself_when_it_is_enabled():
+    with pytest.raises(NotImplementedError):
+        PlanPurpose().is_enabled(make_policy())

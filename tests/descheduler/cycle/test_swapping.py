@@ -6,6 +6,7 @@ import pytest
 
 from descheduler.moves.rereading import ListedClusters
 from policies.eviction.context import EvictionContext
+from policies.plans.purposes.registry import purpose_of
 from policies.values.evictions import Victim
 from policies.values.index import ClusterIndex
 from policies.values.plans import SWAP, Plan, PlanAction, PlanEntry
@@ -16,6 +17,8 @@ from tests.descheduler.builders import make_policy
 from tests.descheduler.cycle.test_expected_overload import site_of
 from tests.descheduler.scripted import ScriptedSignals
 from tests.descheduler.site import CPU
+from tests.policies.eviction.scenes import scene
+from tests.policies.plans.making import make_entry
 from tests.policies.situations import make_record
 from tests.raw import raw_node
 
@@ -173,3 +176,11 @@ def test_no_swap_with_a_node_that_the_filter_closes_for_its_slack(include, rate,
     site.signals.slos = {"rate": {"default/api-0": rate}}
 
     assert bool(swapped(site)) is swaps
+
+
+def test_a_swap_without_its_measurements_neither_begins_nor_counts_as_needless():
+    candidate, context = scene({})
+    plan, purpose = Plan(name="swap", entries=(make_entry(candidate.pod, "n2"),)), purpose_of(SWAP)
+
+    assert purpose.check_step(plan, context).message == "the measurements behind the swap are not known"
+    assert purpose.why_needless(plan, context.cluster) is None

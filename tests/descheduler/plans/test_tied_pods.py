@@ -122,3 +122,17 @@ def test_the_pods_of_a_large_daemon_set_take_turns():
     )
 
     assert (len(first), len(first | second)) == (100, 150)
+
+
+@pytest.mark.parametrize(
+    ("cluster", "why"),
+    [
+        (cluster_of(DB, WEB, cpu=8000), "default/db no longer lacks room on n1"),
+        (cluster_of(pod("db", 2000), WEB), "the resize of default/db was withdrawn or reduced"),
+        (cluster_of(DB, WEB, pod("new", 1200)), "n1 would still be short of cpu for the resize of default/db"),
+    ],
+)
+def test_a_plan_is_refused_once_it_is_needless_or_not_enough_for_the_resize(cluster, why):
+    plan = solve(cluster_of(DB, WEB)).plan
+
+    assert validate_plan(plan, make_situation(cluster, POLICY)).message == why

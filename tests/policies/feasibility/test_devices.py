@@ -1,5 +1,6 @@
 """Where a pod with DRA devices fits, from the objects of a dump."""
 
+import sys
 from collections import defaultdict
 from dataclasses import replace
 
@@ -7,6 +8,7 @@ import pytest
 
 from descheduler.plans.partition import partition_pods
 from policies.eviction.context import preview_context
+from policies.feasibility.devices import selectors
 from policies.plans.consolidation.immovable import ImmovablePods
 from sources.kube.decode_fields import rfc3339
 from sources.snapshots.from_objects import snapshot_from_objects
@@ -150,6 +152,7 @@ REFUSED = {
     "`device.driver` cannot be evaluated": (asking(1, "device.driver"), []),
     "`((` cannot be evaluated": (asking(1, "(("), []),
     "'much'))` cannot be evaluated": (asking(1, f"{MEMORY}.isLessThan(quantity('much'))"), []),
+    "'1.0.0'))` cannot be evaluated": (asking(1, f"{MEMORY}.isLessThan(semver('1.0.0'))"), []),
     "the DeviceClass other was not found": (asking(driver="other"), []),
     "no device matches": (asking(1, LARGE), []),
     "without nodeName": (asking(), [everywhere()]),
@@ -202,3 +205,63 @@ def test_consolidation_knows_that_it_cannot_move_a_pod_with_counted_devices():
     (pod,) = cluster_of(raw_slice("n1"), *old(asking(1), 0)).pods.values()
 
     assert ImmovablePods(V2, own_namespace="own").rail_of(pod) == "device-claims"
+
+
+def requesting(count, node=None, *, status=None):
+    spec = {"containers": [{"name": "main", "resources": {"requests": {GPU: str(count)}}}]}
+    return raw_pod("new-0", node=node, patch={"spec": spec, "status": status or {}})
+
+
+def test_nothing_is_counted_while_no_pod_asks_for_a_device():
+    assert cluster_of(raw_slice("n1"), left_behind(2), requesting(0)).nodes == cluster_of().nodes
+
+
+def test_a_request_for_none_of_an_extended_resource_adds_nothing_to_a_claim():
+    *objects, pod, template, claim = raw_claimant("new", asking(4))
+    pod["spec"]["containers"] = requesting(0)["spec"]["containers"]
+
+    assert answer(raw_slice("n1"), raw_slice("n2", 3), *objects, pod, template, claim) == ["n1"]
+
+
+def test_a_running_pods_extended_resource_is_counted_only_if_one_class_serves_it():
+    made = {"resourceClaimName": "made", "requestMappings": [{"resourceName": GPU}]}
+    pod = requesting(1, "n1", status={"extendedResourceClaimStatus": made})
+    claim = raw_resource_claim("made", asking(), "n1", [0], owner=pod["metadata"]["uid"])
+    objects = raw_slice("n1"), raw_slice("n2"), pod, claim
+
+    assert answer(*objects) == ["n2"]
+    assert "not by exactly one DeviceClass" in answer(*objects, raw_class("other", extendedResourceName=GPU))
+
+
+HELD = {
+    "its device gpu-0 has": [raw_slice("n1", **SICK), *old(asking(1), 0)],
+    "or a pool is incomplete": [raw_slice("n1"), raw_slice("n1", driver="nic", parts=2), *old(asking(0), 0, 1, 2, 3)],
+    "holds other devices": [raw_slice("n1"), *old(asking(1), 0, 9)],
+}
+
+
+@pytest.mark.parametrize("words", HELD)
+def test_a_running_pod_is_not_counted_if_what_it_would_free_is_in_doubt(words):
+    assert words in answer(raw_slice("n2"), *HELD[words], about="old-0")
+
+
+def test_a_selector_reads_a_list_of_versions():
+    known = {"n1": ["1.9.0"], "n2": ["1.9.0", "1.10.0"]}
+    slices = (raw_slice(node, attributes={"apis": {"versions": versions}}) for node, versions in known.items())
+    selector = f"{OWN}.apis.exists(one, one.isGreaterThan(semver('1.9.0')))"
+
+    assert answer(*slices, *raw_claimant("new", asking(1, selector))) == ["n2"]
+
+
+def test_selectors_still_apply_when_more_are_used_than_remembered(monkeypatch):
+    monkeypatch.setattr(selectors, "_MOST_REMEMBERED", 1)
+
+    assert answer(raw_slice("n1"), raw_slice("n2", memory=80), *raw_claimant("new", asking(1, LARGE))) == ["n2"]
+
+
+def test_without_the_library_for_selectors_a_pod_is_told_what_to_install(monkeypatch):
+    monkeypatch.setitem(sys.modules, "cel_expr_python", None)
+    for name in ("_environment", "_compile"):  # without their caches
+        monkeypatch.setattr(selectors, name, getattr(selectors, name).__wrapped__)
+
+    assert "install bayplan[optimiser]" in answer(raw_slice("n1"), *raw_claimant("new", asking(1, SMALL)))

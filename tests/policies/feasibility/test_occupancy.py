@@ -22,7 +22,7 @@ from policies.values.index import ClusterIndex
 from policies.values.pods import Constraints, PodTerm
 from policies.values.volumes import ATTACHMENTS, Attachment, Claim, CsiNode, StorageClass, Volume, VolumeAttachment
 from tests.builders import make_cluster, make_node, make_pod
-from tests.policies.feasibility.places import HOST, labelled
+from tests.policies.feasibility.places import HOST, labelled, occupied
 
 FAST = "fast.example.invalid"
 CLASSES = {
@@ -177,3 +177,12 @@ def test_the_staying_pods_follow_every_change():
     assert rows(occupancy) == [2]
     occupancy.place(second, "n0")
     assert rows(occupancy) == [0, 2]
+
+
+def test_values_remembered_for_the_nodes_do_not_pile_up() -> None:
+    rows = occupied([make_node()]).rows
+
+    values = [rows.memo(key, object) for key in range(1000)]
+
+    assert rows.memo(999, object) is values[999]
+    assert rows.memo(0, object) is not values[0]

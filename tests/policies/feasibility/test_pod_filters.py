@@ -5,13 +5,16 @@ from typing import Any
 import pytest
 
 from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.violations.landing import possible_nodes
+from policies.feasibility.violations.listing import list_violations
+from policies.feasibility.violations.spread import nodes_that_break_spread
 from policies.values import cluster
 from policies.values.cluster import Node, Taint
 from policies.values.pods import Pod, SpreadConstraint
-from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement
+from policies.values.resources import LabelSelector, NodeSelectorTerm, Operator, Requirement, Resources
 from policies.values.volumes import Attachment, Claim, CsiDriver, CsiNode, StorageClass, Volume
-from tests.builders import make_node, make_pod
-from tests.policies.feasibility.places import HOST, ZONE, closed, in_zone, labelled, limited, occupied
+from tests.builders import make_cluster, make_node, make_pod
+from tests.policies.feasibility.places import HOST, ZONE, apart, closed, in_zone, labelled, limited, occupied
 
 NODES = [make_node("n2", labels={ZONE: "b"}), make_node("n3"), make_node("n4", labels={ZONE: "c"})]
 
@@ -285,3 +288,28 @@ def test_pods_that_are_not_selected_do_not_count_the_newcomer_included() -> None
     apps = _apps("a1", "a1", "a1", constraints=rules)
 
     assert closed(apps[0], occupied(_nodes(a1="a", b1="b"), apps)) == {}
+
+
+@pytest.mark.parametrize(("cordoned", "found"), [(False, ["anti-affinity"]), (True, [])])
+def test_a_conflict_on_a_cordoned_node_is_left_to_the_drain(cordoned, found):
+    pods = [make_pod(name, constraints=limited(anti_affinity=(apart(app="web"),))) for name in "ab"]
+
+    assert [one.constraint for one in list_violations(make_cluster([make_node(cordoned=cordoned)], pods))] == found
+
+
+@pytest.mark.parametrize(("cpu", "possible"), [(0, True), (1, False)])
+def test_a_replacement_that_requests_zero_may_land_on_an_overcommitted_node(cpu, possible):
+    pod = make_pod(requests=Resources({"cpu": cpu}))
+    occupancy = occupied([make_node("n1"), make_node("n2")], [pod, make_pod("big", node="n2", cpu=5000)])
+
+    assert possible_nodes(pod, pod, occupancy, surge=False).tolist() == [True, possible]
+
+
+@pytest.mark.parametrize(("tier", "rejected"), [("front", [[False, True]]), ("back", [])])
+def test_a_move_breaks_another_pods_spread_only_if_the_whole_selector_matches(tier, rejected):
+    front, pod = {"app": "web", "tier": "front"}, make_pod(labels={"app": "web", "tier": tier})
+    spread = limited(spread=(SpreadConstraint(HOST, 1, labelled(**front)),))
+    other = make_pod("other", node="n2", labels=front, constraints=spread)
+    occupancy = occupied([make_node("n1"), make_node("n2")], [pod, other])
+
+    assert [one.rows.tolist() for one in nodes_that_break_spread(pod, pod, occupancy)] == rejected

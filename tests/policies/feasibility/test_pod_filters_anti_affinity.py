@@ -106,3 +106,13 @@ def test_planned_pods_are_there_for_both_directions() -> None:
 
     assert closed(make_pod("a-0", workload="a"), occupancy).keys() == {"n1", "n3"}
     assert closed(make_pod("b-0", workload="b", constraints=alone), occupancy).keys() == {"n1", "n3"}
+
+
+def test_each_term_of_a_running_pod_keeps_away_only_the_pods_that_it_matches() -> None:
+    choosy = make_pod(
+        "db-0", workload="db", constraints=limited(anti_affinity=(apart(app="web"), apart(ZONE, app="api")))
+    )
+    occupancy = occupied([make_node("n1"), make_node("n2")], [choosy])
+
+    assert [*closed(make_pod(node=None), occupancy)] == ["n1"]
+    assert [*closed(make_pod("api-0", node=None, workload="api"), occupancy)] == ["n1", "n2"]

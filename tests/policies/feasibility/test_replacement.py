@@ -181,3 +181,13 @@ def test_a_bare_pod_keeps_its_size_and_is_spread_by_its_own_labels():
 
     assert made.requests == pod.requests
     assert [one.selector for one in made.constraints.spread] == [labelled(app="web")]
+
+
+def test_a_profiles_soft_default_constraints_replace_the_built_in_ones():
+    pod, soft = make_pod(), {"topologyKey": "rack", "maxSkew": 2, "whenUnsatisfiable": "ScheduleAnyway"}
+    profile = {"schedulerName": pod.scheduler_name, "defaultConstraints": [BY_HOST, soft]}
+    replacements = Replacements(make_cluster(pods=[pod]), Scheduler.model_validate({"profiles": [profile]}))
+
+    (spread,), built_in = replacements.default_spread(pod, pod.scheduler_name)
+
+    assert (spread.topology_key, spread.max_skew, built_in) == ("rack", 2, False)

@@ -7,16 +7,19 @@ import numpy as np
 import pytest
 
 from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.preferences import spread_excess
 from policies.feasibility.replacement import Replacements
 from policies.feasibility.scheduler_scores import PodToPlace, score_nodes, scored_share
 from policies.values.index import ClusterIndex
+from policies.values.pods import SpreadConstraint
 from simulator.kube.encoding import encode_pod
 from simulator.scheduling.cache import SchedulerOccupancy
 from simulator.scheduling.pods import read_pod
 from simulator.scheduling.scores import score
-from tests.builders import NOW, make_cluster
+from tests.builders import NOW, make_cluster, make_node, make_pod
 from tests.depth import depth
-from tests.policies.preferring import ZONE, of_app, random_nodes, random_pods
+from tests.policies.feasibility.places import occupied
+from tests.policies.preferring import HOST, ZONE, of_app, preferring, random_nodes, random_pods
 
 
 def simulated_scores(pod, nodes, pods, feasible):
@@ -55,3 +58,11 @@ def test_scores_are_those_of_the_simulated_scheduler(original):
 )
 def test_scheduler_scores_only_a_sample_of_a_large_cluster(nodes, feasible, share):
     assert scored_share(nodes, feasible) == share
+
+
+@pytest.mark.parametrize(("namespace", "excess"), [("default", [1, 0]), ("other", [0, 0])])
+def test_a_soft_spread_counts_only_pods_of_its_namespace(namespace, excess):
+    carrier = make_pod(**preferring(spread=[SpreadConstraint(HOST, 1, of_app("web"))]))
+    occupancy = occupied([make_node("n1"), make_node("n2")], [carrier])
+
+    assert spread_excess(make_pod("new", node=None, namespace=namespace), occupancy).tolist() == excess

@@ -7,7 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from policies.model.document import parse_yaml_document, value_at
+from policies.model.document import PolicyErrors, parse_yaml_document, value_at
+from simulator.scenarios.model import read_scenario
 
 # JSON escapes what lies beyond as surrogate pairs, which YAML does not join.
 TEXTS = st.text(st.characters(max_codepoint=0xD7FF), max_size=6)
@@ -69,3 +70,10 @@ def test_every_value_has_its_line() -> None:
 )
 def test_value_at_a_place_or_nothing(at: tuple[str | int, ...], value: object) -> None:
     assert value_at({"a": [1]}, at) == value
+
+
+def test_a_syntax_error_in_a_scenario_names_its_line(tmp_path):
+    (path := tmp_path / "day.yaml").write_text("name: day\nnodes: ]\n")
+
+    with pytest.raises(PolicyErrors, match=r"day\.yaml:2: invalid YAML"):
+        read_scenario(path)

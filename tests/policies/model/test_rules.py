@@ -7,6 +7,7 @@ import pytest
 from policies.eviction.rules.registry import BUILDERS, RULES, rules_for
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load
+from policies.model.policy import swapping_rules
 from policies.model.rules.catalog import RULE_TYPES
 from policies.model.rules.windows import TimeWindow
 
@@ -74,3 +75,8 @@ def test_a_window_follows_the_change_to_summer_time(start, end, now, hours):
     window = TimeWindow(days=("Sun",), start=start, end=end, time_zone="Europe/Berlin")
 
     assert window.opens_in(datetime.fromisoformat(now).timestamp()) == hours * 3600
+
+
+@pytest.mark.parametrize(("most", "rules"), [(1, set()), (2, {"expectedOverload"})])
+def test_a_swap_needs_a_plan_of_two_disruptions(most, rules):
+    assert swapping_rules(load(f"preset: recommended-v2\nplan: {{maxDisruptions: {most}}}", file="p").policy) == rules

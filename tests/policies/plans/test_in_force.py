@@ -10,6 +10,7 @@ from policies.plans.in_force import SILENT_FOR, UNACKNOWLEDGED_FOR, ObeyedPlan, 
 from policies.plans.reservations import kind, kind_of
 from policies.values.plans import Plan, PlanPhase, PlanSlot
 from policies.values.pods import Pod
+from policies.values.resources import COUNTED, Resources
 from tests.builders import make_node, make_pod
 from tests.policies.plans.making import SMALL, controller, in_force, make_entry, make_plan, make_quota, pending
 
@@ -288,3 +289,15 @@ def test_what_lets_somebody_in_is_told() -> None:
     assert not force.node("n9", N1)
     force.change(None, make_pod("a"))
     assert force.change(None, make_pod("b"))  # nothing is promised any more
+
+
+@pytest.mark.parametrize(
+    ("asks", "waits"),
+    [({}, False), ({"devices": ("gpu",)}, True), ({"requests": Resources({"a.example/gpu": 1})}, True)],
+)
+def test_a_pod_that_asks_for_devices_waits_until_the_victim_has_released_its_own(asks, waits):
+    victim, pod = make_pod("old", workload="old", devices=("gpu",)), pending("new", **asks)
+    plan = make_plan(make_quota(requests=SMALL + Resources({f"{COUNTED}gpu": 1})), entries=[make_entry(victim, None)])
+
+    assert in_force(plan, [N1], [victim]).takes(pod, "n1") is not waits
+    assert in_force(plan, [N1]).takes(pod, "n1")

@@ -10,13 +10,16 @@ from policies.eviction.context import preview_context
 from policies.model.loading import load
 from policies.plans.contests import find_contests
 from policies.plans.failures import part_for
+from policies.plans.gains import NOBODY
 from policies.plans.keepers import keepers_for
 from policies.plans.lifecycle import failed_plan_cool_downs
+from policies.plans.purposes.registry import purpose_of
 from policies.plans.unheld import back_off_key, left_out_of_turn, why_out_of_reach
 from policies.scope import PodScope
 from policies.values.plans import UNHELD, Plan
 from policies.values.resources import COUNTED, Resources
 from tests.builders import NOW, make_cluster, make_node, make_pod
+from tests.policies.plans.plan_builders import with_pods
 from tests.policies.plans.test_lifecycle import POLICY, ended
 
 WEBHOOK = {"steering": {"by": "webhook"}, "scope": {"schedulerNames": ["default-scheduler"]}}
@@ -47,6 +50,11 @@ V2, LARGE = policy_with(), waiting("large", 2800)
         ({}, "volcano", "the rules of its scheduler volcano are unknown"),
         ({"scheduler": {"profiles": [{"schedulerName": "packing"}]}}, "packing", None),
         ({"scope": {"namespaces": {"include": ["shop"]}}}, "default-scheduler", "scope.namespaces"),
+        (
+            {"enforce": ["*"], "eviction": {"protectedNamespaces": ["default"]}},
+            "default-scheduler",
+            "default is in eviction.protectedNamespaces",
+        ),
         ({"preset": "recommended"}, "default-scheduler", "scope.schedulerNames"),
         ({"preset": "recommended"} | WEBHOOK, "default-scheduler", "plan.alsoFor lacks other-schedulers"),
     ],
@@ -143,6 +151,7 @@ def test_a_pod_rests_longer_after_each_stored_failure(failures, rest):
         (4, {"priority": 9, "priority_class": "high"}, [("app", "high")]),
         (4, {"priority": 2 * 10**9, "priority_class": "system-cluster-critical"}, [("app", "")]),
         (4, {"labels": {}}, []),
+        (4, {"node": "n2"}, []),
         (3, {}, []),
     ],
 )
@@ -152,3 +161,14 @@ def test_a_keeper_needs_a_pod_slot_and_a_label_and_ranks_like_the_wanted_pod(slo
     found = keepers_for(plan_of(cluster, left="n2", large="n1"), cluster)
 
     assert [(keeper.key, keeper.priority_class) for keeper in found] == expected
+
+
+@pytest.mark.parametrize(("deleted", "why"), [([], None), (["large"], NOBODY)])
+def test_no_room_is_freed_for_a_pod_that_was_deleted(deleted, why):
+    cluster = make_cluster([make_node("n1"), make_node("n2")], [VICTIMS[0], LARGE])
+    plan = plan_of(cluster, left="n2", large="n1")
+    context = preview_context(with_pods(cluster, without=deleted), V2, observing=False)
+
+    refusal = purpose_of(plan.trigger).check_room(plan, "n1", context)
+
+    assert (refusal and refusal.message) == why

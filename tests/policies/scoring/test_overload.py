@@ -102,4 +102,5 @@ def test_cluster_is_overloaded_by_capacity_and_not_by_node_count():
 
 def test_safer_nodes_score_higher_and_equal_ones_alike():
     assert placement_scores(np.arange(20.0)).tolist() == [4, 3, 3, 2, 2, 2, 1, 1, 1, 1, 1] + [0] * 9
+    assert placement_scores(np.zeros(0)).tolist() == []
     assert placement_scores(np.zeros(3)).tolist() == [4, 4, 4]

@@ -6,6 +6,7 @@ from hypothesis import strategies as st
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Verification
 from policies.values.index import ClusterIndex
+from tests.builders import make_cluster
 from tests.descheduler.builders import make_record
 
 UIDS = st.sampled_from("abc")
@@ -29,3 +30,9 @@ def test_scans_agree_with_the_indexes(records):
             assert view.pod_records(uid) == view.records_of_pod[uid]
             assert view.workload_records(record.workload) == view.records_of[record.workload]
             assert view.origin_of(uid) is view.record_that_made.get(uid)
+
+
+def test_records_are_listed_by_namespace_oldest_first():
+    new, other, old = (make_record(f"r{at}", namespace=name, at=-at) for at, name in enumerate("aba"))
+
+    assert ClusterIndex(make_cluster(), (new, other, old)).records_in == {"a": (old, new), "b": (other,)}
