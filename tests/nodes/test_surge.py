@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from controlplane.exporter import Exporter, SyntheticNodeMetrics, SyntheticSeries
 from controlplane.programs.prometheus import scrape
+from launching.cluster_objects import RECORDS
 from tests.e2e.components import component
 from tests.e2e.scenes import node_of
 from tests.e2e.surging import surge_policy
@@ -22,6 +23,13 @@ def only_pod(site, *, other_than=None):
         seen=site.services.report,
     )
     return site.scene.wait_ready("web", 1)[0]
+
+
+def forget_move(site):
+    """Delete the record of a finished move, which would keep the pod off its former node for an hour."""
+    records = site.services.records
+    wait(lambda: [one["status"].get("landing") for one in records()] == ["Moved"], "the landing", seen=records)
+    site.scene.api.delete(RECORDS)
 
 
 def test_single_replica_moves_ten_times_without_a_failed_request(start_cluster, record_property):
@@ -53,6 +61,7 @@ def test_single_replica_moves_ten_times_without_a_failed_request(start_cluster, 
                     placing.measure(node, cpu=1.1 if node == node_of(pod) else 0.2)
                 pod, source = only_pod(site, other_than=pod), node_of(pod)
                 assert node_of(pod) != source
+                forget_move(site)
         placing.measure(source, cpu=0.2)
         with steady_requests(address) as evicted:
             for _ in range(MOVES):
