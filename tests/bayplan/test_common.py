@@ -300,7 +300,8 @@ stop.wait(20)
 print("stopping", flush=True)
 if {lingers}:
     import time
-    time.sleep(20)
+    for _ in range(200):  # a signal that comes just before a sleep is handled only after it
+        time.sleep(0.1)
 """
 
 
