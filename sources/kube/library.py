@@ -32,7 +32,8 @@ class _DeferredModule(ModuleType):
     def __getattr__(self, attribute: str) -> Any:  # noqa: ANN401  # any attribute of the module
         if attribute.startswith("__"):  # the import system's own questions
             raise AttributeError(attribute)
-        if attribute in {"OAuth2Session", "DynamicClient"}:  # imported by name, but only ever called
+        # The client imports these by name while this placeholder stands in, but only ever calls them.
+        if attribute in {"OAuth2Session", "DynamicClient"} and sys.modules.get(self.__name__) is self:
             return lambda *args, **kwargs: self._load(attribute)(*args, **kwargs)  # noqa: PLW0108  # loads when called
         return self._load(attribute)
 

@@ -17,7 +17,8 @@ import oauthlib.oauth2, requests_oauthlib
 assert type(session) is requests_oauthlib.OAuth2Session and session.client_id == "me"
 assert kube_config.oauthlib.oauth2 is oauthlib.oauth2
 
-from kubernetes import stream, watch
+from kubernetes import dynamic, stream, watch
+assert isinstance(dynamic.DynamicClient, type)
 assert callable(stream.stream) and watch.Watch
 
 if hasattr(kube_config, "google"):
