@@ -194,7 +194,7 @@ def _release_by(request: EvictionRequest, pod: Pod, drainer: Drainer, around: Su
 
 def _never_waits(last: EvictionHold) -> bool:
     """Return whether a caller would be refused in each of its runs."""
-    return (last.drainer is Drainer.UNKNOWN and not last.retried_at) or last.attempt >= _MOST_ATTEMPTS
+    return (last.drainer is Drainer.UNKNOWN and not callers.has_kept_asking(last)) or last.attempt >= _MOST_ATTEMPTS
 
 
 def _find_harm(

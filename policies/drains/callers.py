@@ -54,10 +54,15 @@ def is_playbook(caller: str, around: Surroundings, settings: Drains) -> bool:
     return suspect and around.cordoned_by().startswith(_PYTHON_CLIENT)
 
 
+def has_kept_asking(hold: EvictionHold) -> bool:
+    """Return whether a caller is known to retry. One that only came back for a second round may have given up then."""
+    return hold.last_request_at - hold.requested_at >= NOTE_EVERY
+
+
 def is_sign_of_impatience(hold: EvictionHold) -> bool:
     """Return whether a hold shows that an unknown caller stops at a refusal, or does not retry."""
-    asked_once = hold.phase is HoldPhase.CANCELLED and not hold.retried_at and hold.cause is not PassCause.HALTED
-    suspect = hold.drainer is Drainer.UNKNOWN and not hold.observed and (hold.impatient or asked_once)
+    gave_up = hold.phase is HoldPhase.CANCELLED and not has_kept_asking(hold) and hold.cause is not PassCause.HALTED
+    suspect = hold.drainer is Drainer.UNKNOWN and not hold.observed and (hold.impatient or gave_up)
     return suspect and not is_listed(hold.caller, _RETRYING)
 
 
@@ -78,9 +83,10 @@ def gets_another_round(hold: EvictionHold, around: Surroundings, *, now: float) 
     """Return whether a caller that seems to have stopped at a hold is refused once more before it is judged.
 
     It asks in the form and at the pace of kubectl's library, and a replica may have died with its other holds.
+    Noting a later round would make it look like a caller that has kept asking.
     """
     first_retry = not hold.retried_at or now - hold.retried_at < _ROUND
-    return first_retry and now - hold.requested_at < _SECOND_ROUND_BY and not around.asks_like_ansible()
+    return first_retry and now - hold.requested_at < NOTE_EVERY and not around.asks_like_ansible()
 
 
 def why_impatient(new: EvictionHold, drainer: Drainer, around: Surroundings, settings: Drains) -> str | None:
@@ -132,7 +138,7 @@ def _end_of_first_turn(
 def _has_failed_elsewhere(new: EvictionHold, around: Surroundings) -> bool:
     """Return whether the caller has gone on to this node after a refusal, as a playbook does with its next host."""
     last = around.only_open_hold()
-    if last is None or last.node == new.node or last.retried_at:
+    if last is None or last.node == new.node or has_kept_asking(last):
         return False
     return has_stopped_at(last, last.drainer, around, now=new.requested_at)
 

@@ -159,3 +159,28 @@ def test_a_restart_of_the_webhook_begins_no_new_first_turn(new_site):
     for name in (a, c):
         assert not site.refusal(name, "tool")
         site.run(1)
+
+
+@pytest.mark.parametrize(("pause", "fails_first"), [(5, True), (9, True), (10, False), (14, False)])
+@pytest.mark.parametrize("rests", [False, True], ids=["at once", "after the hold has ended"])
+def test_a_caller_that_retries_only_once_fails_on_no_further_node(new_site, pause, fails_first, rests):
+    site = new_site()
+    site.server.put(node("n0"))
+    for host in ("n0", "n1"):
+        site.add(f"a{host}", pod=pinned(host)).add(f"b{host}", pod=pinned(host))
+    site.start()
+
+    def fails_on(host):
+        site.cordon(host, by="tool")
+        site.run(1)
+        name = site.names(on=host)[0]
+        if not site.refusal(name, "tool", deleteOptions={}):
+            return False
+        site.run(pause)
+        return bool(site.refusal(name, "tool", deleteOptions={}))
+
+    first = fails_on("n0")
+    for _ in range(14 if rests else 1):
+        site.run(1)
+        site.cluster.clock.advance(9 * rests)
+    assert (first, fails_on("n1")) == (fails_first, False)
