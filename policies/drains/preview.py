@@ -221,7 +221,8 @@ class DrainPreviewer:
         if node.name not in self._stranded:
             pods = context.view.pods_on.get(node.name, ())
             blocked = any(stranded.blocks_drain(one, context) for one in pods)
-            self._stranded[node.name] = None if blocked else next(filter(self._would_be_stranded, pods), None)
+            down = (one for one in pods if self._would_be_stranded(one) and stranded.may_return(one, node))
+            self._stranded[node.name] = None if blocked else next(down, None)
         found = self._stranded[node.name]
         return stranded.describe(str(context.cluster.workload_of.get(found.uid, found))) if found else None
 

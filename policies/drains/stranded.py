@@ -6,8 +6,8 @@ from typing import Final
 from policies.drains import eligibility
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.failed_starts import why_broken
-from policies.feasibility.node_filters import tolerated
-from policies.values.cluster import Taint, Workload
+from policies.feasibility.node_filters import matches_node_affinity, tolerated
+from policies.values.cluster import Node, Taint, Workload
 from policies.values.pods import Pod
 from policies.values.workload_kinds import traits_of
 
@@ -41,11 +41,16 @@ def is_stranded(replicas: Iterable[Pod], now: float) -> bool:
     """Return whether none of a workload's pods has a place, and the scheduler finds none."""
     refused = False
     for one in replicas:
-        if has_place(one, now):
+        if has_place(one, now) or _is_freeing_zone(one):
             return False
         waits = not (one.node or one.gated or one.terminating)
         refused |= waits and now - (one.unschedulable_since or now) >= FITS_NOWHERE_AFTER
     return refused
+
+
+def may_return(pod: Pod, node: Node) -> bool:
+    """Return whether a replacement could use the drained node. Its taints may end with the drain, so none counts."""
+    return matches_node_affinity(pod.constraints, node)
 
 
 def needs_free_room(pod: Pod, *, lowest_priority: int) -> bool:
@@ -63,6 +68,11 @@ def blocks_drain(pod: Pod, context: EvictionContext, replicas: Iterable[Pod] = (
     workload = _workload_of(pod, context)
     wanted = (workload.wanted or 0) if workload else sum(not one.ended for one in replicas)
     return any(0 < pdb.healthy <= wanted <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
+
+
+def _is_freeing_zone(pod: Pod) -> bool:
+    """Return whether a terminating pod's anti-affinity may be all that its replacement waits for."""
+    return bool(pod.node and pod.terminating and not pod.ended and eligibility.why_in_the_way(pod))
 
 
 def _workload_of(pod: Pod, context: EvictionContext) -> Workload | None:

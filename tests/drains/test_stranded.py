@@ -89,6 +89,33 @@ def test_a_pod_that_can_preempt_is_not_stranded(new_site):
     assert hold_of_web(site).holding
 
 
+def test_a_replacement_that_only_waits_for_its_predecessor_is_not_stranded(new_site):
+    term = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "db"}}}
+    apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+    site = new_site().add("db", pod=apart | {"terminationGracePeriodSeconds": 8}, patch=RECREATE).add().start()
+    for name in ("n1", "n2"):
+        site.edit("nodes", name, {"metadata": {"labels": {"zone": "a"}}})
+    site.cordon(by="kubectl")
+    site.run(1)
+    site.drain()
+    site.run(45)
+    assert (set(site.gaps), hold_of_web(site).outcome) == ({"db"}, "replaced")
+
+
+@pytest.mark.parametrize(("pool", "held"), [("old", False), (None, True)])
+def test_only_a_workload_that_the_node_would_take_back_is_stranded(new_site, pool, held):
+    site = new_site()
+    site.edit("nodes", "n1", {"metadata": {"labels": {"pool": "old"}}})
+    site.add("db", pod={"nodeSelector": {"pool": "old"}}, patch=RECREATE).add().start()
+    site.edit("nodes", "n1", {"metadata": {"labels": {"pool": pool}}})
+    site.cordon(by="kubectl")
+    site.run(1)
+    assert any(WHY in one.held.message for one in preview(list_cluster(site.server))) != held
+    site.drain()
+    site.run(12)
+    assert hold_of_web(site).holding == held
+
+
 def test_a_placeholder_is_not_stranded(new_site):
     site = new_site().add()
     raw = deployment("spare", namespace="default", replicas=1, cores=3, spec={"priorityClassName": "low"})

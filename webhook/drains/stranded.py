@@ -2,11 +2,12 @@
 
 import threading
 from collections.abc import Iterable, Iterator
+from functools import partial
 from typing import Final
 
 from policies.drains import eligibility, stranded
 from policies.drains.new_nodes import why_no_node_comes
-from policies.values.cluster import PODS, WorkloadRef
+from policies.values.cluster import PODS, Node, WorkloadRef
 from policies.values.drains import Drainer
 from policies.values.pods import Pod
 from sources.kube.workload_index import workload_name
@@ -24,29 +25,30 @@ class StrandedFinder:
         self._lock = threading.Lock()
         self._found: dict[tuple[str, Drainer | None], tuple[float, list[WorkloadRef]]] = {}
 
-    def known(self, node: str, drainer: Drainer | None, now: float) -> list[WorkloadRef] | None:
+    def known(self, node: Node, drainer: Drainer | None, now: float) -> list[WorkloadRef] | None:
         """Return what `find` would, or None if that takes a search. It never waits."""
-        if drainer is None and not self._caches.drains.pods_that_left(node):
+        if drainer is None and not self._caches.drains.pods_that_left(node.name):
             return []
-        expires_at, found = self._found.get((node, drainer), (now, []))
+        expires_at, found = self._found.get((node.name, drainer), (now, []))
         return found if now < expires_at else None
 
-    def find(self, node: str, drainer: Drainer | None, now: float) -> list[WorkloadRef]:
+    def find(self, node: Node, drainer: Drainer | None, now: float) -> list[WorkloadRef]:
         """Return the workloads whose gap a hold on the node would lengthen."""
         with self._lock:
             if (found := self.known(node, drainer, now)) is None:
                 found = self._search(node, drainer, now)
                 fresh = {key: one for key, one in self._found.items() if now < one[0]}
-                self._found = fresh | {(node, drainer): (now + _KEPT_FOR, found)}
+                self._found = fresh | {(node.name, drainer): (now + _KEPT_FOR, found)}
             return found
 
-    def _search(self, node: str, drainer: Drainer | None, now: float) -> list[WorkloadRef]:
+    def _search(self, node: Node, drainer: Drainer | None, now: float) -> list[WorkloadRef]:
         caches = self._caches
-        left = self._one_of_each(caches.drains.pods_that_left(node))
-        pods = [one for one in left if stranded.is_stranded(self._replicas_of(one), now)]
+        left = self._one_of_each(caches.drains.pods_that_left(node.name))
+        may_return = partial(stranded.may_return, node=node)
+        pods = [one for one in left if stranded.is_stranded(self._replicas_of(one), now) and may_return(one)]
         if drainer is not None and not pods:
-            pods = self._foresee(node, drainer, left, now)
-        if pods and any(map(self._blocks_drain, caches.pods_on(node))):
+            pods = [*filter(may_return, self._foresee(node.name, drainer, left, now))]
+        if pods and any(map(self._blocks_drain, caches.pods_on(node.name))):
             return []
         return [*filter(None, map(caches.watch.workload_of, pods))]
 

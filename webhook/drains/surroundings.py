@@ -140,7 +140,7 @@ class WatchedSurroundings(Surroundings):
         node, finder = super().node(), self._replica.stranded
         if node is None or not self._seen_closed or is_doomed(node, self._request.caller):
             return ""
-        found = (finder.known if self._reads_until is None else finder.find)(node.name, drainer, self._context.now)
+        found = (finder.known if self._reads_until is None else finder.find)(node, drainer, self._context.now)
         if found is None:
             raise ReadNeeded
         return next((str(one) for one in found if one != self._watch.workload_of(self._pod)), "")
