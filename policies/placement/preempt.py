@@ -11,11 +11,14 @@ from operator import itemgetter
 from types import MappingProxyType
 from typing import Final, NamedTuple
 
+from policies.drains.notices import is_draining
 from policies.placement.filter import PlacementView
 from policies.scoring.assumed_load import WorkloadPod
 from policies.scoring.resource_scores import TOLERANCE, below
+from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from policies.values.workload_kinds import traits_of
 
 EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoyancy.maxHold has not expired"
 PLANNED: Final = "vetoed: the active plan places this pod"
@@ -85,8 +88,23 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     if veto is not None:
         return PreemptDecision(veto=veto)
     promised = _promised(options, view) | _unexpected(options, view)
-    decision = _weigh([option for option in options if option.node not in promised] if promised else options, view)
+    left = [option for option in options if option.node not in promised] if promised else options
+    decision = _weigh(left, view)
+    if decision.held and view.replaces_last:  # an overloaded node is better than an outage
+        decision = _weigh(left, replace(view, hold_over=True))
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
+
+
+def replaces_last(pod: Pod, replicas: Iterable[Pod] | None, nodes: Mapping[str, Node]) -> bool:
+    """Return whether a workload that has been running is down without this pod, or will be once its nodes are drained.
+
+    `replicas` are its bound pods, or None if it has had none lately.
+    """
+    kind = traits_of(pod.owner)
+    if replicas is None or not (kind.replaces_at_once or kind.ordered):
+        return False
+    hosts = (nodes.get(one.node or "") for one in replicas if not one.terminating)
+    return not any(node is not None and node.ready and not is_draining(node) for node in hosts)
 
 
 def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView) -> str | None:

@@ -1,0 +1,65 @@
+"""Under `recommended-v2`, `db` can run elsewhere only by preempting a pod on an overloaded node."""
+
+import pytest
+
+from policies.values.pods import NO_EVICT
+from simulator.drains import SimulatedDrain
+from simulator.kube.objects import kind_named
+from simulator.kube.writes import is_ready
+from tests.simulator.shop import Shop
+
+pytestmark = pytest.mark.slow
+POLICY = """
+preset: recommended-v2
+scope: {schedulerNames: [default-scheduler], enrolment: false}
+signals: {resources: {memory: null, io: null}}
+eviction: {mode: enforce}
+"""
+HIGH = {"priorityClassName": "high"}
+
+
+@pytest.fixture
+def shop():
+    with Shop(nodes=2) as shop:
+        high = {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "high"}, "value": 9}
+        shop.server.put(high)
+        shop.deploy("hog", "n2", uses=7.6, requests=4, annotations={NO_EVICT: "true"}, spec=HIGH)
+        shop.deploy("batch", "n2", uses=0.05, requests=3, spec={"terminationGracePeriodSeconds": 1})
+        shop.deploy("db", "n1", uses=0.1, requests=2, spec=HIGH)
+        shop.run(320)
+        shop.cluster.install(POLICY)
+        shop.run(20)
+        yield shop
+
+
+def patch(shop, plural, key, spec):
+    with shop.server.writing() as writer:
+        writer.patch(kind_named(plural), key, {"spec": spec})
+
+
+def serves_on(shop):
+    return [pod["spec"]["nodeName"] for pod in shop.pods("db") if is_ready(pod)]
+
+
+def test_a_drained_pod_is_replaced_without_a_gap(shop):
+    SimulatedDrain(server=shop.server, node="n1")
+    for _ in range(50):
+        shop.run(1)
+        assert serves_on(shop)
+    assert serves_on(shop) == ["n2"]
+
+
+@pytest.mark.parametrize("grace", [0, 30])
+def test_the_replacement_of_the_last_replica_preempts_at_once(shop, grace):
+    patch(shop, "nodes", ("", "n1"), {"taints": [{"key": "retired", "effect": "NoSchedule"}]})
+    path = f"/api/v1/namespaces/shop/pods/{shop.pods('db')[0]['metadata']['name']}"
+    shop.server.connect("admin").request("DELETE", path, body={"gracePeriodSeconds": grace})
+    shop.run(25)
+    assert serves_on(shop) == ["n2"]
+
+
+def test_a_further_replica_still_waits(shop):
+    patch(shop, "nodes", ("", "n1"), {"taints": [{"key": "retired", "effect": "NoSchedule"}]})
+    patch(shop, "deployments", ("shop", "db"), {"replicas": 2})
+    shop.run(25)
+    assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, None: 1}, {"n2": 1})
