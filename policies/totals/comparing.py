@@ -126,7 +126,7 @@ class Comparison:
         """
         node = move.destination
         came = [one.pod for one in self._touching[node] if one.destination == node]
-        if move.pod == came[0] or self._is_newly_overloaded(node):  # the latter is subtracted instead
+        if move.pod in came[: 1 + self._is_newly_overloaded(node)]:  # that overload is subtracted, and pays for one
             return False
         services = self._staying_on(node) | {workload_of(self._readings.cluster.pods[uid]) for uid in came}
         return self._with(node, CPU) > self._readings.tolerances.node_limit(services)

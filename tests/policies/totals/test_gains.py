@@ -252,6 +252,19 @@ def test_observed_moves_that_together_overload_a_destination_pay_for_it_once():
     assert meter.sample() == {OVERLOAD: 60}
 
 
+@pytest.mark.parametrize("load", [0.49, 0.51, 0.59])
+def test_a_higher_pile_of_observed_moves_gains_no_more(load):
+    meter = _Meter("observe")
+    for place, source in enumerate(["n1", "n3", "n4", "n5"]):
+        meter.observe(f"p{place}")
+        meter.loads[source], meter.pods[f"p{place}"] = 0.95, make_pod(f"p{place}", node=source)
+        meter.records[place] = replace(meter.records[place], node=source, evidence={"node.cpu": 0.95, "pod.cpu": 0.1})
+    meter.pods["db"] = replace(meter.pods["db"], node="n2")
+    meter.sample(n2=load)
+
+    assert meter.sample() == {OVERLOAD: 60}
+
+
 def test_the_first_observed_move_to_a_node_was_judged_as_a_real_one_and_counts_though_the_load_there_rises():
     meter = _Meter("observe").observe()
     meter.pods["db"] = replace(meter.pods["db"], node="n2")
