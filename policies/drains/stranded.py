@@ -41,7 +41,7 @@ def is_stranded(replicas: Iterable[Pod], now: float) -> bool:
     """Return whether none of a workload's pods has a place, and the scheduler finds none."""
     refused = False
     for one in replicas:
-        if has_place(one, now) or _is_freeing_zone(one):
+        if has_place(one, now):
             return False
         waits = not (one.node or one.gated or one.terminating)
         refused |= waits and now - (one.unschedulable_since or now) >= FITS_NOWHERE_AFTER
@@ -68,11 +68,6 @@ def blocks_drain(pod: Pod, context: EvictionContext, replicas: Iterable[Pod] = (
     workload = _workload_of(pod, context)
     wanted = (workload.wanted or 0) if workload else sum(not one.ended for one in replicas)
     return any(0 < pdb.healthy <= wanted <= pdb.desired_healthy for pdb in context.view.pdbs_of(pod))
-
-
-def _is_freeing_zone(pod: Pod) -> bool:
-    """Return whether a terminating pod's anti-affinity may be all that its replacement waits for."""
-    return bool(pod.node and pod.terminating and not pod.ended and eligibility.why_in_the_way(pod))
 
 
 def _workload_of(pod: Pod, context: EvictionContext) -> Workload | None:

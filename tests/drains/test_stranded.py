@@ -89,17 +89,13 @@ def test_a_pod_that_can_preempt_is_not_stranded(new_site):
     assert hold_of_web(site).holding
 
 
-def test_a_replacement_that_only_waits_for_its_predecessor_is_not_stranded(new_site):
-    term = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "db"}}}
-    apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
-    site = new_site().add("db", pod=apart | {"terminationGracePeriodSeconds": 8}, patch=RECREATE).add().start()
-    for name in ("n1", "n2"):
-        site.edit("nodes", name, {"metadata": {"labels": {"zone": "a"}}})
-    site.cordon(by="kubectl")
-    site.run(1)
-    site.drain()
-    site.run(45)
-    assert (set(site.gaps), hold_of_web(site).outcome) == ({"db"}, "replaced")
+def test_the_holds_end_while_the_stranded_pod_is_terminating_so_that_no_grace_periods_add_up(new_site):
+    own_zone = {"topologyKey": "zone", "labelSelector": {"matchLabels": {"app": "db"}}}
+    apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [AVOIDING, own_zone]}}}
+    site = start(new_site().add("db", pod=apart | SLOW_TO_STOP, patch=RECREATE).add())
+    drain = site.drain()
+    site.run(15)
+    assert (drain.took, site.hold().outcome) == (5, "stranded")
 
 
 @pytest.mark.parametrize(("pool", "held"), [("old", False), (None, True)])
