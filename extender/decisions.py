@@ -6,7 +6,7 @@ any resulting holds and claims, except for `/explain`.
 
 import logging
 import threading
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 from itertools import starmap
@@ -21,6 +21,7 @@ from extender.packed_calls import filter_packed, score_fullest, score_packed
 from extender.packed_names import IndexedNames, NodeTable, Scores
 from extender.pinning import PinTracker
 from extender.plans import PlanTracker
+from extender.replicas import ReplicaTracker
 from extender.reservations import ReservationTracker
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
@@ -28,7 +29,7 @@ from policies.placement.filter import FilterDecision, PlacementView, Reason, dec
 from policies.placement.gathering import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
-from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt, replaces_last
+from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
@@ -86,7 +87,6 @@ class HandlerState:
     Setting `nudged` asks kube-scheduler to retry waiting pods. `refused_at` returns when a pod (by UID) was first seen
     unschedulable; it is used if the pod's PodScheduled condition has no timestamp. `kept_room` returns the nodes where
     a pod would use room reserved by `plan.keepRoom`. `congests` returns whether a pod's load would congest a node.
-    `replicas` returns the bound pods of a pod's workload, or None if it has had none lately.
     """
 
     compiled_policies: CompiledPolicyCache
@@ -99,7 +99,7 @@ class HandlerState:
     refused_at: Callable[[str], float | None] = lambda _uid: None
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
-    replicas: Callable[[Pod], Iterable[Pod] | None] = lambda _pod: None
+    replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
@@ -240,14 +240,16 @@ class ExtenderHandler:
         if self._state.detours.vetoes(pod, candidates):
             return PreemptDecision(veto=_ON_DETOUR)
         options = [*starmap(self._state.nodes.option, candidates.items())]
-        last = replaces_last(pod, self._state.replicas(pod), self._state.node_objects)
         with self.lock:
             view = self.view(pod)
             passing = self._state.plans.passes(view.plan, pod, candidates, now=self._state.clock.monotonic())
             # No plan makes room on a node that is left out.
             plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
+            last = self._state.replicas.replaces_last(pod, steered=view.steered, now=self._state.clock.monotonic())
             view = replace(view, plan_first=plan_first and view.preemption is None, passing=passing, replaces_last=last)
             decision = decide_preempt(pod, options, view)
+            if last and decision.kept:
+                self._state.replicas.preempts(pod, now=self._state.clock.monotonic())
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
         if decision.kept:
             self._state.detours.forget(pod.uid)

@@ -10,6 +10,7 @@ from extender.metrics import RequestMetrics
 from extender.node_scores import NodeScoreCache
 from extender.pinning import PinTracker
 from extender.plans import PlanTracker
+from extender.replicas import ReplicaTracker
 from extender.reservations import ReservationTracker
 from extender.room import RoomTracker
 from extender.standby import SchedulerLease
@@ -53,11 +54,13 @@ class ReplicaState:
     reservations: ReservationTracker = field(init=False)
     detours: DetourTracker = field(init=False)
     pins: PinTracker = field(init=False)
+    replicas: ReplicaTracker = field(init=False)
 
     def __post_init__(self) -> None:
         """Create the trackers that read this replica's caches."""
         object.__setattr__(self, "detours", DetourTracker(self.cache))
         object.__setattr__(self, "reservations", ReservationTracker(self.cache))
+        object.__setattr__(self, "replicas", ReplicaTracker(self.cache))
         object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
         object.__setattr__(
             self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
@@ -113,6 +116,7 @@ class WatchDispatcher:
             node = None if before is None else self.memory.cache.remove(before.uid, now=now)
         # After the pod cache: for a moment the pod is bound and still has its claim, which errs on the safe side.
         self.memory.plans.pod(before, after)
+        self.memory.replicas.pod_changed(before, after, now=self.clock.monotonic())
         if (pod := after or before) is not None:
             self.memory.room.pod_changed(pod.uid)
             self.memory.pins.pod_changed(pod.uid)

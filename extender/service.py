@@ -435,7 +435,7 @@ class ExtenderService:
                 nudged=memory.nudged,
                 refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
-                replicas=memory.cache.replicas,
+                replicas=memory.replicas,
                 reservations=memory.reservations,
                 detours=memory.detours,
                 pins=memory.pins,

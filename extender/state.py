@@ -45,8 +45,6 @@ class PodAndNodeCache:
         self._turns: dict[str, deque[PodTransition]] = {}
         self._requested: dict[str, Counter[str]] = {}
         self._workloads_on: dict[str, list[str]] = {}
-        self._replicas: dict[str, set[str]] = {}  # UIDs by workload
-        self._vacated_at: dict[str, float] = {}  # when a workload's last bound pod ended
         self._memory = memory
         self._lock = threading.Lock()
 
@@ -70,13 +68,6 @@ class PodAndNodeCache:
     def residents(self, uids: Iterable[str]) -> list[WorkloadPod | None]:
         """Return the pod and its workload for each UID. The entry is None if no bound pod has that UID."""
         return [*map(self._residents.get, uids)]
-
-    def replicas(self, pod: Pod) -> Iterable[Pod] | None:
-        """Return the bound pods of a pod's workload, or None if it has had none lately."""
-        workload = workload_of(pod)
-        with self._lock:
-            uids = [*self._replicas.get(workload, ())]
-            return filter(None, map(self.pod, uids)) if uids or workload in self._vacated_at else None
 
     def pods(self) -> list[Pod]:
         """Return all bound pods."""
@@ -134,7 +125,6 @@ class PodAndNodeCache:
                     turns.popleft()
                 if not turns:
                     del self._turns[node]
-            self._vacated_at = {name: at for name, at in self._vacated_at.items() if at >= now - self._memory}
             return [turn for turns in self._turns.values() for turn in turns]
 
     def requested(self) -> Mapping[str, Mapping[str, int]]:
@@ -163,8 +153,6 @@ class PodAndNodeCache:
         if resident is None:
             return None
         self._count(resident, -1)
-        if resident.workload not in self._replicas:
-            self._vacated_at[resident.workload] = now
         return self._turn(PodTransition(now, *resident, ended=True), now)
 
     def _turn(self, turn: PodTransition, now: float) -> str | None:
@@ -180,15 +168,11 @@ class PodAndNodeCache:
             amounts[resource] += sign * amount
         if not any(amounts.values()):
             del self._requested[workload]
-        here, replicas = self._workloads_on.setdefault(pod.node or "", []), self._replicas.setdefault(workload, set())
+        here = self._workloads_on.setdefault(pod.node or "", [])
         if sign > 0:
             here.append(workload)
-            replicas.add(pod.uid)
         else:
             here.remove(workload)
-            replicas.remove(pod.uid)
-        if not replicas:
-            del self._replicas[workload]
         if not here:
             del self._workloads_on[pod.node or ""]
 

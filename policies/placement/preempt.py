@@ -18,7 +18,6 @@ from policies.scoring.resource_scores import TOLERANCE, below
 from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
-from policies.values.workload_kinds import traits_of
 
 EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoyancy.maxHold has not expired"
 PLANNED: Final = "vetoed: the active plan places this pod"
@@ -95,15 +94,12 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
 
 
-def replaces_last(pod: Pod, replicas: Iterable[Pod] | None, nodes: Mapping[str, Node]) -> bool:
-    """Return whether a workload that has been running is down without this pod, or will be once its nodes are drained.
+def is_going_down(replicas: Iterable[Pod], nodes: Mapping[str, Node], *, steered: Container[str]) -> bool:
+    """Return whether none of a workload's bound pods will stay.
 
-    `replicas` are its bound pods, or None if it has had none lately.
+    One that Bayplan itself has evicted counts as staying: its room is about to be free again, without a victim.
     """
-    kind = traits_of(pod.owner)
-    if replicas is None or not (kind.replaces_at_once or kind.ordered):
-        return False
-    hosts = (nodes.get(one.node or "") for one in replicas if not one.terminating)
+    hosts = (nodes.get(one.node or "") for one in replicas if not one.terminating or one.node in steered)
     return not any(node is not None and node.ready and not is_draining(node) for node in hosts)
 
 

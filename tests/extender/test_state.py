@@ -105,18 +105,6 @@ def test_turns_are_forgotten_after_their_time() -> None:
     assert cache.turns("n1") == ()
 
 
-def test_a_workload_is_remembered_for_a_while_after_its_last_pod() -> None:
-    cache, pod = PodAndNodeCache(memory=60.0), make_pod(owner=OWNER, labels=LABELS)
-    assert cache.replicas(pod) is None
-    cache.put(pod, now=NOW)
-    assert [*cache.replicas(pod)] == [pod]
-    cache.remove(pod.uid, now=NOW)
-    cache.all_turns(now=NOW + 60)
-    assert [*cache.replicas(pod)] == []
-    cache.all_turns(now=NOW + 61)
-    assert cache.replicas(pod) is None
-
-
 def test_an_update_that_changes_no_place_is_no_turn() -> None:
     cache = PodAndNodeCache()
     cache.put(make_pod(), now=NOW)

@@ -24,7 +24,7 @@ def shop():
         high = {"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": {"name": "high"}, "value": 9}
         shop.server.put(high)
         shop.deploy("hog", "n2", uses=7.6, requests=4, annotations={NO_EVICT: "true"}, spec=HIGH)
-        shop.deploy("batch", "n2", uses=0.05, requests=3, spec={"terminationGracePeriodSeconds": 1})
+        shop.deploy("batch", "n2", "n2", uses=0.05, requests=2, spec={"terminationGracePeriodSeconds": 1})
         shop.deploy("db", "n1", uses=0.1, requests=2, spec=HIGH)
         shop.run(320)
         shop.cluster.install(POLICY)
@@ -62,4 +62,11 @@ def test_a_further_replica_still_waits(shop):
     patch(shop, "nodes", ("", "n1"), {"taints": [{"key": "retired", "effect": "NoSchedule"}]})
     patch(shop, "deployments", ("shop", "db"), {"replicas": 2})
     shop.run(25)
-    assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, None: 1}, {"n2": 1})
+    assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, None: 1}, {"n2": 2})
+
+
+def test_only_one_of_several_replacements_preempts(shop):
+    patch(shop, "nodes", ("", "n1"), {"unschedulable": True})
+    patch(shop, "deployments", ("shop", "db"), {"replicas": 3})
+    shop.run(40)
+    assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, "n2": 1, None: 1}, {"n2": 1, None: 1})

@@ -16,10 +16,9 @@ from policies.placement.preempt import (
     VictimRelief,
     buoyancy_without,
     decide_preempt,
-    replaces_last,
 )
 from policies.values.pods import Owner
-from tests.builders import make_node, make_pod
+from tests.builders import make_pod
 from tests.policies.placement.cases import buoyancies, make_standing, make_view
 
 POD = make_pod(node=None, priority=1000)
@@ -71,26 +70,6 @@ def test_the_last_replica_takes_a_congested_node_only_if_no_other_is_offered() -
     assert decide_preempt(POD, [sunk, dearer], view).kept == ["n2"]
     alone = decide_preempt(POD, [sunk], view)
     assert (alone.kept, alone.held) == (["n1"], False)
-
-
-@pytest.mark.parametrize(
-    ("kind", "replicas", "last"),
-    [
-        ("ReplicaSet", None, False),
-        ("ReplicaSet", [], True),
-        ("StatefulSet", [], True),
-        ("Job", [], False),
-        ("Workflow", [], False),
-        ("ReplicaSet", [{"node": "open", "terminating": True}], True),
-        ("ReplicaSet", [{"node": "cordoned"}, {"node": "down"}, {"node": "gone"}], True),
-        ("ReplicaSet", [{"node": "cordoned"}, {"node": "open", "ready": False}], False),
-    ],
-)
-def test_which_pod_replaces_the_last_replica(kind, replicas, last) -> None:
-    nodes = [make_node("open"), make_node("cordoned", cordoned=True), make_node("down", ready=False)]
-    bound = replicas and [make_pod(**one) for one in replicas]
-
-    assert replaces_last(make_pod(node=None, owner=Owner(kind, "db")), bound, {one.name: one for one in nodes}) == last
 
 
 def test_the_limit_on_refused_nodes_does_not_save_a_node_here() -> None:

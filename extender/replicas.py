@@ -1,0 +1,85 @@
+"""Tracks the replicas of each workload, to tell which pending pod stands between it and an outage."""
+
+import threading
+from collections import OrderedDict
+from collections.abc import Container
+from typing import Final, TypeAlias
+
+from extender.state import PodAndNodeCache
+from policies.placement.preempt import is_going_down
+from policies.values.pods import Pod
+from policies.values.workload_kinds import kind_by_hash, traits_of
+
+_REMEMBERED_FOR: Final = 900.0  # seconds; arbitrary
+_Workload: TypeAlias = tuple[str, str, str]
+
+
+class ReplicaTracker:
+    """The bound pods of each workload, and the one pod that has preempted to replace the last of them. Thread-safe."""
+
+    def __init__(self, cache: PodAndNodeCache) -> None:
+        self._cache = cache
+        self._lock = threading.Lock()
+        self._bound: dict[_Workload, set[str]] = {}
+        self._vacated_at = OrderedDict[_Workload, float]()  # oldest first
+        self._preempting: dict[_Workload, tuple[str, float]] = {}
+
+    def pod_changed(self, before: Pod | None, after: Pod | None, *, now: float) -> None:
+        """Apply a change that the pod cache already has."""
+        if before and after and _facts(before) == _facts(after):
+            return
+        with self._lock:
+            if before is not None and (workload := _workload_of(before)):
+                self._leave(workload, before.uid, now)
+            if after is not None and _is_bound(after) and (workload := _workload_of(after)):
+                self._bound.setdefault(workload, set()).add(after.uid)
+
+    def replaces_last(self, pod: Pod, *, steered: Container[str], now: float) -> bool:
+        """Return whether a workload that has lately run needs this pod to serve, and no sibling is on its way."""
+        if (workload := _workload_of(pod)) is None:
+            return False
+        since = now - _REMEMBERED_FOR
+        with self._lock:
+            first, at = self._preempting.get(workload, (pod.uid, now))
+            bound = self._bound.get(workload, ())
+            if (first != pod.uid and at > since) or not (bound or self._vacated_at.get(workload, since) > since):
+                return False
+            return is_going_down(filter(None, map(self._cache.pod, bound)), self._cache.nodes, steered=steered)
+
+    def preempts(self, pod: Pod, *, now: float) -> None:
+        """Note that such a pod preempts. The watch would show its nomination only after its siblings have asked."""
+        if workload := _workload_of(pod):
+            with self._lock:
+                recent = {key: one for key, one in self._preempting.items() if one[1] > now - _REMEMBERED_FOR}
+                self._preempting = recent | {workload: (pod.uid, now)}
+
+    def _leave(self, workload: _Workload, uid: str, now: float) -> None:
+        if workload in self._preempting and self._preempting[workload][0] == uid:
+            del self._preempting[workload]
+        if uid not in (bound := self._bound.get(workload, set())):
+            return
+        bound.remove(uid)
+        if not bound:
+            del self._bound[workload]
+            self._vacated_at[workload] = now
+            self._vacated_at.move_to_end(workload)
+            while next(iter(self._vacated_at.values())) <= now - _REMEMBERED_FOR:
+                self._vacated_at.popitem(last=False)
+
+
+def _is_bound(pod: Pod) -> bool:
+    return pod.node is not None and not pod.ended
+
+
+def _facts(pod: Pod) -> tuple[object, ...]:
+    """Return what decides a pod's place in the index. Most changes leave it alone."""
+    return _is_bound(pod), pod.owner, pod.labels
+
+
+def _workload_of(pod: Pod) -> _Workload | None:
+    """Return a key that all revisions of a workload share, or None for a pod that may be a task."""
+    kind = traits_of(pod.owner)
+    if pod.owner is None or not (kind.replaces_at_once or kind.ordered):
+        return None
+    name = kind_by_hash(pod.labels).name_from(pod.owner.name, pod.labels) or pod.owner.name
+    return pod.namespace, pod.owner.kind, name
