@@ -33,7 +33,7 @@ from policies.placement.preempt import PreemptDecision, PreemptionOption, decide
 from policies.placement.prioritize import decide_prioritize
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
-from policies.scope import confining_nodes, owners, steered_nodes
+from policies.scope import STEERING_STATES, confining_nodes, owners, steered_nodes
 from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
@@ -128,6 +128,8 @@ class ExtenderHandler:
             self._state.plans.answered(view.plan, pod, part or decision, now=self._state.clock.monotonic())
             if view.reserved.own is not None and (decision.passed or skips):
                 self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
+            if decision.exempt is None and (decision.passed or skips) and self._replaces_last(pod):
+                self._state.replicas.found_place(pod, preempts=False, now=self._state.clock.now())
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
@@ -245,11 +247,11 @@ class ExtenderHandler:
             passing = self._state.plans.passes(view.plan, pod, candidates, now=self._state.clock.monotonic())
             # No plan makes room on a node that is left out.
             plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
-            last = self._state.replicas.replaces_last(pod, steered=view.steered, now=self._state.clock.monotonic())
+            last = self._replaces_last(pod)
             view = replace(view, plan_first=plan_first and view.preemption is None, passing=passing, replaces_last=last)
             decision = decide_preempt(pod, options, view)
             if last and decision.kept:
-                self._state.replicas.preempts(pod, now=self._state.clock.monotonic())
+                self._state.replicas.found_place(pod, preempts=True, now=self._state.clock.now())
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
         if decision.kept:
             self._state.detours.forget(pod.uid)
@@ -298,6 +300,10 @@ class ExtenderHandler:
             congests=state.congests,
             nodes=state.node_objects,
         )
+
+    def _replaces_last(self, pod: Pod) -> bool:
+        evicted = {record.pod_uid for record in self._state.ledger.of(owners(pod)) if record.state in STEERING_STATES}
+        return self._state.replicas.replaces_last(pod, evicted=evicted, now=self._state.clock.now())
 
     def _plan_first(self, pod: Pod) -> bool:
         """Return whether the pod must delay preemption, because the descheduler may still make a plan that places it.

@@ -116,7 +116,7 @@ class WatchDispatcher:
             node = None if before is None else self.memory.cache.remove(before.uid, now=now)
         # After the pod cache: for a moment the pod is bound and still has its claim, which errs on the safe side.
         self.memory.plans.pod(before, after)
-        self.memory.replicas.pod_changed(before, after, now=self.clock.monotonic())
+        self.memory.replicas.pod_changed(before, after, now=now)
         if (pod := after or before) is not None:
             self.memory.room.pod_changed(pod.uid)
             self.memory.pins.pod_changed(pod.uid)

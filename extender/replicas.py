@@ -3,7 +3,7 @@
 import threading
 from collections import OrderedDict
 from collections.abc import Container
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from extender.state import PodAndNodeCache
 from policies.placement.preempt import is_going_down
@@ -11,18 +11,25 @@ from policies.values.pods import Pod
 from policies.values.workload_kinds import kind_by_hash, traits_of
 
 _REMEMBERED_FOR: Final = 900.0  # seconds; arbitrary
+_SEEN_WITHIN: Final = 10.0  # seconds until the watch shows a new pod, or its binding
 _Workload: TypeAlias = tuple[str, str, str]
 
 
+class _FirstReplacement(NamedTuple):
+    uid: str
+    at: float
+    preempts: bool
+
+
 class ReplicaTracker:
-    """The bound pods of each workload, and the one pod that has preempted to replace the last of them. Thread-safe."""
+    """The bound pods of each workload, and the one pod that is on its way to replace the last of them. Thread-safe."""
 
     def __init__(self, cache: PodAndNodeCache) -> None:
         self._cache = cache
         self._lock = threading.Lock()
         self._bound: dict[_Workload, set[str]] = {}
         self._vacated_at = OrderedDict[_Workload, float]()  # oldest first
-        self._preempting: dict[_Workload, tuple[str, float]] = {}
+        self._first: dict[_Workload, _FirstReplacement] = {}
 
     def pod_changed(self, before: Pod | None, after: Pod | None, *, now: float) -> None:
         """Apply a change that the pod cache already has."""
@@ -34,28 +41,33 @@ class ReplicaTracker:
             if after is not None and _is_bound(after) and (workload := _workload_of(after)):
                 self._bound.setdefault(workload, set()).add(after.uid)
 
-    def replaces_last(self, pod: Pod, *, steered: Container[str], now: float) -> bool:
+    def replaces_last(self, pod: Pod, *, evicted: Container[str] = (), now: float) -> bool:
         """Return whether a workload that has lately run needs this pod to serve, and no sibling is on its way."""
         if (workload := _workload_of(pod)) is None:
             return False
         since = now - _REMEMBERED_FOR
         with self._lock:
-            first, at = self._preempting.get(workload, (pod.uid, now))
-            bound = self._bound.get(workload, ())
-            if (first != pod.uid and at > since) or not (bound or self._vacated_at.get(workload, since) > since):
+            first, bound = self._first.get(workload), self._bound.get(workload, ())
+            if first is not None and first.uid != pod.uid and self._is_on_its_way(first, now):
                 return False
-            return is_going_down(filter(None, map(self._cache.pod, bound)), self._cache.nodes, steered=steered)
+            if not bound and self._vacated_at.get(workload, since) <= since:
+                return False
+            return is_going_down(filter(None, map(self._cache.pod, bound)), self._cache.nodes, evicted=evicted, now=now)
 
-    def preempts(self, pod: Pod, *, now: float) -> None:
-        """Note that such a pod preempts. The watch would show its nomination only after its siblings have asked."""
+    def found_place(self, pod: Pod, *, preempts: bool, now: float) -> None:
+        """Note that such a pod has a node, or preempts for one. The watch would show that after its siblings ask."""
         if workload := _workload_of(pod):
             with self._lock:
-                recent = {key: one for key, one in self._preempting.items() if one[1] > now - _REMEMBERED_FOR}
-                self._preempting = recent | {workload: (pod.uid, now)}
+                self._first = {key: one for key, one in self._first.items() if self._is_on_its_way(one, now)}
+                self._first[workload] = _FirstReplacement(pod.uid, now, preempts)
+
+    def _is_on_its_way(self, first: _FirstReplacement, now: float) -> bool:
+        awaits_victims = first.preempts and self._cache.waits(first.uid)
+        return now < first.at + (_REMEMBERED_FOR if awaits_victims else _SEEN_WITHIN)
 
     def _leave(self, workload: _Workload, uid: str, now: float) -> None:
-        if workload in self._preempting and self._preempting[workload][0] == uid:
-            del self._preempting[workload]
+        if workload in self._first and self._first[workload].uid == uid:
+            del self._first[workload]
         if uid not in (bound := self._bound.get(workload, set())):
             return
         bound.remove(uid)

@@ -32,6 +32,7 @@ _UNKNOWN: Final = math.inf
 # Added per victim, as in kube-scheduler: more victims would free more, but fewer are preferred.
 _COST_PER_VICTIM: Final = 2**31
 _GAIN_BOUND: Final = itemgetter(0)
+_STARTS_WITHIN: Final = 60.0  # seconds; arbitrary. A pod that takes longer may belong to a rollout that is stuck.
 OUTRANKED: Final = "dropped: another node costs less or gains more"
 
 
@@ -94,13 +95,18 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
 
 
-def is_going_down(replicas: Iterable[Pod], nodes: Mapping[str, Node], *, steered: Container[str]) -> bool:
-    """Return whether none of a workload's bound pods will stay.
+def is_going_down(replicas: Iterable[Pod], nodes: Mapping[str, Node], *, evicted: Container[str], now: float) -> bool:
+    """Return whether none of a workload's bound pods will stay and serve.
 
-    One that Bayplan itself has evicted counts as staying: its room is about to be free again, without a victim.
+    One that Bayplan itself has `evicted` (by UID) counts as staying: its room is about to be free, without a victim.
     """
-    hosts = (nodes.get(one.node or "") for one in replicas if not one.terminating or one.node in steered)
+    staying = (one for one in replicas if (one.uid in evicted if one.terminating else _serves_or_starts(one, now)))
+    hosts = (nodes.get(one.node or "") for one in staying)
     return not any(node is not None and node.ready and not is_draining(node) for node in hosts)
+
+
+def _serves_or_starts(pod: Pod, now: float) -> bool:
+    return pod.ready or now < (pod.bound_at or pod.created_at) + _STARTS_WITHIN
 
 
 def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView) -> str | None:

@@ -26,8 +26,8 @@ class _Watched:
             self.cache.put(after, now=now)
         self.tracker.pod_changed(before, after, now=now)
 
-    def is_last(self, pod, steered=(), now=NOW):
-        return self.tracker.replaces_last(pod, steered=steered, now=now)
+    def is_last(self, pod, evicted=(), now=NOW):
+        return self.tracker.replaces_last(pod, evicted=evicted, now=now)
 
 
 def replica(name="new", node=None, kind="ReplicaSet", of="db", **more):
@@ -41,7 +41,9 @@ def replica(name="new", node=None, kind="ReplicaSet", of="db", **more):
         ([{"node": None}], False),
         ([{"node": "open", "terminating": True}], True),
         ([{"node": "cordoned"}, {"node": "down"}, {"node": "gone"}], True),
-        ([{"node": "cordoned"}, {"node": "open", "ready": False}], False),
+        ([{"node": "cordoned"}, {"node": "open", "ready": False, "bound_at": NOW - 59}], False),
+        ([{"node": "cordoned"}, {"node": "open", "ready": False, "bound_at": NOW - 60}], True),
+        ([{"node": "open", "ready": False, "bound_at": None, "created_at": NOW}], False),
         ([{"node": "cordoned"}, {"node": "open", "kind": "StatefulSet"}], True),
     ],
 )
@@ -65,9 +67,12 @@ def test_all_revisions_count(label, ends):
     assert watched.is_last(replica(of="db-b", labels={label: "b"})) == ends
 
 
-@pytest.mark.parametrize(("node", "last"), [("open", False), ("cordoned", True)])
-def test_nobody_is_preempted_while_bayplans_own_victim_is_about_to_free_its_room(node, last):
-    assert _Watched(replica("old", node, terminating=True)).is_last(replica(), steered={node}) == last
+@pytest.mark.parametrize(
+    ("node", "evicted", "last"),
+    [("open", "uid-old", False), ("cordoned", "uid-old", True), ("open", "uid-other", True)],
+)
+def test_nobody_is_preempted_while_bayplans_own_victim_is_about_to_free_its_room(node, evicted, last):
+    assert _Watched(replica("old", node, terminating=True)).is_last(replica(), evicted={evicted}) == last
 
 
 @pytest.mark.parametrize("fails", [False, True])
@@ -84,9 +89,18 @@ def test_a_workload_is_remembered_for_a_while_after_its_last_pod(fails):
 def test_one_pod_preempts_at_a_time():
     first, second = replica("first"), replica("second")
     watched = _Watched(replica("old", "cordoned"), first, second)
-    watched.tracker.preempts(first, now=NOW)
+    watched.tracker.found_place(first, preempts=True, now=NOW)
 
     assert (watched.is_last(first), watched.is_last(second)) == (True, False)
-    assert watched.is_last(second, now=NOW + 900)
+    assert [watched.is_last(second, now=NOW + age) for age in (899, 900)] == [False, True]
     watched.change(first, None)
     assert watched.is_last(second)
+
+
+@pytest.mark.parametrize("deleted", [False, True], ids=["never binds", "deleted before it preempted"])
+def test_a_sibling_that_gets_nowhere_is_soon_no_longer_awaited(deleted):
+    first, second = replica("first"), replica("second")
+    watched = _Watched(replica("old", "cordoned"), second, *([] if deleted else [first]))
+    watched.tracker.found_place(first, preempts=deleted, now=NOW)
+
+    assert [watched.is_last(second, now=NOW + age) for age in (9, 10)] == [False, True]

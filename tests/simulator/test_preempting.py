@@ -3,6 +3,7 @@
 import pytest
 
 from policies.values.pods import NO_EVICT
+from simulator.cluster import node
 from simulator.drains import SimulatedDrain
 from simulator.kube.objects import kind_named
 from simulator.kube.writes import is_ready
@@ -70,3 +71,28 @@ def test_only_one_of_several_replacements_preempts(shop):
     patch(shop, "deployments", ("shop", "db"), {"replicas": 3})
     shop.run(40)
     assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, "n2": 1, None: 1}, {"n2": 1, None: 1})
+
+
+def test_none_preempts_if_a_sibling_has_just_found_room(shop):
+    shop.server.put(node("n3", cores=3, gigabytes=32))
+    shop.run(5)
+    patch(shop, "nodes", ("", "n1"), {"unschedulable": True})
+    patch(shop, "deployments", ("shop", "db"), {"replicas": 3})
+    shop.run(40)
+    assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, "n3": 1, None: 1}, {"n2": 2})
+
+
+def test_the_pod_of_a_stuck_rollout_does_not_stand_in_for_the_last_replica(shop):
+    shop.server.put(node("n3", cores=3, gigabytes=32))
+    (container,) = shop.pods("db")[0]["spec"]["containers"]
+    never_ready = container | {"readinessProbe": {"tcpSocket": {"port": 80}, "initialDelaySeconds": 99999}}
+    patch(shop, "nodes", ("", "n1"), {"unschedulable": True})
+    patch(shop, "deployments", ("shop", "db"), {"template": {"spec": {"containers": [never_ready]}}})
+    shop.run(70)
+    assert (shop.places("db"), serves_on(shop)) == ({"n1": 1, "n3": 1}, ["n1"])
+
+    SimulatedDrain(server=shop.server, node="n1")
+    for _ in range(16):
+        shop.run(5)
+        assert serves_on(shop)
+    assert serves_on(shop) == ["n2"]
