@@ -36,7 +36,7 @@ from policies.plans.pod_view import PodPlanView, plan_may_come
 from policies.scope import STEERING_STATES, confining_nodes, owners, steered_nodes
 from policies.scoring.ranking import Ratings
 from policies.values.cluster import Node
-from policies.values.evictions import EvictionRecord
+from policies.values.evictions import SETTLES_AFTER, EvictionRecord
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
 from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_constraints
@@ -302,8 +302,9 @@ class ExtenderHandler:
         )
 
     def _replaces_last(self, pod: Pod) -> bool:
-        evicted = {record.pod_uid for record in self._state.ledger.of(owners(pod)) if record.state in STEERING_STATES}
-        return self._state.replicas.replaces_last(pod, evicted=evicted, now=self._state.clock.now())
+        records, now = self._state.ledger.of(owners(pod)), self._state.clock.now()
+        evicted = {one.pod_uid for one in records if one.state in STEERING_STATES and now < one.gone_by + SETTLES_AFTER}
+        return self._state.replicas.replaces_last(pod, evicted=evicted, now=now)
 
     def _plan_first(self, pod: Pod) -> bool:
         """Return whether the pod must delay preemption, because the descheduler may still make a plan that places it.

@@ -6,7 +6,7 @@ from collections.abc import Container
 from typing import Final, NamedTuple, TypeAlias
 
 from extender.state import PodAndNodeCache
-from policies.placement.preempt import is_going_down
+from policies.placement.preempt import averts_outage
 from policies.values.pods import Pod
 from policies.values.workload_kinds import kind_by_hash, traits_of
 
@@ -52,12 +52,16 @@ class ReplicaTracker:
                 return False
             if not bound and self._vacated_at.get(workload, since) <= since:
                 return False
-            return is_going_down(filter(None, map(self._cache.pod, bound)), self._cache.nodes, evicted=evicted, now=now)
+            replicas = filter(None, map(self._cache.pod, bound))
+            return averts_outage(pod, replicas, self._cache.nodes, evicted=evicted, now=now)
 
     def found_place(self, pod: Pod, *, preempts: bool, now: float) -> None:
         """Note that such a pod has a node, or preempts for one. The watch would show that after its siblings ask."""
         if workload := _workload_of(pod):
             with self._lock:
+                # Passing the filter again neither renews the pod's turn nor shortens it.
+                if not preempts and workload in self._first and self._first[workload].uid == pod.uid:
+                    return
                 self._first = {key: one for key, one in self._first.items() if self._is_on_its_way(one, now)}
                 self._first[workload] = _FirstReplacement(pod.uid, now, preempts)
 

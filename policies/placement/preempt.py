@@ -18,6 +18,7 @@ from policies.scoring.resource_scores import TOLERANCE, below
 from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.signals import NodeStanding
+from policies.values.workload_kinds import traits_of
 
 EMPTIED: Final = "vetoed: every node was filtered out for low buoyancy, and buoyancy.maxHold has not expired"
 PLANNED: Final = "vetoed: the active plan places this pod"
@@ -95,18 +96,23 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
 
 
-def is_going_down(replicas: Iterable[Pod], nodes: Mapping[str, Node], *, evicted: Container[str], now: float) -> bool:
-    """Return whether none of a workload's bound pods will stay and serve.
+def averts_outage(
+    pod: Pod, replicas: Iterable[Pod], nodes: Mapping[str, Node], *, evicted: Container[str], now: float
+) -> bool:
+    """Return whether none of a workload's bound pods will stay and serve, while the pending `pod` might.
 
     One that Bayplan itself has `evicted` (by UID) counts as staying: its room is about to be free, without a victim.
     """
-    staying = (one for one in replicas if (one.uid in evicted if one.terminating else _serves_or_starts(one, now)))
-    hosts = (nodes.get(one.node or "") for one in staying)
-    return not any(node is not None and node.ready and not is_draining(node) for node in hosts)
-
-
-def _serves_or_starts(pod: Pod, now: float) -> bool:
-    return pod.ready or now < (pod.bound_at or pod.created_at) + _STARTS_WITHIN
+    serves = twin_fails = False
+    for one in replicas:
+        serves |= one.ready
+        node = nodes.get(one.node or "")
+        if (one.terminating and one.uid not in evicted) or node is None or not node.ready or is_draining(node):
+            continue
+        if one.terminating or one.ready or now < (one.bound_at or one.created_at) + _STARTS_WITHIN:
+            return False
+        twin_fails |= one.owner == pod.owner and not traits_of(pod.owner).ordered
+    return serves or not twin_fails  # or a workload that cannot start would preempt once a minute
 
 
 def _planned_preemption(options: Sequence[PreemptionOption], view: PlacementView) -> str | None:

@@ -4,10 +4,17 @@ from dataclasses import replace
 
 import pytest
 
+from extender.decisions import ExtenderHandler
 from extender.replicas import ReplicaTracker
 from extender.state import PodAndNodeCache
+from policies.values.cluster import WorkloadRef
+from policies.values.evictions import RecordState
 from policies.values.pods import Owner, Phase
+from simulator.clock import ManualClock
 from tests.builders import NOW, make_node, make_pod
+from tests.extender.fakes import make_state
+from tests.extender.test_decisions import CONGESTED, ONE_VICTIM
+from tests.policies.test_scope import make_record
 
 
 class _Watched:
@@ -43,7 +50,8 @@ def replica(name="new", node=None, kind="ReplicaSet", of="db", **more):
         ([{"node": "cordoned"}, {"node": "down"}, {"node": "gone"}], True),
         ([{"node": "cordoned"}, {"node": "open", "ready": False, "bound_at": NOW - 59}], False),
         ([{"node": "cordoned"}, {"node": "open", "ready": False, "bound_at": NOW - 60}], True),
-        ([{"node": "open", "ready": False, "bound_at": None, "created_at": NOW}], False),
+        ([{"node": "cordoned"}, {"node": "open", "ready": False, "bound_at": None, "created_at": NOW}], False),
+        ([{"node": "open", "ready": False}], False),
         ([{"node": "cordoned"}, {"node": "open", "kind": "StatefulSet"}], True),
     ],
 )
@@ -104,3 +112,52 @@ def test_a_sibling_that_gets_nowhere_is_soon_no_longer_awaited(deleted):
     watched.tracker.found_place(first, preempts=deleted, now=NOW)
 
     assert [watched.is_last(second, now=NOW + age) for age in (9, 10)] == [False, True]
+
+
+def test_a_pod_that_cannot_start_says_nothing_of_another_revision_or_ordinal():
+    stuck = replica("stuck", "open", of="db-b", labels={"pod-template-hash": "b"}, ready=False)
+    assert _Watched(stuck).is_last(replica(of="db-a", labels={"pod-template-hash": "a"}))
+    assert _Watched(replica("db-0", "open", "StatefulSet", ready=False)).is_last(replica("db-1", kind="StatefulSet"))
+
+
+def _handler(*pods, records=()):
+    clock = ManualClock()
+    state = replace(make_state([CONGESTED], clock=clock), replicas=_Watched(*pods).tracker)
+    for record in records:
+        state.ledger.put(record)
+    return ExtenderHandler(state), clock
+
+
+def test_a_pod_that_has_preempted_is_awaited_while_its_volume_is_provisioned():
+    first, second = replica("first"), replica("second")
+    handler, clock = _handler(replica("old", "cordoned"), first, second)
+    assert handler.preempt(first, ONE_VICTIM).kept
+    clock.advance(30)
+    assert handler.filter(first, ["n1"]).passed
+    clock.advance(60)
+
+    assert not handler.preempt(second, ONE_VICTIM).kept
+
+
+def test_a_pod_that_keeps_failing_to_bind_holds_up_its_sibling_only_once():
+    first, second = replica("first"), replica("second")
+    handler, clock = _handler(replica("old", "cordoned"), first, second)
+    granted = []
+    for _ in range(2):
+        assert handler.filter(first, ["n1"]).passed
+        clock.advance(9)
+        granted.append(bool(handler.preempt(second, ONE_VICTIM).kept))
+
+    assert granted == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("age", "state", "preempts"),
+    [(1, RecordState.ACCEPTED, False), (1, RecordState.REFUSED, True), (100, RecordState.ACCEPTED, True)],
+)
+def test_only_an_eviction_that_is_under_way_promises_room(age, state, preempts):
+    workload = WorkloadRef("ReplicaSet", "default", "db")
+    record = make_record("uid-old", node="open", at=NOW - age, state=state, workload=workload)
+    handler, _ = _handler(replica("old", "open", terminating=True), records=[record])
+
+    assert bool(handler.preempt(replica(), ONE_VICTIM).kept) == preempts
