@@ -7,14 +7,15 @@ import pytest
 
 from descheduler.plans.dry_run import DryRunner
 from descheduler.plans.shortlist import shortlisted_pods
-from descheduler.solver.opening import in_process
+from descheduler.solver.opening import GuardedSolver, in_process
 from descheduler.solver.solution import Proof
 from policies.eviction.context import preview_context
 from policies.model.loading import load_preset
 from policies.plans.validation import validate_plan
 from policies.values.pods import Constraints, PodTerm, SpreadConstraint
 from policies.values.resources import LabelSelector, Operator, Requirement, Resources
-from sources.runtime import SystemClock
+from simulator.clock import ManualClock
+from simulator.services import PacedSolver
 from sources.snapshots.snapshot import Snapshot
 from tests.builders import NOW, make_cluster, make_node, make_pod, make_workload
 from tests.descheduler.plans.problems.loaded import standing
@@ -47,10 +48,10 @@ def marked(*nodes):
 
 
 def runner(cluster):
-    policy = POLICY.model_copy(update={"plan": POLICY.plan.model_copy(update={"time_limit": 2.0})})
-    solver = in_process("bayplan")
+    # Limited by effort, so that what it finds does not depend on the machine's speed.
+    solver = PacedSolver(GuardedSolver(in_process("bayplan")), wait=lambda _: False, effort=2.0)
     return DryRunner(
-        snapshot=Snapshot(cluster=cluster), policy=policy, own_namespace="b", solver=solver, clock=SystemClock()
+        snapshot=Snapshot(cluster=cluster), policy=POLICY, own_namespace="b", solver=solver, clock=ManualClock()
     )
 
 
