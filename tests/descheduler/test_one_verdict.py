@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import numpy as np
 import pytest
-from hypothesis import given
+from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bayplan.assess.mobility import find_mobility
@@ -13,6 +13,8 @@ from descheduler.consolidation.survey import ConsolidationInput, Survey
 from descheduler.plans.from_solution import to_plan
 from descheduler.plans.measurements import LoadMeasurements
 from descheduler.plans.problem import build
+from descheduler.solver.checker.plan import check
+from descheduler.solver.solution import Options
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
 from policies.eviction.obstacles import EvictionCase, judge_eviction
@@ -319,6 +321,7 @@ def test_restart_reserves_nothing():
 
 
 @pytest.mark.slow
+@example(faults=set(), others={"n2": 3.5625, "n3": 0.5}, kind="load")  # n2 has headroom, but not with the pod
 @given(
     faults=st.sets(st.sampled_from(["sick", "young", "left"])),
     others=st.dictionaries(st.sampled_from(["n2", "n3"]), st.floats(0.1, 4.4), min_size=1),
@@ -339,8 +342,9 @@ def test_every_move_that_a_search_proposes_passes_the_verdict(faults, others, ki
     assert outcome.victim is None or recheck(outcome.victim, context, standings, ["n1"]) is None
 
     for node in set(paper.eligible(built, "web-0")) - {"n1"}:
-        plan = to_plan(built, paper.solution(paper.placing(built, web_0=node)), paper.TEMPLATE)
-        assert validate_plan(plan, built.context) is None
+        moved = paper.placing(built, web_0=node)
+        if not check(built.problem, moved, Options()):  # to a solver, headroom is capacity
+            assert validate_plan(to_plan(built, paper.solution(moved), paper.TEMPLATE), built.context) is None
     assert set(scene.consolidation()) <= verdict_allows(scene.pod, CONSOLIDATE)
 
     leaving = make_candidate(scene.pod, cpu=0.5, gain=OverloadGain("cpu", RiskModel()))

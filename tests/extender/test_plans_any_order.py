@@ -30,17 +30,23 @@ PODS = [pending(f"w{number}", cpu=300) for number in range(3)] + [
 ]
 
 
+def is_planned(pod):
+    return kind_of(pod) == kind_of(PODS[0])
+
+
 @dataclass
 class Cluster:
     """kube-scheduler over two nodes: it counts whoever stands or was bound by it, and knows of no promise.
 
     Of attempts that failed our watch tells `late`: kube-scheduler may have asked again meanwhile.
+    `elsewhere` has the planned pods that were offered no open place, and so went to a node whose places were filled.
     """
 
     scene: Scene = field(default_factory=Scene)
     pods: dict[str, Pod] = field(default_factory=lambda: {pod.uid: pod for pod in (*PODS, VICTIM)})
     assumed: dict[str, str] = field(default_factory=dict)
     late: list[Pod] = field(default_factory=list)
+    elsewhere: set[str] = field(default_factory=set)
     now: float = 0.0
     attempts: int = 0
 
@@ -62,7 +68,11 @@ class Cluster:
             decision = decide_filter(pod, feasible, make_view(plan=sight))
             plans.answered(sight, pod, decision, now=self.now)
         if decision.passed:
-            self.assumed[uid] = decision.passed[-1]
+            self.assumed[uid] = node = decision.passed[-1]
+            self.elsewhere.discard(uid)
+            bound = sum(other.node == node for other in self.pods.values() if is_planned(other))
+            if bound >= WANTED[node] and sight.open.keys().isdisjoint(feasible):
+                self.elsewhere.add(uid)
 
     def bind(self, uid: str) -> None:
         """Let a pod be seen where it was put."""
@@ -110,9 +120,9 @@ class Cluster:
         """See that each node can still keep its promise, and that nobody came twice for one place."""
         for name, wanted in WANTED.items():
             here = [pod for pod in self.pods.values() if name in {pod.node, self.assumed.get(pod.uid)}]
-            planned = [pod for pod in here if kind_of(pod) == kind_of(PODS[0])]
+            planned = [pod for pod in here if is_planned(pod)]
             others = total(pod.requests for pod in here if pod not in planned and pod.uid != VICTIM.uid)
-            assert len(planned) <= wanted
+            assert sum(pod.uid not in self.elsewhere for pod in planned) <= wanted
             assert others["cpu"] + wanted * PLANNED["cpu"] <= NODES[name].allocatable["cpu"]
 
     def _free(self, name: str) -> Resources:
@@ -147,6 +157,11 @@ TWICE = [("ask", "uid-o2", ["n1"]), ("fail", "uid-o2")] * 2 + [("ask", "uid-o2",
 REOPENED = [("ask", "uid-w0", ["n2"]), ("bind", "uid-w0"), ("ask", "uid-o4", ["n2"]), ("delete", "uid-w0")]
 
 
+# The last place is under the victim, so its pod takes room on n2 that is promised to nobody.
+ELSEWHERE = [("ask", "uid-w0", ["n1"]), ("ask", "uid-w1", ["n2"]), ("wait", "uid-w0"), ("ask", "uid-w2", ["n1", "n2"])]
+
+
+@example([*ELSEWHERE, ("delete", "uid-w1"), ("ask", "uid-o4", ["n2"])])
 @example([*TWICE, ("ask", "uid-o1", ["n1"])])
 @example([*REOPENED, ("ask", "uid-o1", ["n2"])])
 @given(st.lists(STEPS, max_size=depth(20, 100)))
