@@ -10,7 +10,8 @@ NAMES: Final = st.from_regex(r"[a-z]([-a-z0-9]{0,8}[a-z0-9])?", fullmatch=True)
 WORDS: Final = st.sampled_from(
     ["off", "yes", "null", "1e3", "80", "~", "a: b", "# no", "'", '"', " x", "é ☃", "a\nb\n", "- 1"]
 )
-QUERIES: Final = WORDS | st.text(min_size=1, max_size=20).filter(lambda text: text.strip() and text.isprintable())
+TEXTS: Final = WORDS | st.text(min_size=1, max_size=20).filter(lambda text: text.strip() and text.isprintable())
+QUERIES: Final = TEXTS.filter(lambda text: text != "off")  # which drops the query
 NUMBERS: Final = st.integers(-5, 5) | st.floats(-5, 5)
 SECONDS: Final = st.integers(1, 10_000)
 DURATIONS: Final = (
