@@ -21,7 +21,7 @@ from policies.feasibility import preferences
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask
 from policies.feasibility.preferences import DECLARED_AIMS, DUPLICATES, Aim
-from policies.feasibility.scheduler_scores import chance_to_score, score_nodes
+from policies.feasibility.scheduler_scores import HOSTNAME, chance_to_score, score_nodes
 from policies.feasibility.violations.affinity import nodes_that_break_affinity
 from policies.feasibility.violations.base import is_movable
 from policies.feasibility.violations.landing import possible_nodes
@@ -32,6 +32,7 @@ from policies.values.enrolment import SECOND_SCHEDULER
 from policies.values.evictions import Action, Candidate, Gain, Refusal, Victim
 from policies.values.pods import DEFAULT_SCHEDULER, Pod
 from policies.values.signals import Floats
+from policies.values.workload_kinds import traits_of
 
 NodeTest: TypeAlias = Callable[[Candidate, ClusterForecast], Iterator[RejectedNodes]]
 
@@ -129,14 +130,13 @@ def _check_landing(victim: Victim, forecast: ClusterForecast) -> Refusal | None:
 
 
 def _check_timing(candidate: Candidate, forecast: ClusterForecast) -> Refusal | None:
-    """Refuse an eviction that is not steered in a cycle with replacements whose node cannot be predicted."""
-    if (
-        candidate.surge
-        or forecast.context.is_reserved(candidate.pod)
-        or not any(map(_may_land_anywhere, forecast.context.victims))
-    ):
+    """Refuse an eviction that is not steered, if the cycle's other evictions make its node unpredictable."""
+    if candidate.surge or forecast.context.is_reserved(candidate.pod):
         return None
-    return _unsteered("kube-scheduler's choice depends on where the replacements of this cycle's other evictions land")
+    others = (one for one in forecast.context.victims if one.candidate.action is not Action.CLEAN_UP)
+    if not any(_is_placed_late(candidate) or _may_land_anywhere(one) for one in others):
+        return None
+    return _unsteered("kube-scheduler's choice depends on this cycle's other evictions")
 
 
 def _unsteered(why: str) -> Refusal:
@@ -148,8 +148,14 @@ def _unsteered(why: str) -> Refusal:
 
 def _may_land_anywhere(victim: Victim) -> bool:
     """Return whether a victim's replacement may land elsewhere than the forecast expects, if only by a tie."""
-    certain = victim.candidate.is_optional and len(victim.alternatives) == 1
-    return victim.candidate.action is not Action.CLEAN_UP and not certain
+    return not victim.candidate.is_optional or len(victim.alternatives) != 1 or _is_placed_late(victim.candidate)
+
+
+def _is_placed_late(candidate: Candidate) -> bool:
+    """Return whether a replacement may have to wait for the old pod's end. By then, other victims may have gone too."""
+    pod = candidate.pod
+    repelled = any(term.topology_key != HOSTNAME for term in pod.constraints.anti_affinity)
+    return bool(pod.grace_seconds) and not candidate.surge and (repelled or not traits_of(pod.owner).replaces_at_once)
 
 
 def _rank(candidate: Candidate, forecast: ClusterForecast, _fits: Mask) -> Floats:

@@ -269,3 +269,29 @@ def test_without_the_extender_the_last_check_also_waits_for_an_unknown_landing()
 
     assert recheck(victim, context, {}, ()) is None
     assert "this cycle's other evictions" in recheck(victim, context.plus(earlier), {}, ()).message
+
+
+OWN_NODE, OWN_ZONE = ({"constraints": Constraints(anti_affinity=(near("other", key)[1],))} for key in (HOST, ZONE))
+ORDERED = {"owner": Owner("StatefulSet", "db", "uid-db")}
+
+
+@pytest.mark.parametrize(
+    ("own", "theirs", "waits"),
+    [
+        ({}, {}, False),
+        (OWN_NODE, OWN_NODE, False),
+        (OWN_ZONE, {}, True),
+        ({}, OWN_ZONE, True),
+        ({}, ORDERED, True),
+        ({}, ORDERED | {"grace_seconds": 0.0}, False),
+    ],
+)
+def test_a_replacement_that_waits_for_the_old_pod_has_its_cycle_to_itself(own, theirs, waits):
+    cluster = Settling(nodes({"taints": (SPOT,)}, {}), replicas(1, **own), {"preferNoSchedule": {}}, steered=False)
+    victim, context = cluster.decide()[0].victim, make_situation(cluster.cluster, policy=cluster.policy)
+    earlier = scenes.victim("db-0", pod={"workload": "db", **theirs}, to="n2")
+    earlier = replace(earlier, candidate=earlier.candidate.noting(is_optional=True), alternatives=("n2",))
+
+    refusal = recheck(victim, context.plus(earlier), {}, ())
+
+    assert "this cycle's other evictions" in refusal.message if waits else refusal is None
