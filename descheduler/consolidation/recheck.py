@@ -93,7 +93,7 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
 
 
 def _check_rollouts(survey: Survey, after: Occupancy) -> Refusal | None:
-    free_today, free_after = survey.free(survey.occupancy), survey.free(after)
+    free_today, free_after = survey.free_before_moves(), survey.free(after)
     for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
         for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open).items():
             if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():

@@ -208,9 +208,17 @@ class Survey:
                 found[name][self.occupancy.rows.row[node]] -= requests[name]
         return found
 
+    def room_made(self, resource: str) -> Amounts:
+        """Return by how much the moves for the closed nodes have raised each node's free room so far."""
+        return spare.room_made(self.context, self.question.must_empty, self.occupancy, resource)
+
+    def free_before_moves(self) -> dict[str, Amounts]:
+        """Return each node's free room without the part that those moves have made."""
+        return {name: free - self.room_made(name).clip(min=0) for name, free in self.free(self.occupancy).items()}
+
     def reserve_spare_room(self) -> None:
         """Set room aside for the pods that have no node, and for rollouts. The nodes that hold it stay."""
-        today = self.free(self.occupancy)
+        today = self.free_before_moves()
         self._reserve_for_pods_without_node()
         if self.context.policy.plan.consolidation.margin:
             self._reserve_for_rollouts(today)

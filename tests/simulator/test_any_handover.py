@@ -127,6 +127,7 @@ def add_taint(site):
 @pytest.mark.slow
 @settings(max_examples=depth(1, 200), deadline=None)
 @example(seed=15)  # by pod affinity, the moves of each node depend on those of another
+@example(seed=4899)  # the first move makes room on a node that had no margin, and the others use it
 @given(seed=st.integers(1, 10_000))
 def test_consolidation_keeps_its_promises(seed):
     chance = random.Random(seed)

@@ -1,5 +1,6 @@
 """The room that must stay free when nodes go: for pods without a node, for `plan.keepRoom`, and for rollouts."""
 
+import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
@@ -7,6 +8,7 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.forecast import representative_pod
 from policies.eviction.kept_room import kept_room, placeholder, suits
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
@@ -16,6 +18,8 @@ from policies.feasibility.replacement import Replacements
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.pins import is_leaving
 from policies.values.cluster import CLOSED_TAINT
+from policies.values.handover import closed_until
+from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Pod, Toleration
 from policies.values.resources import CPU, NOTHING, Resources
 
@@ -76,6 +80,23 @@ def largest_extra_pods(pool: Pool, free: Mapping[str, Amounts], *, among: Mask) 
                 found[requests] = pool.extra_pods[requests]
                 break
     return found
+
+
+def room_made(context: EvictionContext, closed: Iterable[str], occupancy: Occupancy, resource: str) -> Amounts:
+    """Return the room that consolidation's moves have freed on each node since these were closed, less what they took.
+
+    The remaining moves may use it: a margin that was too small before the first move need not be kept halfway.
+    """
+    cluster, rows, made = context.cluster, occupancy.rows.row, np.zeros_like(occupancy.free(resource))
+    deadlines = (closed_until(cluster.nodes[name]) for name in closed if name in cluster.nodes)
+    since = min(filter(None, deadlines), default=math.inf) - context.policy.plan.consolidation.remove_within
+    for record in context.view.records_after(since):
+        done = record.rule == CONSOLIDATION and context.counts(record) and record.pod_uid not in cluster.pods
+        if done and (pod := representative_pod(record, context)) is not None:
+            for node, sign in ((record.node, 1), (record.verification.node or record.destination, -1)):
+                if node in rows:
+                    made[rows[node]] += sign * pod.requests[resource]
+    return made
 
 
 def pods_without_node(context: EvictionContext, out_of_service: Iterable[str]) -> list[Pod]:
