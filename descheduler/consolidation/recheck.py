@@ -93,9 +93,9 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
 
 
 def _check_rollouts(survey: Survey, after: Occupancy) -> Refusal | None:
-    free_today, free_after = survey.free_before_moves(), survey.free(after)
+    before, free_today, free_after = survey.free_before_moves(), survey.free(survey.occupancy), survey.free(after)
     for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
-        for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open).items():
+        for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open, before=before).items():
             if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():
                 message = f"the moves would leave no room for the extra pod of a rollout of {workload}"
                 return Refusal(StayReason.MARGIN, message, Scope.CLUSTER)

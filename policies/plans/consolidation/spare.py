@@ -71,12 +71,17 @@ def fitting_nodes(requests: Resources, free: Mapping[str, Amounts]) -> Mask:
     return np.asarray(np.all(fits, axis=0))
 
 
-def largest_extra_pods(pool: Pool, free: Mapping[str, Amounts], *, among: Mask) -> dict[Resources, str]:
-    """Return, for each resource, the pool's largest extra pod that fits on one of the nodes `among` today."""
+def largest_extra_pods(
+    pool: Pool, free: Mapping[str, Amounts], *, among: Mask, before: Mapping[str, Amounts] | None = None
+) -> dict[Resources, str]:
+    """Return, for each resource, the pool's largest extra pod that fits on one of the nodes `among` today.
+
+    `before` is the free room without the moves that were already made. A pod that fits only thanks to them is left out.
+    """
     found, nodes = dict[Resources, str](), pool.nodes & among
     for name in free:
         for requests in sorted(pool.extra_pods, key=lambda requests: (-requests[name], -requests[CPU])):
-            if (fitting_nodes(requests, free) & nodes).any():
+            if all((fitting_nodes(requests, room) & nodes).any() for room in (free, before or free)):
                 found[requests] = pool.extra_pods[requests]
                 break
     return found
@@ -91,9 +96,9 @@ def room_made(context: EvictionContext, closed: Iterable[str], occupancy: Occupa
     deadlines = (closed_until(cluster.nodes[name]) for name in closed if name in cluster.nodes)
     since = min(filter(None, deadlines), default=math.inf) - context.policy.plan.consolidation.remove_within
     for record in context.view.records_after(since):
-        done = record.rule == CONSOLIDATION and context.counts(record) and record.pod_uid not in cluster.pods
-        if done and (pod := representative_pod(record, context)) is not None:
-            for node, sign in ((record.node, 1), (record.verification.node or record.destination, -1)):
+        if record.rule == CONSOLIDATION and context.counts(record) and (pod := representative_pod(record, context)):
+            source = None if record.pod_uid in cluster.pods else record.node  # a terminating pod still has its room
+            for node, sign in ((source, 1), (record.verification.node or record.destination, -1)):
                 if node in rows:
                     made[rows[node]] += sign * pod.requests[resource]
     return made

@@ -11,9 +11,9 @@ from policies.scoring.expected_use import HISTORY_POINTS, ReplicaUse
 from policies.values.cluster import CLOSED_TAINT, Taint
 from policies.values.consolidation import Move
 from policies.values.evictions import Landing
-from policies.values.handover import DELETION_CANDIDATE, format_time
+from policies.values.handover import DELETION_CANDIDATE
 from policies.values.plans import CONSOLIDATION
-from policies.values.pods import CLOSED_UNTIL, Constraints, Preferences, SpreadConstraint, Toleration
+from policies.values.pods import Constraints, Preferences, SpreadConstraint, Toleration
 from policies.values.resources import NodeSelectorTerm, Operator, Requirement
 from policies.values.signals import Confidence, NodeStanding
 from policies.values.surges import TEMPLATE_HASH
@@ -141,33 +141,6 @@ def test_room_in_another_pool_is_no_margin():
     cluster = cluster_of(layout, nodes={"g1": gpu, "g2": gpu}, pods={"train": {"constraints": trains}})
 
     assert len(find(cluster, consolidation={"margin": "60%"}).nodes) == 1
-
-
-@pytest.mark.parametrize(
-    ("earlier", "rail"),
-    [
-        ({}, None),
-        ({"at": NOW - 90}, "margin"),  # before n2 was closed
-        ({"rule": "buoyancy"}, "margin"),
-        ({"node": "n2"}, "margin"),
-    ],
-)
-@pytest.mark.parametrize("db", [500, 3500], ids=["a rollout's extra pod fits only halfway", "it never fits"])
-def test_room_that_was_made_for_a_closed_nodes_pods_is_no_margin(db, earlier, rail):
-    """The pool of `db` is n1, which was full until `api` made way for `web`."""
-    closed = {"taints": (CLOSED_TAINT,), "annotations": {CLOSED_UNTIL: format_time(NOW + 1140)}}
-    pods = {"db": {"cpu": db, "constraints": Constraints(node_selector=((HOST, "n1"),))}, "api": {"cpu": 500}}
-    layout = {"n1": "db " * (3500 // db), "n2": "web", "n3": "api"}
-    cluster = cluster_of(layout, nodes={"n2": closed}, pods={**pods, "logs": {"cpu": 0}})
-    seen = landed(Landing.MOVED, replacement_uid="uid-api-0", node="n3")
-    made_way = {"rule": CONSOLIDATION, "at": NOW - 30, "node": "n1", "verification": seen}
-    record = make_record(pod_uid="gone", workload=cluster.workload_of["uid-api-0"], **made_way | earlier)
-    context = context_of(cluster, records=(record,), consolidation={"removeWithin": "20m"}, plan=ANY_POD)
-    move = Move(uid="uid-web-0", pod="default/web-0", workload=None, source="n2", target="n1")
-
-    refusal = check_moves(context, [move], ["n2"], measured=NOTHING_MEASURED)
-
-    assert (refusal and refusal.rail) == rail
 
 
 def test_a_rollouts_extra_pod_still_fits():

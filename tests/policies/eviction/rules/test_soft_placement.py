@@ -286,7 +286,7 @@ ORDERED = {"owner": Owner("StatefulSet", "db", "uid-db")}
         ({}, ORDERED | {"grace_seconds": 0.0}, False),
     ],
 )
-def test_a_replacement_that_waits_for_the_old_pod_has_its_cycle_to_itself(own, theirs, waits):
+def test_a_replacement_that_waits_for_the_old_pod_does_not_share_a_cycle_with_plain_evictions(own, theirs, waits):
     cluster = Settling(nodes({"taints": (SPOT,)}, {}), replicas(1, **own), {"preferNoSchedule": {}}, steered=False)
     victim, context = cluster.decide()[0].victim, make_situation(cluster.cluster, policy=cluster.policy)
     earlier = scenes.victim("db-0", pod={"workload": "db", **theirs}, to="n2")
