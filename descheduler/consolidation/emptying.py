@@ -27,6 +27,7 @@ from policies.plans.consolidation.misses import pod_that_needs
 from policies.plans.consolidation.pacing import group_by_node, next_moves, outstanding, own_moves, seconds_needed
 from policies.plans.consolidation.pins import UNMEASURED
 from policies.plans.consolidation.quiet import unquiet_nodes
+from policies.plans.consolidation.spare import FreeRoom, free_room
 from policies.plans.observed import for_consolidation
 from policies.plans.purposes.consolidation import EmptyNodes
 from policies.values.cluster import is_closed
@@ -57,7 +58,8 @@ class Consolidator:
     """Takes consolidation's steps. It is called only from the planner's thread.
 
     `_moves` has the moves for each closed node. They are lost with the process, whose successor opens the nodes
-    or finds new moves. `_named` has the UIDs of the pods that searches must measure by name.
+    or finds new moves. `_when_found` is the free room that they began with. `_named` has the UIDs of the pods that
+    searches must measure by name.
     """
 
     keeper: HandoverKeeper
@@ -70,6 +72,7 @@ class Consolidator:
     _checked_at: float = -math.inf
     _forbidden_until: float = -math.inf
     _named: list[str] = field(default_factory=list, init=False)
+    _when_found: FreeRoom | None = field(default=None, init=False)
 
     def serve(self, inquiry: RequestSolver) -> PlanningResult:
         """Take the next step, which is a plan only while a closed node has pods that may move."""
@@ -135,7 +138,7 @@ class Consolidator:
         waited_for, decided = self._waits_for, self._next_plan(context)
         if isinstance(decided, EmptyNodes) or self._waits_for != waited_for or at - self._checked_at >= _CHECK_EVERY:
             self._checked_at = at
-            refusal = self._check(inquiry, question, self._moves)
+            refusal = self._check(inquiry, question, self._moves, self._when_found)
             if refusal is not None and refusal.rail == UNKNOWN_LOAD:
                 return _waiting(f"a closed node waits: {refusal.message}")
             if refusal is not None:
@@ -172,7 +175,11 @@ class Consolidator:
         return waiting
 
     def _check(
-        self, inquiry: RequestSolver, question: SolveInput, moves: dict[str, tuple[Move, ...]]
+        self,
+        inquiry: RequestSolver,
+        question: SolveInput,
+        moves: dict[str, tuple[Move, ...]],
+        when_found: FreeRoom | None = None,
     ) -> Refusal | None:
         """Return why these moves no longer empty their nodes safely, by their pods' own use, or None."""
         context, every = question.context, [move for each in moves.values() for move in each]
@@ -180,7 +187,8 @@ class Consolidator:
         samples = inquiry.deps.measure(pods).samples
         if samples.failure is not None:
             return Refusal(UNKNOWN_LOAD, f"the use of its pods could not be read: {samples.failure}")
-        refusal = check_moves(context, every, moves.keys(), measured=question.measured.with_use(samples.use))
+        measured = question.measured.with_use(samples.use)
+        refusal = check_moves(context, every, moves.keys(), measured=measured, when_found=when_found)
         if refusal is not None:
             _LOG.debug("the moves that empty %s are outdated: %s", ", ".join(moves), refusal)
             named = (pod.uid for pod in pods_concerned(pods, (move.target for move in every), context))
@@ -206,7 +214,9 @@ class Consolidator:
         answer = self.answers.repair(inquiry, question, closed)
         if answer.failure:
             return False
-        self._moves |= group_by_node(answer)
+        if answer.nodes:
+            self._moves |= group_by_node(answer)
+            self._when_found = free_room(question.context)
         self._doubted_at = {name: self._doubted_at.get(name, at) for name in closed if name not in answer.names}
         for name, since in self._doubted_at.items():
             stay = answer.stays.get(name)
@@ -287,7 +297,7 @@ class Consolidator:
         self, inquiry: RequestSolver, context: EvictionContext, name: str, moves: tuple[Move, ...]
     ) -> PlanningResult:
         self._moves[name] = moves  # first, as a call that gets no answer may close the node all the same
-        self._failures, self._doubted_at = 0, {}
+        self._failures, self._doubted_at, self._when_found = 0, {}, free_room(context)
         try:
             closed = self.keeper.close(name, context.cluster, moves=len(own_moves(moves)))
         except api.ApiError as error:

@@ -156,20 +156,8 @@ def _margins(survey: Survey, problem: Problem) -> Iterator[Margin]:
     """Yield the margins of each pool, because room on nodes that a workload cannot use is no help to it."""
     share = Fraction(survey.context.policy.plan.consolidation.margin).limit_denominator(10_000)
     rows = survey.occupancy.rows.row
-    made = {name: survey.room_made(name) for name in (CPU, MEMORY)}
     for pool in survey.pools if share else ():
         sites = tuple(np.flatnonzero(pool.nodes).tolist())
         for name in (CPU, MEMORY):
             credit = sum(requests[name] for node, requests in survey.for_rollouts.items() if pool.nodes[rows[node]])
-            margin = Margin(resource=problem.resources.index(name), share=share, sites=sites, credit=credit)
-            freed = int(made[name][pool.nodes].sum())
-            yield _as_before_moves(margin, problem, freed) if freed > 0 else margin
-
-
-def _as_before_moves(margin: Margin, problem: Problem, freed: int) -> Margin:
-    """Return a margin that is credited with what it lacked before earlier moves freed some room."""
-    at, sites = margin.resource, set(margin.sites)
-    needed = margin.share * sum(problem.sites[site].allocatable[at] for site in sites)
-    requested = sum(item.requests[at] for item in problem.items if item.node in sites)
-    before = sum(problem.sites[site].room[at] for site in sites) - requested - freed
-    return replace(margin, credit=max(margin.credit, math.ceil(needed - before)))
+            yield Margin(resource=problem.resources.index(name), share=share, sites=sites, credit=credit)

@@ -1,6 +1,8 @@
 """Checks the remaining moves of a consolidation on fresh state, by the conditions under which they were found."""
 
-from collections.abc import Collection, Sequence
+import math
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from descheduler.consolidation.problem import pose
@@ -11,7 +13,7 @@ from descheduler.solver.checker.assignment import ViolationKind
 from descheduler.solver.checker.consolidation import check_consolidation
 from descheduler.solver.consolidation import problem as solved
 from policies.eviction.context import EvictionContext
-from policies.feasibility.occupancy import Occupancy
+from policies.feasibility.occupancy import Amounts, Occupancy
 from policies.plans.consolidation import spare
 from policies.plans.consolidation.pins import is_leaving
 from policies.values.consolidation import Move, StayReason
@@ -28,12 +30,18 @@ _REASONS: Final = {
 
 
 def check_moves(
-    context: EvictionContext, moves: Sequence[Move], nodes: Collection[str], *, measured: LoadMeasurements
+    context: EvictionContext,
+    moves: Sequence[Move],
+    nodes: Collection[str],
+    *,
+    measured: LoadMeasurements,
+    when_found: spare.FreeRoom | None = None,
 ) -> Refusal | None:
     """Return why `moves`, in this order, no longer empty `nodes` safely, or None. A refusal's rail is a `StayReason`.
 
     `context` has the policy's ordinary limits. Nodes that are gone, and moves of pods that have left or are leaving,
-    are skipped.
+    are skipped. `when_found` is the free room before the first move: spare room that was lacking then is not demanded
+    halfway, when a move has just made room for the next.
     """
     cluster = context.cluster
     closed = frozenset(cluster.nodes.keys() & set(nodes))
@@ -44,7 +52,31 @@ def check_moves(
     question = ConsolidationInput(context=context, time_limit=0, measured=measured, must_empty=closed, enforcing=True)
     with COLLECTOR.paused():
         survey = Survey(question, moving={move.uid for move in moves})
-        return _check_nodes(survey, closed) or _check_steps(survey, moves, closed) or _check_spare_room(survey, moves)
+        before = _free_before(survey, when_found or {})
+        return (
+            _check_nodes(survey, closed)
+            or _check_steps(survey, moves, closed, before)
+            or _check_spare_room(survey, moves, before)
+        )
+
+
+def _free_before(survey: Survey, when_found: spare.FreeRoom) -> dict[str, Amounts]:
+    """Return `Survey.free` as it was when the moves were found, and today's where that is not known."""
+    free, rows = survey.free(survey.occupancy), survey.occupancy.rows.row
+    for name in free.keys() & when_found.keys():
+        today = survey.occupancy.free(name)
+        free[name] += [when_found[name].get(node, today[row]) - today[row] for node, row in rows.items()]
+    return free
+
+
+def _excusing(problem: solved.ConsolidationProblem, before: Mapping[str, Amounts]) -> solved.ConsolidationProblem:
+    """Return a problem whose margins are credited with what they lacked before."""
+    margins = []
+    for margin in problem.margins:
+        needed = margin.share * sum(problem.problem.sites[site].allocatable[margin.resource] for site in margin.sites)
+        had = int(before[problem.problem.resources[margin.resource]][[*margin.sites]].sum())
+        margins.append(replace(margin, credit=max(margin.credit, math.ceil(needed - had))))
+    return replace(problem, margins=tuple(margins))
 
 
 def _check_nodes(survey: Survey, closed: Collection[str]) -> Refusal | None:
@@ -59,7 +91,9 @@ def _is_due(move: Move, context: EvictionContext) -> bool:
     return pod is not None and pod.node == move.source and not pod.ended and not is_leaving(pod, context)
 
 
-def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str]) -> Refusal | None:
+def _check_steps(
+    survey: Survey, moves: Sequence[Move], closed: Collection[str], before: Mapping[str, Amounts]
+) -> Refusal | None:
     posed = pose(survey, zones=False)
     number, row = posed.layout.number, posed.layout.rows.row
     for move in moves:
@@ -69,7 +103,9 @@ def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str])
         if move.by_drain != (move.uid in survey.by_drain):
             return Refusal(StayReason.PINNED, f"it has changed whether {move.pod} is left to a drain")
     steps = [solved.Move(number[move.uid], row[move.target], row[move.source]) for move in moves]
-    for violation in check_consolidation(posed.problem, [row[name] for name in sorted(closed)], steps):
+    for violation in check_consolidation(
+        _excusing(posed.problem, before), [row[name] for name in sorted(closed)], steps
+    ):
         message = str(violation)
         for move in moves:
             message = message.replace(move.uid, move.pod)
@@ -81,7 +117,7 @@ def _check_steps(survey: Survey, moves: Sequence[Move], closed: Collection[str])
     return None if fewer is None else Refusal(StayReason.CONSTRAINT, fewer, Scope.NODE)
 
 
-def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
+def _check_spare_room(survey: Survey, moves: Sequence[Move], before: Mapping[str, Amounts]) -> Refusal | None:
     """Refuse moves that take the last room of a rollout's extra pod, or of a pod without a node."""
     pods = survey.context.cluster.pods
     after = survey.context.new_occupancy().vacated_by(pods[one.uid] for one in moves)
@@ -89,11 +125,11 @@ def _check_spare_room(survey: Survey, moves: Sequence[Move]) -> Refusal | None:
         after.place(pod, pod.node or "")
     for move in moves:
         after.place(pods[move.uid], move.target)
-    return _check_rollouts(survey, after) or _check_pods_without_node(survey, after)
+    return _check_rollouts(survey, after, before) or _check_pods_without_node(survey, after)
 
 
-def _check_rollouts(survey: Survey, after: Occupancy) -> Refusal | None:
-    before, free_today, free_after = survey.free_before_moves(), survey.free(survey.occupancy), survey.free(after)
+def _check_rollouts(survey: Survey, after: Occupancy, before: Mapping[str, Amounts]) -> Refusal | None:
+    free_today, free_after = survey.free(survey.occupancy), survey.free(after)
     for pool in survey.pools if survey.context.policy.plan.consolidation.margin else ():
         for requests, workload in spare.largest_extra_pods(pool, free_today, among=survey.open, before=before).items():
             if not (spare.fitting_nodes(requests, free_after) & pool.nodes & survey.open).any():

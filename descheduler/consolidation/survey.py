@@ -208,20 +208,12 @@ class Survey:
                 found[name][self.occupancy.rows.row[node]] -= requests[name]
         return found
 
-    def room_made(self, resource: str) -> Amounts:
-        """Return by how much the moves for the closed nodes have raised each node's free room so far."""
-        return spare.room_made(self.context, self.question.must_empty, self.occupancy, resource)
-
-    def free_before_moves(self) -> dict[str, Amounts]:
-        """Return each node's free room as it would be without those moves."""
-        return {name: free - self.room_made(name) for name, free in self.free(self.occupancy).items()}
-
     def reserve_spare_room(self) -> None:
         """Set room aside for the pods that have no node, and for rollouts. The nodes that hold it stay."""
-        today, before = self.free(self.occupancy), self.free_before_moves()
+        today = self.free(self.occupancy)
         self._reserve_for_pods_without_node()
         if self.context.policy.plan.consolidation.margin:
-            self._reserve_for_rollouts(today, before)
+            self._reserve_for_rollouts(today)
 
     def _reserve_for_pods_without_node(self) -> None:
         pods = spare.pods_without_node(self.context, self.out_of_service)
@@ -232,11 +224,11 @@ class Survey:
             if pod.node not in self.question.must_empty:
                 self._keep(pod.node or "", StayReason.NEEDED, f"the replacement of {pod} is expected there")
 
-    def _reserve_for_rollouts(self, today: Mapping[str, Amounts], before: Mapping[str, Amounts]) -> None:
+    def _reserve_for_rollouts(self, today: Mapping[str, Amounts]) -> None:
         """Set room aside in each pool for the largest pod that a rollout could add today."""
         free, rows = self.free(self.occupancy), self.occupancy.rows
         for pool in self.pools:
-            for requests, workload in spare.largest_extra_pods(pool, today, among=self.open, before=before).items():
+            for requests, workload in spare.largest_extra_pods(pool, today, among=self.open).items():
                 rank = self._rank() + _STAYS_ANYWAY * rows.named(self.for_rollouts)
                 rank += 3 * _STAYS_ANYWAY * spare.fitting_nodes(requests, free)  # beside the pending pods, if possible
                 fitting = spare.fitting_nodes(requests, today) & pool.nodes & self.open

@@ -1,14 +1,12 @@
 """The room that must stay free when nodes go: for pods without a node, for `plan.keepRoom`, and for rollouts."""
 
-import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Final
+from typing import Final, TypeAlias
 
 import numpy as np
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.forecast import representative_pod
 from policies.eviction.kept_room import kept_room, placeholder, suits
 from policies.eviction.placeholders import looks_like_placeholder
 from policies.feasibility.occupancy import Amounts, Mask, Occupancy
@@ -18,10 +16,10 @@ from policies.feasibility.replacement import Replacements
 from policies.plans.consolidation.immovable import goes_with_node
 from policies.plans.consolidation.pins import is_leaving
 from policies.values.cluster import CLOSED_TAINT
-from policies.values.handover import closed_until
-from policies.values.plans import CONSOLIDATION
 from policies.values.pods import Pod, Toleration
-from policies.values.resources import CPU, NOTHING, Resources
+from policies.values.resources import CPU, MEMORY, NOTHING, PODS, Resources
+
+FreeRoom: TypeAlias = Mapping[str, Mapping[str, int]]  # by resource and node
 
 _MOST_POOLS: Final = 32  # each costs the solver two constraints over its nodes
 _TOLERATES_CLOSED: Final = Toleration(CLOSED_TAINT.key, "Exists")
@@ -76,7 +74,7 @@ def largest_extra_pods(
 ) -> dict[Resources, str]:
     """Return, for each resource, the pool's largest extra pod that fits on one of the nodes `among` today.
 
-    `before` is the free room without the moves that were already made. A pod that fits only thanks to them is left out.
+    If `before` is given, the pod must have fitted in that room too.
     """
     found, nodes = dict[Resources, str](), pool.nodes & among
     for name in free:
@@ -87,21 +85,11 @@ def largest_extra_pods(
     return found
 
 
-def room_made(context: EvictionContext, closed: Iterable[str], occupancy: Occupancy, resource: str) -> Amounts:
-    """Return the room that consolidation's moves have freed on each node since these were closed, less what they took.
-
-    The remaining moves may use it: a margin that was too small before the first move need not be kept halfway.
-    """
-    cluster, rows, made = context.cluster, occupancy.rows.row, np.zeros_like(occupancy.free(resource))
-    deadlines = (closed_until(cluster.nodes[name]) for name in closed if name in cluster.nodes)
-    since = min(filter(None, deadlines), default=math.inf) - context.policy.plan.consolidation.remove_within
-    for record in context.view.records_after(since):
-        if record.rule == CONSOLIDATION and context.counts(record) and (pod := representative_pod(record, context)):
-            source = None if record.pod_uid in cluster.pods else record.node  # a terminating pod still has its room
-            for node, sign in ((source, 1), (record.verification.node or record.destination, -1)):
-                if node in rows:
-                    made[rows[node]] += sign * pod.requests[resource]
-    return made
+def free_room(context: EvictionContext) -> FreeRoom:
+    """Return what each node has unrequested."""
+    occupancy = context.new_occupancy()
+    nodes = occupancy.rows.row
+    return {name: dict(zip(nodes, occupancy.free(name).tolist(), strict=True)) for name in (CPU, MEMORY, PODS)}
 
 
 def pods_without_node(context: EvictionContext, out_of_service: Iterable[str]) -> list[Pod]:
