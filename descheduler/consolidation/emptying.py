@@ -214,10 +214,10 @@ class Consolidator:
         answer = self.answers.repair(inquiry, question, closed)
         if answer.failure:
             return False
-        if answer.nodes:
-            self._moves |= group_by_node(answer)
-            self._when_found = free_room(question.context)
+        self._moves |= group_by_node(answer)
         self._doubted_at = {name: self._doubted_at.get(name, at) for name in closed if name not in answer.names}
+        # A doubted node keeps its old moves, which the state that refused them must not excuse later.
+        self._when_found = None if self._doubted_at else free_room(question.context)
         for name, since in self._doubted_at.items():
             stay = answer.stays.get(name)
             pins = () if stay is None else stay.pins
