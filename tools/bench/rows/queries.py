@@ -4,6 +4,7 @@
 """
 
 import argparse
+import subprocess
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
@@ -126,7 +127,10 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
             load.moves = sum(moves for moves, _ in moving_cycles(loop.program.log.read_text()))
         for who in ("first-job", "job"):
             before = setup.processor_time(pid)
-            load.failed_runs += run_single_cycle(launch("descheduler", who), patience=_DEADLINE).code != 0
+            try:
+                load.failed_runs += run_single_cycle(launch("descheduler", who), patience=_DEADLINE).code != 0
+            except subprocess.TimeoutExpired:  # Kubernetes would have ended the Job
+                load.failed_runs += 1
             load.once = setup.processor_time(pid) - before
     stage.run.write(f"queries-{nodes}.json", orjson.dumps(load.queries).decode())
     if (late := max(one.about for one in load.queries) - until) > 0:
