@@ -26,9 +26,10 @@ from simulator.services import OWN
 from sources.kube.api import Unreachable
 from sources.kube.leases import PAUSE
 from tests.depth import depth
-from tests.simulator.handover import PINNED, POLICY, SpareNode
+from tests.simulator.handover import PINNED, POLICY, QUICK, SpareNode
 from tests.simulator.test_plan_surges import plans
 
+HOST = "kubernetes.io/hostname"
 NODE_PATCH = {"method": "PATCH", "path": "/api/v1/nodes/*"}
 REMOVING = {"key": "ToBeDeletedByClusterAutoscaler", "effect": "NoSchedule"}
 UNNEEDED = {"key": DELETION_CANDIDATE, "effect": "PreferNoSchedule"}
@@ -53,7 +54,7 @@ def add_taint(site, taint, name="n2"):
 
 
 def add_pod_for(site, name, *, cores=1):
-    spec = {"nodeSelector": {"kubernetes.io/hostname": name}}
+    spec = {"nodeSelector": {HOST: name}}
     site.server.put(deployment("late", namespace="shop", replicas=1, cores=cores, spec=spec))
 
 
@@ -77,6 +78,29 @@ def test_node_is_emptied_over_several_plans_and_removed_by_the_autoscaler(site):
     assert (site.gaps, site.waited, autoscaler.log.ordered, autoscaler.log.evicted) == (set(), set(), [], set())
     assert (site.events(), site.report().closed) == (["NodeClosed", "NodeEmptied"], ())
     assert site.metric("consolidation_nodes_total", step="removed") == 1
+
+
+class FullPool(SpareNode):
+    """`db` leaves n1 no margin, and `web` can only go there, once `api` has made room."""
+
+    def populate(self, _web):
+        """Start the workloads."""
+        only_n1 = {"nodeSelector": {HOST: "n1"}}
+        term = {"topologyKey": HOST, "labelSelector": {"matchLabels": {"app": "cache"}}}
+        apart = {"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+        self.deploy("db", "n1", uses=1, requests=7, annotations=PINNED, spec=only_n1)
+        self.deploy("cache", "n3", uses=0.1, annotations=PINNED)
+        self.deploy("api", "n1", uses=0.2, requests=1, spec=QUICK)
+        self.deploy("web", "n2", uses=0.2, requests=0.9, spec=QUICK | apart)
+
+
+@pytest.mark.slow
+def test_the_room_that_a_first_move_makes_is_used_by_the_next():
+    with FullPool() as site:
+        site.start(limits=ONE_BY_ONE).hurry().until(site.is_empty)
+
+        assert (site.places("api"), site.places("web")) == ({"n3": 1}, {"n1": 1})
+        assert (site.is_closed(), site.gaps, solves(site)) == (True, set(), 1)
 
 
 @pytest.mark.slow
