@@ -1,4 +1,4 @@
-"""Chooses among equally cheap plans: by the pods' declared preferences, and then by the headroom that is left.
+"""Chooses among equally cheap plans: by the pods' preferences and spread, and then by the headroom that is left.
 
 The solver packs tightly, which is what frees the most nodes. Once their number is settled, that only costs headroom.
 """
@@ -17,7 +17,7 @@ from descheduler.solver.consolidation.cluster import Cluster, Reals, covers
 from descheduler.solver.consolidation.packing import Packing
 from descheduler.solver.consolidation.problem import Consolidation, Move, Obstacle, ObstacleKind
 from policies.feasibility.occupancy import Counts, Occupancy
-from policies.feasibility.preferences import DECLARED_AIMS, preference_costs
+from policies.feasibility.preferences import preference_costs
 from policies.values.node_sizes import count_accelerators
 from policies.values.resources import CPU, MEMORY
 
@@ -86,7 +86,8 @@ class _DestinationChooser:
             move.item for move in plan.moves[:_MOST_MOVES] if move.site == NOWHERE or not packing.departures[move.site]
         ]
         occupancy, used = self._start(plan.moves, free)
-        costs, sites = np.zeros(len(DECLARED_AIMS), np.int64), []
+        costs: Counts = np.zeros(1, np.int64)
+        sites = []
         for item in sorted(free, key=lambda item: -(self._use[item] / self._capacity.mean(axis=0)).max()):
             wishes: Counts = np.array([*preference_costs(pods[item], occupancy)], np.int64)
             loads = ((used + self._use[item]) / self._capacity).max(axis=1)
@@ -95,7 +96,7 @@ class _DestinationChooser:
                 return None
             occupancy.place(pods[item], occupancy.rows.nodes[site].name)
             used[site] += self._use[item]
-            costs += (wishes[:, site] - wishes[:, self.cluster.home[item]])[: len(costs)]
+            costs = costs + wishes[:, site] - wishes[:, self.cluster.home[item]]
             sites.append(site)
         moves = tuple(move._replace(site=packing.where[move.item]) for move in plan.moves)
         rated = _Rated(replace(plan, moves=moves), tuple(costs.tolist()), (used / self._capacity)[sites].max(initial=0))

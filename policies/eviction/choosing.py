@@ -12,6 +12,8 @@ from policies.eviction.bystanders import ReliefCheck
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.rails.order import waived_for
+from policies.eviction.spreading import noting_lost_spread
+from policies.eviction.verdict.destinations import weighs_spread
 from policies.eviction.verdict.intents import (
     check_needed,
     gain_of,
@@ -88,6 +90,8 @@ def _choose_victim(proposal: Proposal, forecast: ClusterForecast, stops: _Stops)
         answer = relief(check(candidate))
         if isinstance(answer, Victim):
             answer = gain_of(candidate).explain(answer, forecast)
+            if weighs_spread(candidate, forecast.context):
+                answer = noting_lost_spread(answer, forecast)
             forecast.expect(answer)
             forecast.context = forecast.context.plus(answer)
             return Outcome(proposal=proposal, victim=answer, refused=tuple(refused))

@@ -1,6 +1,5 @@
 """The input of every rail: the indexed cluster and ledger, the policy, and the victims chosen so far."""
 
-from collections import Counter
 from collections.abc import Callable, Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, fields, replace
 from functools import cached_property
@@ -192,11 +191,6 @@ class EvictionContext:
         """Return the other live pods of the candidate's workload, victims excluded."""
         pods = self.view.pods_in(self.ref(candidate)) if self.ref(candidate) else ()
         return tuple(self._others(pods, candidate))
-
-    def crowded_nodes(self, candidate: Candidate) -> list[str]:
-        """Return the nodes that run more of the candidate's siblings than its own node does."""
-        replicas = Counter(pod.node or "" for pod in self.siblings(candidate))
-        return [node for node, count in replicas.items() if count > replicas[candidate.node]]
 
     def ready_siblings(self, candidate: Candidate) -> int:
         """Count the workload's other pods that are Ready and not terminating.

@@ -11,6 +11,7 @@ from numpy.typing import NDArray
 from policies.eviction.context import EvictionContext
 from policies.eviction.rules.departures import split_by_grace
 from policies.eviction.services.residents import MissCosts
+from policies.eviction.spreading import rate_move, spread_of
 from policies.feasibility.occupancy import Mask
 from policies.model.policy import move_cost
 from policies.model.signals import Signals
@@ -111,7 +112,7 @@ class OverloadGain:
         A node that has as many of the workload's pods as the source costs one more move's price, because the
         reservation of a destination overrides kube-scheduler's spreading.
         """
-        crowded = forecast.occupancy.rows.named(forecast.context.crowded_nodes(candidate))
+        crowded = spread_of(candidate, forecast).nodes.surplus > 0
         if among is not None and np.count_nonzero(among) == 1:  # as in a move's last check
             gains = np.where(among, self._gain_on(int(among.argmax()), candidate, forecast), -np.inf)
         else:
@@ -265,17 +266,22 @@ def _by_gain(
     rows = forecast.occupancy.rows.row
     bounds = dict(zip((one.pod.uid for one in candidates), gain.at_most(candidates, forecast).tolist(), strict=True))
     waiting = sorted(candidates, key=lambda one: (-bounds[one.pod.uid], one.pod.priority))
-    refused, passed, net = list[Candidate](), list[Candidate](), dict[str, float]()
+    refused: list[Candidate] = []
+    passed: list[Candidate] = []
+    ratings: dict[str, tuple[bool, float]] = {}
     for candidate in waiting:
-        if passed and (bounds[candidate.pod.uid] <= max(net.values()) or len(passed) == _MOST_COMPARED):
+        bound = bounds[candidate.pod.uid]
+        if passed and (bound <= 0 or (True, bound) <= max(ratings.values()) or len(passed) == _MOST_COMPARED):
             break
         answer = check(candidate)
         if isinstance(answer, Victim) and answer.destination is not None:
-            net[candidate.pod.uid] = float(gain.by_node(candidate, forecast)[rows[answer.destination]])
+            row = rows[answer.destination]
+            net_gain = float(gain.by_node(candidate, forecast)[row])
+            ratings[candidate.pod.uid] = rate_move(net_gain, spread_of(candidate, forecast), row)
             passed.append(candidate)
             continue
         refused.append(candidate)
         if isinstance(answer, Refusal) and answer.rail == NOT_WORTH_MOVING:
             return refused  # no pod has passed, and the rest are worth even less
-    passed.sort(key=lambda one: (-net[one.pod.uid], one.pod.priority))
+    passed.sort(key=lambda mover: (ratings[mover.pod.uid], -mover.pod.priority), reverse=True)
     return [*refused, *passed, *waiting[len(refused) + len(passed) :]]

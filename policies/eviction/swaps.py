@@ -14,6 +14,7 @@ from policies.eviction.forecast import ClusterForecast
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import moves_that_led_to
 from policies.eviction.rails.order import first_plan_refusal
+from policies.eviction.spreading import rate_move, spread_of
 from policies.eviction.verdict.headroom import lacks_headroom
 from policies.eviction.verdict.intents import NO_DESTINATION, NO_USEFUL_MOVE, SWAP_LEAVER, SWAP_PARTNER
 from policies.eviction.verdict.method import release_for_plan, surge_or_evict
@@ -140,7 +141,13 @@ class _SwapSearch:
         protected: dict[str, bool] = {}
         priorities = np.add.outer(*([one.pod.priority for one in side] for side in (leaving, partners)))
         paying = np.argwhere(gains > prices).tolist()
-        for row, column in sorted(paying, key=lambda at: (prices[*at] - gains[*at], priorities[*at])):
+
+        def rank(cell: list[int]) -> tuple[tuple[bool, float], int]:
+            row, column = cell
+            net_gain = gains[row, column] - prices[row, column]
+            return self._rate(leaving[row], partners[column], net_gain), -priorities[row, column]
+
+        for row, column in sorted(paying, key=rank, reverse=True):
             pair = leaving[row], partners[column]
             uid = pair[1].pod.uid
             if not self._relieves_enough(*pair):
@@ -151,6 +158,12 @@ class _SwapSearch:
                 gained, price = float(gains[row, column]), float(prices[row, column])
                 return self._describe(*pair, as_evidence(overload_gain=gained, overload_price=price, is_swap=True))
         return None
+
+    def _rate(self, leaving: Candidate, partner: Candidate, net_gain: float) -> tuple[bool, float]:
+        """Rate a swap like the one of its two moves that is worse for spread."""
+        away = rate_move(net_gain, spread_of(leaving, self._forecast), self._rows.row[partner.node])
+        back = rate_move(net_gain, spread_of(partner, self._forecast), self._rows.row[leaving.node])
+        return min(away, back)
 
     def _may_be_partner(self, candidate: Candidate) -> bool:
         """Return whether the rails let a pod go, and it would not return to a node that it was moved off."""
@@ -166,15 +179,23 @@ class _SwapSearch:
         if policy.buoyancy.include_slack == "filter":
             usable &= forecast.slack >= policy.buoyancy.filter_below
         rows = np.flatnonzero(usable)
-        coolest = rows[np.argsort(self._loads.overload[rows], kind="stable")[:_PARTNER_NODES]]
-        return [self._rows.nodes[row].name for row in coolest.tolist()]
+        by_load = rows[np.argsort(self._loads.overload[rows], kind="stable")]
+        # The coolest nodes may all be in a zone that has siblings, so the coolest of the others are looked at too.
+        worsens = np.logical_or.reduce([spread_of(candidate, forecast).worsens for candidate in self._candidates])
+        keeping_spread = by_load[~worsens[by_load]]
+        chosen = dict.fromkeys([*by_load[:_PARTNER_NODES].tolist(), *keeping_spread[:_PARTNER_NODES].tolist()])
+        return [self._rows.nodes[row].name for row in chosen]
 
     def _allowed_nodes(self, candidate: Candidate) -> Mask:
         """Return the nodes that could take a pod if they had room, without putting more of its replicas together."""
         if candidate.pod.uid not in self._allowed:
-            forecast, context = self._forecast, self._forecast.context
+            forecast = self._forecast
+            spread = spread_of(candidate, forecast)
             among = allowed_nodes(SWAP_LEAVER if candidate.node == self._hot else SWAP_PARTNER, forecast)(candidate.pod)
-            among = among & ~self._rows.named([candidate.node, *context.crowded_nodes(candidate)])
+            among = among & ~self._rows.named([candidate.node]) & (spread.nodes.surplus == 0)
+            if candidate.node != self._hot:
+                # Nothing is wrong with a partner's node, so its workload has no reason to give up its second zone.
+                among &= ~spread.collapses
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
         return self._allowed[candidate.pod.uid]

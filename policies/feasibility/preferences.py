@@ -16,6 +16,7 @@ import numpy as np
 from policies.feasibility.node_filters import node_affinity_mask, tolerated
 from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
 from policies.feasibility.pod_filters import eligible_nodes, filter_volumes
+from policies.feasibility.replica_spread import DomainSpread, ReplicaSpread
 from policies.feasibility.violations.base import remains
 from policies.values.cluster import Node, Taint
 from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
@@ -226,16 +227,33 @@ DECLARED_AIMS: Final = (TAINTS, NODE_AFFINITY, POD_AFFINITY, SPREAD)  # by pods 
 
 
 def preference_costs(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:
-    """Yield how badly each node suits a pod, the most important first: by its declared aims, then by zones."""
+    """Yield how badly each node suits a pod, the most important first.
+
+    A workload keeps its second node and zone even against its declared aims. Any further spread comes after those.
+    """
+    spread = replica_spread(pod, occupancy)
+    yield from spread.collapse_costs()
     yield from (aim.cost(pod, occupancy) for aim in DECLARED_AIMS)
-    ref, rows = occupancy.cluster.workload_of.get(pod.uid), occupancy.rows
-    if ref is not None and pod.node in rows.row:
-        planned = (one for one in occupancy.planned_pods() if _controller(one) == _controller(pod))
-        others = (
-            one for one in (*occupancy.view.pods_in(ref), *planned) if one.uid != pod.uid and one.node in rows.row
-        )
-        covered = count_by_domain((one for one in others if remains(one, occupancy)), ZONE, occupancy) > 0
-        yield covered & ~covered[occupancy.row_of(pod)]  # the workload would be in fewer zones
+    yield from spread.crowding_costs()
+
+
+def replica_spread(pod: Pod, occupancy: Occupancy) -> ReplicaSpread:
+    """Return where the other pods of a pod's workload will be, once all moves have ended."""
+    rows = occupancy.rows
+    siblings = _zeros(occupancy)
+    workload = occupancy.cluster.workload_of.get(pod.uid)
+    if workload is not None:
+        present = occupancy.view.memo((replica_spread, workload), partial(occupancy.view.pods_in, workload))
+        controllers = {_controller(replica) for replica in present}
+        planned = [coming for coming in occupancy.planned_pods() if _controller(coming) in controllers]
+        for replica in (*present, *planned):
+            if replica.uid != pod.uid and replica.node in rows.row and remains(replica, occupancy):
+                siblings[occupancy.row_of(replica)] += 1
+    source = rows.row.get(pod.node or "")
+    return ReplicaSpread(
+        nodes=DomainSpread.of(siblings, np.arange(len(siblings)), source=source),
+        zones=DomainSpread.of(siblings, rows.codes(ZONE) + 1, source=source),
+    )
 
 
 def _zeros(occupancy: Occupancy) -> Counts:

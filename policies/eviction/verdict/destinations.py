@@ -14,8 +14,10 @@ from numpy.typing import NDArray
 
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import ClusterForecast, forecast_cluster
+from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
+from policies.eviction.spreading import spread_of
 from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, move_effects
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
@@ -212,6 +214,10 @@ def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast)
     # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
     yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
     yield from gain_of(candidate).rejects(candidate, forecast)
+    if candidate.sufferers:
+        # The pod moves for a neighbour's objective, which is no reason to give up its own redundancy.
+        collapses = spread_of(candidate, forecast).collapses
+        yield RejectedNodes("that would leave its workload on one node or in one zone", collapses)
 
 
 def _awaits_relief(node: str, standing: NodeStanding, forecast: ClusterForecast) -> bool:
@@ -264,12 +270,19 @@ def _costs(
             yield from (rejected.rows for rejected in intolerable_nodes(candidate, intent, forecast))
         yield occupancy.rows.named(context.tolerances.suspects)
     yield last_resorts(candidate.pod, intent, forecast)
-    overrides = intent is not OPTIONAL and intent.reserves and context.is_reserved(candidate.pod)
-    if overrides:
+    if intent is not OPTIONAL and intent.reserves and context.is_reserved(candidate.pod):
         yield from preference_costs(forecast.replacements.of(candidate.pod), occupancy.without(forecast.departing))
+    elif weighs_spread(candidate, context):
+        spread = spread_of(candidate, forecast)
+        yield from spread.collapse_costs()
+        yield from spread.crowding_costs()
     yield -gains
-    if overrides:
-        yield occupancy.rows.named(context.crowded_nodes(candidate))
+
+
+def weighs_spread(candidate: Candidate, context: EvictionContext) -> bool:
+    """Return whether a move's destination is chosen by spread before gain. Otherwise kube-scheduler sees to that."""
+    reserves = intent_of(candidate, context.policy).reserves and context.is_reserved(candidate.pod)
+    return reserves or isinstance(candidate.gain, OverloadGain)
 
 
 def _takes_nothing(candidate: Candidate, contested: str) -> bool:

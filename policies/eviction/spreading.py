@@ -1,0 +1,53 @@
+"""Keeps a workload's replicas apart in single moves and swaps, and says so if a move could not."""
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from policies.feasibility.preferences import replica_spread
+from policies.feasibility.replica_spread import ReplicaSpread
+from policies.values.evictions import Candidate, Victim
+from policies.values.lost_spread import LostSpread
+
+if TYPE_CHECKING:
+    from policies.eviction.forecast import ClusterForecast
+
+# Arbitrary: a move that keeps the spread is preferred as long as it gains this share of one that does not.
+_ABOUT_AS_GOOD: Final = 0.5
+
+
+def spread_of(candidate: Candidate, forecast: "ClusterForecast") -> ReplicaSpread:
+    """Return where a candidate's siblings will be once the moves that are chosen or in flight are complete."""
+
+    def count() -> ReplicaSpread:
+        return replica_spread(candidate.pod, forecast.occupancy.without(forecast.departing))
+
+    return forecast.memo((ReplicaSpread, candidate.pod.uid), count)
+
+
+def rate_move(net_gain: float, spread: ReplicaSpread, row: int) -> tuple[bool, float]:
+    """Return a key by which to compare the moves that pay, the best highest. `row` is the destination's.
+
+    A move that leaves a workload on one node or in one zone comes after all others, whatever it gains.
+    """
+    weight = _ABOUT_AS_GOOD if spread.worsens[row] else 1.0
+    return not spread.collapses[row], weight * net_gain
+
+
+def noting_lost_spread(victim: Victim, forecast: "ClusterForecast") -> Victim:
+    """Return the victim, whose reason says so if its move leaves the workload on fewer nodes or in fewer zones."""
+    candidate = victim.candidate
+    workload = forecast.context.ref(candidate)
+    if workload is None or victim.destination is None:
+        return victim
+    spread = spread_of(candidate, forecast)
+    row = forecast.occupancy.rows.row[victim.destination]
+    lost = LostSpread(
+        workload=workload,
+        nodes_before=spread.nodes.covered + int(spread.nodes.shrinks[row]),
+        nodes_after=spread.nodes.covered,
+        zones_before=spread.zones.covered + int(spread.zones.shrinks[row]),
+        zones_after=spread.zones.covered,
+    )
+    if not lost.is_loss:
+        return victim
+    return replace(victim, candidate=replace(candidate, reason=f"{candidate.reason}; {lost}"))

@@ -1,0 +1,178 @@
+"""Moves and swaps keep replicas apart. Nodes have 4 cores and are named after their zone; a1 is overloaded."""
+
+from dataclasses import replace
+
+from policies.eviction.choosing import choose
+from policies.eviction.forecast import forecast_cluster
+from policies.eviction.overload_gain import OverloadGain
+from policies.eviction.swaps import find_swaps
+from policies.eviction.verdict.destinations import search_destinations
+from policies.feasibility.preferences import ZONE
+from policies.model.policy import Steering
+from policies.scoring.overload import RiskModel
+from policies.values.controls import Controls
+from policies.values.evictions import Proposal, Victim
+from policies.values.pods import Constraints, Preferences
+from policies.values.resources import CPU, NodeSelectorTerm, Operator, Requirement
+from tests.builders import make_cluster, make_node
+from tests.policies.situations import (
+    chosen,
+    make_candidate,
+    make_policy,
+    make_record,
+    make_replicas,
+    make_situation,
+    make_standings,
+    refusals,
+)
+
+GAIN = OverloadGain(CPU, RiskModel())
+
+
+def context_of(loads, *workloads, **situation):
+    nodes = [make_node(name, labels={ZONE: name[0]}) for name in loads]
+    pods = [pod for replicas in workloads for pod in replicas]
+    policy = make_policy(min_ready_replicas=1).model_copy(update={"steering": Steering(reserve_destination=True)})
+    controls = Controls(schedulers=frozenset({"bayplan-scheduler"}))
+    return make_situation(make_cluster(nodes, pods), policy=policy, controls=controls, **situation)
+
+
+def candidate_of(pod, share=0.3):
+    return make_candidate(pod, cpu=share, gain=GAIN)
+
+
+def relieve(loads, context, *candidates):
+    proposal = Proposal(rule="buoyancy", trouble="a1 is hot", node="a1", candidates=candidates)
+    return choose([proposal], context, make_standings(**loads), ["a1"])
+
+
+def move_first_replica(loads, nodes, **pod):
+    web = make_replicas(nodes=nodes, **pod)
+    (outcome,) = relieve(loads, context_of(loads, web), candidate_of(web[0]))
+    return outcome.victim
+
+
+def test_busier_node_without_a_sibling_comes_before_an_idle_one_with_a_sibling():
+    victim = move_first_replica({"a1": 4.4, "a2": 0.2, "a3": 2.2}, ["a1", "a2"])
+
+    assert victim.destination == "a3"
+    assert "this leaves" not in victim.candidate.reason
+
+
+def test_replica_that_leaves_a_pile_goes_to_a_node_without_siblings():
+    assert move_first_replica({"a1": 4.4, "a2": 0.2, "a3": 2.0}, ["a1", "a1", "a2"]).destination == "a3"
+
+
+def test_replica_that_leaves_a_pile_goes_to_a_second_zone():
+    assert move_first_replica({"a1": 4.4, "a2": 0.2, "a3": 0.2, "b1": 2.0}, ["a1", "a2"]).destination == "b1"
+
+
+def test_load_chooses_among_the_nodes_that_keep_the_spread():
+    loads = {"a1": 4.4, "a2": 2.0, "b1": 0.2, "b2": 0.1, "c1": 1.0}
+
+    assert move_first_replica(loads, ["a1", "b1"]).destination == "c1"
+
+
+def test_workload_keeps_its_second_node_even_against_its_preference():
+    in_zone_a = NodeSelectorTerm((Requirement(ZONE, Operator.IN, ("a",)),))
+    constraints = Constraints(preferences=Preferences(nodes=((100, in_zone_a),)))
+
+    spare_node = move_first_replica({"a1": 4.4, "a2": 1, "a3": 2, "b1": 0}, ["a1", "a2"], constraints=constraints)
+    no_spare_node = move_first_replica({"a1": 4.4, "a2": 1, "b1": 2}, ["a1", "a2"], constraints=constraints)
+
+    assert spare_node.destination == "a3"
+    assert no_spare_node.destination == "b1"
+
+
+def test_reason_says_that_no_other_node_was_safe():
+    victim = move_first_replica({"a1": 4.4, "b1": 0.2, "c1": 3.2}, ["a1", "b1"])
+
+    assert victim.destination == "b1"
+    assert victim.candidate.reason.endswith(
+        "; this leaves Deployment default/web on 1 node instead of 2 and in 1 zone instead of 2, "
+        "because no suitable node keeps its replicas apart"
+    )
+
+
+def test_reason_names_only_what_is_lost():
+    victim = move_first_replica({"a1": 4.4, "b1": 0.2, "b2": 1.0, "c1": 0.2}, ["a1", "b1", "c1"])
+
+    assert "this leaves Deployment default/web in 2 zones instead of 3, because" in victim.candidate.reason
+
+
+def test_siblings_that_are_chosen_or_in_flight_count_at_their_destinations():
+    loads = {"a1": 4.4, "a2": 2.0, "a3": 0.0, "a4": 1.8}
+    web = make_replicas(nodes=["a1", "a2", "a2"])
+    earlier = Victim(candidate=candidate_of(web[1], 0.01), destination="a3")
+    in_flight = make_record("web-1", node="a2", destination="a3")
+
+    for context in (context_of(loads, web, victims=(earlier,)), context_of(loads, web, records=(in_flight,))):
+        forecast = forecast_cluster(context, make_standings(**loads), ["a1"])
+        assert search_destinations(candidate_of(web[0]), forecast).ranked[0].node == "a4"
+
+
+def test_pod_that_keeps_its_spread_goes_before_one_that_gains_a_little_more():
+    loads = {"a1": 4.4, "a2": 2.0, "a3": 0.4, "a4": 0.4}
+    everywhere = make_replicas("web", nodes=loads)
+    pair = make_replicas("api", nodes=["a1", "a2"])
+    candidates = candidate_of(everywhere[0], 0.3), candidate_of(pair[0], 0.22)
+
+    assert chosen(relieve(loads, context_of(loads, everywhere, pair), *candidates)) == [("api-0", "a3")]
+
+
+def test_pod_that_keeps_its_spread_stays_if_it_would_hardly_relieve_the_node():
+    loads = {"a1": 4.4, "a2": 2.0, "a3": 0.4, "a4": 0.4}
+    everywhere = make_replicas("web", nodes=loads)
+    pair = make_replicas("api", nodes=["a1", "a2"])
+    candidates = candidate_of(everywhere[0], 0.3), candidate_of(pair[0], 0.1)
+
+    assert chosen(relieve(loads, context_of(loads, everywhere, pair), *candidates)) == [("web-0", "a3")]
+
+
+def test_any_move_that_pays_goes_before_one_that_leaves_a_single_zone():
+    loads = {"a1": 4.4, "b1": 0.4, "b2": 0.4}
+    web = make_replicas("web", nodes=["a1", "b1"])
+    api = make_replicas("api", nodes=["a1", "a1"])
+    candidates = candidate_of(web[0], 0.3), candidate_of(api[0], 0.12)
+
+    assert chosen(relieve(loads, context_of(loads, web, api), *candidates)) == [("api-0", "b1")]
+
+
+def test_neighbour_keeps_its_second_node_although_a_service_misses_its_objective():
+    loads = {"a1": 4.4, "a2": 0.2}
+    web = make_replicas(nodes=loads)
+    neighbour = candidate_of(web[0]).noting(sufferers={"uid-api-0": 1.0})
+
+    refused = refusals(relieve(loads, context_of(loads, web), neighbour))
+
+    assert "1 that would leave its workload on one node or in one zone" in refused["web-0"]
+
+
+def swap_partners(loads, big, *partners):
+    """Return the names of the pods that trade places with `big`, which fits on no other node."""
+    context = context_of(loads, big, *partners)
+    shares = {replicas[0].uid: 0.15 for replicas in partners} | {big[0].uid: 0.45}
+    stuck = Proposal(rule="buoyancy", trouble="a1 is hot", node="a1", candidates=(candidate_of(big[0], 0.45),))
+
+    def measure(pods):
+        measured = [candidate_of(pod, shares[pod.uid]) for pod in pods if pod.uid in shares]
+        return {candidate.pod.uid: replace(candidate, gain=None) for candidate in measured}
+
+    swaps = find_swaps([stuck], forecast_cluster(context, make_standings(**loads), ["a1"]), measure)
+    return [swap.partner.pod.name for swap in swaps]
+
+
+def test_swap_keeps_the_second_zone_although_the_coolest_nodes_are_in_the_siblings_zone():
+    coolest = [f"b{number}" for number in range(2, 8)]
+    loads = {"a1": 4.4, "b1": 3.0, "c1": 2.2} | dict.fromkeys(coolest, 2.0)
+    partners = [make_replicas(f"on-{node}", nodes=[node, "b1", "c1"]) for node in (*coolest, "c1")]
+
+    assert swap_partners(loads, make_replicas("big", nodes=["a1", "b1"]), *partners) == ["on-c1-0"]
+
+
+def test_partner_of_a_swap_does_not_give_up_its_second_zone():
+    loads = {"a1": 4.4, "a2": 3.5, "b1": 2.0, "c1": 3.5}
+    big = make_replicas("big", nodes=["a1", "a2"])
+
+    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "c1"])) == ["small-0"]
+    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "a2"])) == []
