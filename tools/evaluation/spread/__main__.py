@@ -1,0 +1,45 @@
+"""Play the same cluster and events without and with Bayplan. Exits with 1 if Bayplan places worse without a reason."""
+
+import argparse
+import sys
+from collections.abc import Sequence
+
+from evaluation.seeds import play_seeds
+from evaluation.spread.judging import Judgement, judge_seed
+from evaluation.spread.summary import summarise
+
+
+def main(arguments: Sequence[str] | None = None) -> int:
+    """Run the seeds, and print each finding and the totals."""
+    parser = argparse.ArgumentParser(prog="python -m evaluation.spread", description=__doc__)
+    parser.add_argument("--runs", type=int, default=70, help="number of seeds (default: 70)")
+    parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
+    parser.add_argument("--details", action="store_true", help="also print each move, and the losses that had a reason")
+    parser.add_argument("--log", action="store_true", help="print the services' logs")
+    parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
+    options = parser.parse_args(arguments)
+
+    seeds = range(options.seed, options.seed + options.runs)
+    judgements = []
+    for seed, judgement in play_seeds(judge_seed, seeds, jobs=options.jobs, log=options.log):
+        print(f"seed {seed}: {'failed' if judgement.findings else 'passed'} ({judgement.scene})")
+        for finding in judgement.findings:
+            print(f"  FINDING: {finding}")
+        if options.details:
+            _print_details(judgement)
+        sys.stdout.flush()  # an interrupted run should still tell something
+        judgements.append(judgement)
+    print(summarise(judgements))
+    return 1 if any(judgement.findings for judgement in judgements) else 0
+
+
+def _print_details(judgement: Judgement) -> None:
+    for move in judgement.bayplan.moves:
+        print(f"  move: at {move.second:.0f} s, {move.rule} moved {move.pod} off {move.source}")
+    for loss in judgement.losses:
+        if loss.is_justified:
+            print(f"  loss: {loss.text}")
+
+
+if __name__ == "__main__":
+    sys.exit(main())

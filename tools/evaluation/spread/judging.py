@@ -1,0 +1,75 @@
+"""Plays a scene without and with Bayplan, and reports where Bayplan did worse without a reason."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from evaluation.spread.drawing import draw_scene
+from evaluation.spread.figures import Figure, Figures
+from evaluation.spread.losses import Loss, find_losses
+from evaluation.spread.runs import BayplanRun, play_bayplan, play_stock
+from evaluation.spread.scenes import Scene
+
+STOCK_SEEDS: Final = 10  # kube-scheduler's own range is that of so many ways to break its ties
+_ROUNDING: Final = 1e-9
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Judgement:
+    """The result of a scene. `stock` is the run that broke its ties by the same seed. Any finding fails the test."""
+
+    scene: Scene
+    stock: Figures
+    bayplan: BayplanRun
+    losses: list[Loss]
+    findings: list[str]
+
+
+def judge_seed(seed: int) -> Judgement:
+    """Play and judge the scene of a seed."""
+    return judge_scene(draw_scene(seed))
+
+
+def judge_scene(scene: Scene) -> Judgement:
+    """Play and judge a scene."""
+    bayplan = play_bayplan(scene)
+    stock_runs = [play_stock(scene, tie_seed=scene.seed)]
+    # Further seeds can only widen the range, so they are played only while Bayplan is outside it.
+    while len(stock_runs) < STOCK_SEEDS and _figures_out_of_range(scene, bayplan, stock_runs):
+        stock_runs.append(play_stock(scene, tie_seed=scene.seed + len(stock_runs)))
+    return judge(scene, bayplan, stock_runs)
+
+
+def judge(scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures]) -> Judgement:
+    """Judge runs that have been played."""
+    losses = [*find_losses(bayplan.placements, bayplan.moves)]
+    findings = [
+        *_figures_out_of_range(scene, bayplan, stock_runs),
+        *_needless_moves(scene, bayplan),
+        *(loss.text for loss in losses if not loss.is_justified),
+    ]
+    return Judgement(scene=scene, stock=stock_runs[0], bayplan=bayplan, losses=losses, findings=findings)
+
+
+def _figures_out_of_range(scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures]) -> list[str]:
+    """Describe each figure that is worse than in all of kube-scheduler's own runs."""
+    # In a busy cluster, avoiding a node at risk may cost something. There, each loss is judged by its reason.
+    if not scene.is_calm and bayplan.was_any_node_at_risk:
+        return []
+    findings = []
+    for figure in Figure:
+        worst = max(run[figure] for run in stock_runs)
+        if bayplan.figures[figure] > worst + _ROUNDING:
+            findings.append(f"{figure}: {bayplan.figures[figure]:.4g}, but at most {worst:.4g} without Bayplan")
+    return findings
+
+
+def _needless_moves(scene: Scene, bayplan: BayplanRun) -> list[str]:
+    findings = []
+    for move in bayplan.moves:
+        text = f"at {move.second:.0f} s, {move.rule} moved {move.pod} off {move.source}"
+        if move.is_for_load and not move.has_risk:
+            findings.append(f"{text}, which is not at risk")
+        elif move.is_for_load and scene.is_calm:
+            findings.append(f"{text}, which is at risk although the cluster peaks at {scene.peak:.0%}")
+    return findings
