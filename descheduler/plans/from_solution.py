@@ -16,6 +16,7 @@ from policies.feasibility.replacement import Replacements
 from policies.model.plan import MOST_ENTRIES
 from policies.plans import reservations
 from policies.plans.reservations import PlanKinds, PodKind, kind_of
+from policies.plans.spread_losses import noting_spread_losses
 from policies.plans.ties import describe_growth, tie_of
 from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.evictions import Refusal, Scope
@@ -296,7 +297,7 @@ def to_plan(built: BuiltProblem, solution: Solution, template: Plan) -> Plan | R
 
 
 def _plan(built: BuiltProblem, assignment: Assignment, template: Plan) -> Plan:
-    entries = tuple(_entries(built, assignment))
+    entries = noting_spread_losses([*_entries(built, assignment)], built.context)
     kinds = {reservations.kind(entry.controller, entry.requests) for entry in entries if entry.controller is not None}
     quotas, headcounts = quotas_and_headcounts(built, assignment, kinds)
     return replace(

@@ -8,6 +8,7 @@ from policies.eviction.rails.surge import NO_SURGE
 from policies.feasibility.node_filters import ignored_resources
 from policies.feasibility.replacement import Replacements
 from policies.plans.reservations import kind_of
+from policies.plans.spread_losses import noting_spread_losses
 from policies.plans.surges import order_surges
 from policies.plans.validation import validate_plan
 from policies.values.evictions import Refusal, Scope
@@ -27,8 +28,9 @@ def _plan(moves: GivenMoves, question: SolveInput, template: Plan) -> Plan | Ref
     purpose, cluster, scheduler = question.purpose, question.context.cluster, question.context.policy.scheduler
     replacements = Replacements(cluster, scheduler)
     arrivals = [(replacements.of(cluster.pods[uid]), target) for uid, target in moves.targets.items()]
-    steps = (entry_for(pod, target, cluster, f"leaves {pod.node}, and fits on {target}") for pod, target in arrivals)
-    entries = tuple(replace(step, reason=purpose.candidate(step, cluster.pods[step.uid]).reason) for step in steps)
+    steps = [entry_for(pod, target, cluster, "") for pod, target in arrivals]
+    explained = [replace(step, reason=purpose.reason_for(step)) for step in steps]
+    entries = noting_spread_losses(explained, question.context)
     quotas, headcounts = count_pods(cluster, arrivals, filter(None, (kind_of(pod) for pod, _ in arrivals)))
     ignored = ignored_resources(cluster, scheduler)
     plan = replace(template, entries=entries, quotas=quotas, headcounts=headcounts, ignored_resources=ignored)

@@ -1,9 +1,11 @@
-"""Improves a solver's answer by the pods' soft constraints, which are its last cost after placements and disruptions.
+"""Improves a solver's answer by the pods' soft constraints and spread, its last cost after placements and moves.
 
 Only the target of a pod that the plan places or moves anyway may change, so the solver's problem needs no new field.
 """
 
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
+from itertools import chain
 from typing import Final
 
 import numpy as np
@@ -15,8 +17,9 @@ from descheduler.solver.solution import Options, Solution
 from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import last_resorts
-from policies.feasibility.occupancy import Amounts, Mask, Occupancy
-from policies.feasibility.preferences import preference_costs
+from policies.feasibility.occupancy import Amounts, Counts, Mask, Occupancy
+from policies.feasibility.preferences import DECLARED_AIMS, preference_costs, replica_spread
+from policies.plans.spread_losses import settled_occupancy
 from policies.plans.ties import tied_node
 from policies.values.pods import Pod
 
@@ -24,6 +27,7 @@ _MOST_CHECKS: Final = (
     10  # runs of the checker for pods with hard constraints on other pods; each reads the whole problem
 )
 _UNLIMITED: Final = 2**62
+PAPER_SOLVERS: Final = frozenset({"released", "repaired"})
 
 
 def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Options) -> Solution:
@@ -36,7 +40,8 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     if not arriving or built.preempts_up_to is not None:
         return solution
     forecast = forecast_of(built.context)
-    occupancy = built.context.new_occupancy()
+    occupancy = settled_occupancy(built.context)
+    costs_of = _costs_for_paper if built.context.policy.plan.solver in PAPER_SOLVERS else preference_costs
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
@@ -50,9 +55,8 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         able = np.zeros(len(accepts), np.bool_)
         able[list(problem.eligibility[item.eligible])] = True
         able &= accepts & (spare >= item.requests).all(axis=1) & ~occupancy.rows.named([pod.node or ""])
-        assignment[at] = best = _best_site(
-            pod, site, able, occupancy, last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast) | awaited
-        )
+        last_resort = last_resorts(pod, MAKE_ROOM if pod.node else PLACE_PENDING, forecast) | awaited
+        assignment[at] = best = _best_site(site, able, chain([last_resort], costs_of(pod, occupancy)))
         if best != site and at in entangled:
             checks -= 1
             if checks < 0 or check(problem, tuple(assignment), options):
@@ -65,11 +69,17 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     return solution if unchanged else replace(solution, assignment=changed)
 
 
-def _best_site(pod: Pod, planned: int, able: Mask, occupancy: Occupancy, last_resort: Mask) -> int:
+def _costs_for_paper(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:
+    """The paper's algorithms keep their targets unless a declared preference or a lost zone speaks against them."""
+    yield from (aim.cost(pod, occupancy) for aim in DECLARED_AIMS)
+    yield replica_spread(pod, occupancy).zones.shrinks
+
+
+def _best_site(planned: int, able: Mask, costs: Iterable[Counts | Mask]) -> int:
     """Return the site with the lowest costs, comparing the most important first. The planned site wins a tie."""
     best = able.copy()
     best[planned] = True
-    for cost in (last_resort, *preference_costs(pod, occupancy)) if able.any() else ():
+    for cost in costs if able.any() else ():
         best &= cost == cost[best].min()
     return planned if best[planned] else int(best.argmax())
 

@@ -21,9 +21,10 @@ from descheduler.plans.measurements import NOTHING_MEASURED
 from descheduler.plans.outcome import ExecutionResult
 from descheduler.plans.own_use import solve_with_own_use
 from descheduler.plans.posing import NOTHING_PENDING, ComputedPlan, SolveInput, given_moves, problem_to_solve
-from descheduler.plans.preferred_targets import with_preferred_targets
+from descheduler.plans.preferred_targets import PAPER_SOLVERS, with_preferred_targets
 from descheduler.plans.problem import BuiltProblem
 from descheduler.plans.recovery import PlanRecovery, UnwrittenResult
+from descheduler.plans.replicas_apart import with_replicas_apart
 from descheduler.plans.requests import PERIODIC, PlanRequest, PlanRequestQueue
 from descheduler.plans.second_solves import solve_in_stages
 from descheduler.plans.surge_limits import first_problem, within_outright_budgets, without_stuck_parts
@@ -114,7 +115,7 @@ class PlanSolver:
         return replace(found, plan=answer) if answer.entries else replace(found, why_none=str(solution.proof))
 
     def _solve_with_ties(self, built: BuiltProblem, options: Options, template: Plan, stop: Stop) -> Solved:
-        """Solve, and spend a little of the time that is left on moving less important pods instead."""
+        """Solve, and spend a little of the time that is left on keeping replicas apart and sparing important pods."""
         began = self.clock.monotonic()
         first = self._solve(built, options, template, stop)
         ends = min(began + options.time_limit, self.clock.monotonic() + _TIE_SECONDS)
@@ -125,9 +126,14 @@ class PlanSolver:
                 return None
             return self._solve(narrower, replace(options, time_limit=left), template, stop)
 
+        def again_sparing(narrower: BuiltProblem) -> Solved | None:
+            found = again(narrower)
+            return None if found is None else with_lower_priorities(found, again)
+
         # A repair keeps to the plan that it mends, and the paper's algorithms are there to be compared as they are.
-        as_it_is = options.start is not None or built.context.policy.plan.solver in {"released", "repaired"}
-        return first if as_it_is else with_lower_priorities(first, again)
+        if options.start is not None or built.context.policy.plan.solver in PAPER_SOLVERS:
+            return first
+        return with_replicas_apart(with_lower_priorities(first, again), again_sparing)
 
     def _solve(
         self, built: BuiltProblem, options: Options, template: Plan, stop: Stop

@@ -6,7 +6,7 @@ therefore improves it for the cluster as a whole, and moves cannot go in circles
 """
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial, reduce
 from typing import Final, Generic, TypeAlias, TypeVar
@@ -14,11 +14,11 @@ from typing import Final, Generic, TypeAlias, TypeVar
 import numpy as np
 
 from policies.feasibility.node_filters import node_affinity_mask, tolerated
-from policies.feasibility.occupancy import Counts, Mask, Occupancy, term_matches_pod
+from policies.feasibility.occupancy import Codes, Counts, Mask, Occupancy, term_matches_pod
 from policies.feasibility.pod_filters import eligible_nodes, filter_volumes
 from policies.feasibility.replica_spread import DomainSpread, ReplicaSpread
 from policies.feasibility.violations.base import remains
-from policies.values.cluster import Node, Taint
+from policies.values.cluster import Node, Taint, WorkloadRef
 from policies.values.pods import Constraints, Pod, PodTerm, Preferences, SpreadConstraint
 from policies.values.resources import Label, LabelSelector, NodeSelectorTerm
 
@@ -240,20 +240,28 @@ def preference_costs(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:
 def replica_spread(pod: Pod, occupancy: Occupancy) -> ReplicaSpread:
     """Return where the other pods of a pod's workload will be, once all moves have ended."""
     rows = occupancy.rows
-    siblings = _zeros(occupancy)
     workload = occupancy.cluster.workload_of.get(pod.uid)
-    if workload is not None:
-        present = occupancy.view.memo((replica_spread, workload), partial(occupancy.view.pods_in, workload))
-        controllers = {_controller(replica) for replica in present}
-        planned = [coming for coming in occupancy.planned_pods() if _controller(coming) in controllers]
-        for replica in (*present, *planned):
-            if replica.uid != pod.uid and replica.node in rows.row and remains(replica, occupancy):
-                siblings[occupancy.row_of(replica)] += 1
+    sibling_rows = [] if workload is None else replica_rows(workload, occupancy, besides={pod.uid})
+    siblings = np.bincount(np.array(sibling_rows, np.intp), minlength=len(rows.nodes))
     source = rows.row.get(pod.node or "")
     return ReplicaSpread(
         nodes=DomainSpread.of(siblings, np.arange(len(siblings)), source=source),
-        zones=DomainSpread.of(siblings, rows.codes(ZONE) + 1, source=source),
+        zones=DomainSpread.of(siblings, zone_numbers(occupancy), source=source),
     )
+
+
+def replica_rows(workload: WorkloadRef, occupancy: Occupancy, *, besides: Container[str]) -> list[int]:
+    """Return the node's row for each of a workload's pods once all moves have ended, `besides` those of some UIDs."""
+    present = occupancy.view.memo((replica_rows, workload), partial(occupancy.view.pods_in, workload))
+    controllers = {_controller(pod) for pod in present}
+    planned = [pod for pod in occupancy.planned_pods() if _controller(pod) in controllers]
+    bound = (pod for pod in (*present, *planned) if pod.node in occupancy.rows.row)
+    return [occupancy.row_of(pod) for pod in bound if pod.uid not in besides and remains(pod, occupancy)]
+
+
+def zone_numbers(occupancy: Occupancy) -> Codes:
+    """Return a number for each node's zone. The nodes without a zone label share the number 0."""
+    return occupancy.rows.codes(ZONE) + 1
 
 
 def _zeros(occupancy: Occupancy) -> Counts:

@@ -1,7 +1,7 @@
 """The purpose of plans that empty closed nodes, and the check that the nodes are still to be emptied."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Final
 
 from policies.eviction.context import EvictionContext
@@ -13,10 +13,9 @@ from policies.plans.consolidation.limits import under_consolidation
 from policies.plans.gains import victim_is_running
 from policies.plans.purposes.base import PlanPurpose
 from policies.values.cluster import is_closed
-from policies.values.evictions import Candidate, Refusal, Scope
+from policies.values.evictions import Refusal, Scope
 from policies.values.handover import is_being_removed, is_deletion_candidate
 from policies.values.plans import CONSOLIDATION, Plan, PlanEntry
-from policies.values.pods import Pod
 
 CONSOLIDATION_GAIN: Final = "consolidation-gain"
 _LONGEST_PERIOD: Final = 60.0  # seconds; arbitrary: quiet times and windows expire without any event
@@ -60,11 +59,11 @@ class EmptyNodes(PlanPurpose):
         """Return the context with `plan.consolidation.limits`."""
         return under_consolidation(context)
 
-    def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
+    def reason_for(self, step: PlanEntry) -> str:
         """Name the node that the step helps to empty."""
         node = self.node or step.source
         reason = f"empties {node}" if node == step.source else f"makes room on {step.source} to empty {node}"
-        return replace(super().candidate(step, pod), reason=f"{reason}, and fits on {step.target}")
+        return f"{reason}, and fits on {step.target}"
 
     def check_step(self, plan: Plan, context: EvictionContext) -> Refusal | None:
         """Refuse the remaining moves if a node is open again or pinned, or if a target is about to go too."""

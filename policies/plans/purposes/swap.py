@@ -58,11 +58,21 @@ class SwapPods(PlanPurpose):
         """Keep the limits of single moves, since `plan.eviction` does not apply."""
         return replace(context, purpose=SWAP)
 
+    def reason_for(self, step: PlanEntry) -> str:
+        """Return the reason that the rule gave."""
+        proposed = self._proposed(step)
+        return super().reason_for(step) if proposed is None else proposed.reason
+
     def candidate(self, step: PlanEntry, pod: Pod) -> Candidate:
         """Return the rule's own candidate, so that its scope, limits and windows apply."""
-        if (swap := self._swaps.get(step.uid)) is None:
+        if (proposed := self._proposed(step)) is None:
             return super().candidate(step, pod)
-        return replace(swap.leaving if step.uid == swap.leaving.pod.uid else swap.partner, pod=pod, surge=step.surge)
+        return replace(proposed, pod=pod, surge=step.surge, reason=step.reason)
+
+    def _proposed(self, step: PlanEntry) -> Candidate | None:
+        if (swap := self._swaps.get(step.uid)) is None:
+            return None
+        return swap.leaving if step.uid == swap.leaving.pod.uid else swap.partner
 
     def intent_of(self, entry: PlanEntry) -> intents.Intent:
         """Let only the partner go to an overloaded node."""
