@@ -23,6 +23,7 @@ from extender.pinning import PinTracker
 from extender.plans import PlanTracker
 from extender.replicas import ReplicaTracker
 from extender.reservations import ReservationTracker
+from extender.siblings import SiblingTracker
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
@@ -31,6 +32,7 @@ from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
 from policies.placement.preempt import PreemptDecision, PreemptionOption, decide_preempt
 from policies.placement.prioritize import decide_prioritize
+from policies.placement.siblings import Siblings
 from policies.placement.verdicts import ask_filter, describe_placement
 from policies.plans.pod_view import PodPlanView, plan_may_come
 from policies.scope import STEERING_STATES, confining_nodes, owners, steered_nodes
@@ -100,6 +102,7 @@ class HandlerState:
     kept_room: Callable[[Pod], Sequence[str]] = lambda _pod: ()
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
+    siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
@@ -130,6 +133,8 @@ class ExtenderHandler:
                 self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
             if decision.exempt is None and (decision.passed or skips) and self._replaces_last(pod):
                 self._state.replicas.found_place(pod, preempts=False, now=self._state.clock.now())
+        if decision.passed and decision.exempt is None:
+            self._state.siblings.passed_filter(pod, now=self._state.clock.monotonic())
         if decision.emptied:
             self._hold(pod, view, asleep=True)
             self._recheck(decision)
@@ -166,7 +171,7 @@ class ExtenderHandler:
     @property
     def decode_pod(self) -> PodDecoder:
         """The decoder that reads as much of a pod as the policy needs for scoring."""
-        return self._state.compiled_policies.current.decode_pod
+        return self._state.compiled_policies.current.decode_scored_pod
 
     @property
     def decode_filtered_pod(self) -> PodDecoder:
@@ -220,7 +225,7 @@ class ExtenderHandler:
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
         nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
-        return None if exempt else score_packed(names, nodes.table, nodes.ratings, pod)
+        return None if exempt else score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_of)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
         """Return a pod's score for each node of a prioritize call."""
@@ -299,7 +304,11 @@ class ExtenderHandler:
             reserved=reserved,
             congests=state.congests,
             nodes=state.node_objects,
+            siblings_of=self._siblings_of,
         )
+
+    def _siblings_of(self, pod: Pod) -> Siblings:
+        return self._state.siblings.siblings_of(pod, now=self._state.clock.monotonic())
 
     def _replaces_last(self, pod: Pod) -> bool:
         records, now = self._state.ledger.of(owners(pod)), self._state.clock.now()

@@ -13,6 +13,7 @@ from extender.plans import PlanTracker
 from extender.replicas import ReplicaTracker
 from extender.reservations import ReservationTracker
 from extender.room import RoomTracker
+from extender.siblings import SiblingTracker
 from extender.standby import SchedulerLease
 from extender.state import (
     CompiledPolicy,
@@ -55,12 +56,14 @@ class ReplicaState:
     detours: DetourTracker = field(init=False)
     pins: PinTracker = field(init=False)
     replicas: ReplicaTracker = field(init=False)
+    siblings: SiblingTracker = field(init=False)
 
     def __post_init__(self) -> None:
         """Create the trackers that read this replica's caches."""
         object.__setattr__(self, "detours", DetourTracker(self.cache))
         object.__setattr__(self, "reservations", ReservationTracker(self.cache))
         object.__setattr__(self, "replicas", ReplicaTracker(self.cache))
+        object.__setattr__(self, "siblings", SiblingTracker(self.replicas))
         object.__setattr__(self, "pins", PinTracker(self.cache, self.compiled_policies))
         object.__setattr__(
             self, "room", RoomTracker(self.cache, self.compiled_policies, left_out=lambda: self.board.ratings.left_out)
@@ -127,6 +130,7 @@ class WatchDispatcher:
         if settled is not None:
             self.memory.holding.forget(settled.uid)
             self.memory.detours.forget(settled.uid)
+            self.memory.siblings.forget(settled.uid)
             if before is None or before.node is None:
                 self.memory.reservations.pod_settled(settled)
 

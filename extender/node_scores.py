@@ -284,10 +284,10 @@ class NodeScoreCache:
             self.coverage = self.coverage.after(saturation)
 
     def _rank(self, standings: Standings, expected: LoadEstimator, policy: Policy, *, now: float) -> RiskRanking | None:
-        """Rank the nodes by risk if the policy reads a history of use, or services have limits."""
-        tolerances = placement_tolerances(self.tolerances, policy, now=now)
-        if not policy.signals.with_history and not tolerances.services:
+        """Rank the nodes by risk, unless the policy scores them by buoyancy."""
+        if not policy.ranks_by_risk:
             return None
+        tolerances = placement_tolerances(self.tolerances, policy, now=now)
         workloads = self._cache.workloads_on(standings.nodes)
         ranking = RiskRanking(standings, expected, workloads, policy.buoyancy, tolerances=tolerances)
         return ranking if ranking.usable else None

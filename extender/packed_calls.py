@@ -20,7 +20,8 @@ from policies.placement.filter import (
 )
 from policies.placement.gathering import CHOSEN_SCORE
 from policies.placement.packing import choose_fullest_row
-from policies.placement.prioritize import unrated_score
+from policies.placement.prioritize import ranked_scores, unrated_score
+from policies.placement.siblings import SiblingsOf, no_siblings
 from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
 from policies.scoring.ranking import Ratings
 from policies.values.pods import Pod
@@ -65,18 +66,31 @@ def score_fullest(
         return None
     rows, congested = known
     if (node := choose_fullest_row(pod, rows, view.packing, view.ratings, avoid=claimed)) is None:
-        by_load = score_packed(names, table, view.ratings, pod)
+        by_load = score_packed(names, table, view.ratings, pod, siblings_of=view.siblings_of)
         return None if by_load is None else (by_load, None)
     scores = (~congested).view(np.int8)
     scores[rows == ranking.row[node]] = CHOSEN_SCORE
     return scores, node
 
 
-def score_packed(names: IndexedNames, table: NodeTable, ratings: Ratings, pod: Pod | None = None) -> Scores | None:
+def score_packed(
+    names: IndexedNames,
+    table: NodeTable,
+    ratings: Ratings,
+    pod: Pod | None = None,
+    *,
+    siblings_of: SiblingsOf = no_siblings,
+) -> Scores | None:
     """Return the score of each name, or None if the table is not usable."""
     if not table.usable:
         return None
-    scores = table.scores_of(names, pod)
+    if pod is not None and (ranking := ratings.ranking) is not None:
+        known = table.ranked(names, ranking)
+        if known is None:  # a poll has just replaced the ranking
+            return None
+        rows, _congested = known
+        return ranked_scores(pod, rows, ranking, ratings=ratings, siblings_of=siblings_of)
+    scores = table.scores_of(names)
     if len(unrated := np.flatnonzero(scores == UNRATED)):
         middle = median_of_counts(np.bincount(scores[scores != UNRATED], minlength=HIGHEST_SCORE + 1).tolist())
         scores[unrated] = [unrated_score(name, middle, ratings) for name in names.at(unrated)]

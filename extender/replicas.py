@@ -55,6 +55,14 @@ class ReplicaTracker:
             replicas = filter(None, map(self._cache.pod, bound))
             return averts_outage(pod, replicas, self._cache.nodes, evicted=evicted, now=now)
 
+    def bound_replicas(self, pod: Pod) -> list[Pod]:
+        """Return the bound pods of a pod's workload, of all its revisions."""
+        if (workload := _workload_of(pod)) is None:
+            return []
+        with self._lock:
+            residents = self._cache.residents(self._bound.get(workload, ()))
+        return [resident.pod for resident in residents if resident is not None]
+
     def found_place(self, pod: Pod, *, preempts: bool, now: float) -> None:
         """Note that such a pod has a node, or preempts for one. The watch would show that after its siblings ask."""
         if workload := _workload_of(pod):

@@ -436,6 +436,7 @@ class ExtenderService:
                 refused_at=memory.cache.refused_at,
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
                 replicas=memory.replicas,
+                siblings=memory.siblings,
                 reservations=memory.reservations,
                 detours=memory.detours,
                 pins=memory.pins,

@@ -7,7 +7,7 @@ import sys
 import threading
 from collections import Counter, deque
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Any, Final, TypeAlias
 
@@ -22,8 +22,8 @@ from policies.values.status import STALE, is_starting
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.totals import Totals
 from sources.kube.consolidation_report import decode_consolidation
-from sources.kube.decode_fields import unix_seconds_or_none
-from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_protections
+from sources.kube.decode_fields import pod_constraints, unix_seconds_or_none
+from sources.kube.decode_pods import decode_lean_pod, decode_lean_pod_with_constraints, decode_lean_pod_with_protections
 from sources.kube.tolerances import TOLERANCES, decode_tolerances
 from sources.kube.totals import DAILY_TOTALS, decode_account
 
@@ -334,6 +334,13 @@ class CompiledPolicy:
     digest: str
     scope: PodScope
     decode_pod: PodDecoder = decode_lean_pod
+
+    def decode_scored_pod(self, raw: Mapping[str, Any]) -> Pod:
+        """Decode the pod of a prioritize call. Scores must respect its preferences, which the cache does not keep."""
+        if self.decode_pod is decode_lean_pod:
+            return decode_lean_pod_with_constraints(raw)
+        pod = self.decode_pod(raw)
+        return replace(pod, constraints=pod_constraints(raw["spec"], namespace=pod.namespace, labels=pod.labels))
 
     @staticmethod
     def of(policy: Policy, *, digest: str, own_namespace: str) -> "CompiledPolicy":

@@ -226,6 +226,12 @@ class Policy(Section):
         return self._adds_up_cpu and any(one.enabled and isinstance(one, ObjectivesRule) for one in self.rules.values())
 
     @property
+    def ranks_by_risk(self) -> bool:
+        """Whether new pods are placed by the risk of overload, instead of by the paper's buoyancy score."""
+        weighs_overload = any(rule.enabled and isinstance(rule, ExpectedOverloadRule) for rule in self.rules.values())
+        return bool(self.signals.with_history) or weighs_overload or self.protects_services
+
+    @property
     def learns_tolerances(self) -> bool:
         """Whether moves keep nodes within what their services tolerate, also where no rule cures a miss."""
         weighs = any(one.enabled and isinstance(one, ExpectedOverloadRule) for one in self.rules.values())

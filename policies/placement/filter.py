@@ -17,6 +17,7 @@ from policies.model.buoyancy import Buoyancy
 from policies.placement.gathering import Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import ExpectedPreemption
+from policies.placement.siblings import SiblingsOf, no_siblings
 from policies.plans.pod_view import PodPlanView
 from policies.scope import PodScope
 from policies.scoring.ranking import Ratings
@@ -112,6 +113,7 @@ class PlacementView:
     packing: Packing | None = None
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False  # with the pod's expected load
     nodes: Mapping[str, Node] = field(default_factory=dict)
+    siblings_of: SiblingsOf = no_siblings
 
     @property
     def planned(self) -> bool:

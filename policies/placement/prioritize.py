@@ -1,9 +1,12 @@
-"""The prioritize decision: a measured node gets its buoyancy score or its rank, any other a neutral score.
+"""The prioritize decision: a score for each node that has passed the filter.
 
-The neutral score is the median score of the fully measured nodes in the request, or 0 if there are none, so that
-missing metrics neither favour nor penalise a node. While consolidation is enforced, a pod that can never move gets the
-best score on a node that is pinned anyway. With `plan.consolidation.pack`, other pods get it on the fullest node that
-their peak allows.
+If the policy ranks nodes by risk, as `recommended-v2` and `recommended` do, only nodes at risk lose points.
+
+Under other policies a node gets its buoyancy score, as in the paper. An unmeasured node then gets the median score of
+the fully measured nodes in the request, so that missing metrics neither favour nor penalise it.
+
+While consolidation is enforced, a pod that can never move gets the best score on a node that is pinned anyway. With
+`plan.consolidation.pack`, other pods get it on the fullest node that their peak allows.
 """
 
 from collections import Counter
@@ -13,8 +16,10 @@ from typing import Final
 from policies.placement.filter import PlacementView, special_nodes
 from policies.placement.gathering import CHOSEN_SCORE, choose_pinned_node
 from policies.placement.packing import choose_fullest_node
+from policies.placement.siblings import SiblingsOf, spread_among
 from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
-from policies.scoring.ranking import UNRANKED, Ratings
+from policies.scoring.ranking import Ratings, RiskRanking
+from policies.scoring.risk_scores import Counts, Scores, Spread
 from policies.values.pods import Pod
 
 # An equal score for every node changes no ranking, and 0 adds nothing to the in-tree scores.
@@ -51,23 +56,32 @@ def fullest_node_for(pod: Pod, names: Collection[str], view: PlacementView) -> s
     return None if claimed is None else choose_fullest_node(pod, names, view.packing, view.ratings, avoid=claimed)
 
 
+def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Ratings, siblings_of: SiblingsOf) -> Scores:
+    """Return the pod's score by risk for each of the nodes, which are given as rows of the ranking."""
+
+    def find_spread() -> Spread:
+        return spread_among(pod, siblings_of(pod), ranking, rows)
+
+    return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=bool(ratings.below))
+
+
 def _scores_by_load(pod: Pod, names: Collection[str], view: PlacementView) -> list[int]:
-    found = _measured_scores(pod, names, view.ratings)
+    ranking = view.ratings.ranking
+    if ranking is None:
+        return _buoyancy_scores(names, view.ratings)
+    scores = ranked_scores(pod, ranking.rows_of(names), ranking, ratings=view.ratings, siblings_of=view.siblings_of)
+    return list(scores.tolist())
+
+
+def _buoyancy_scores(names: Collection[str], ratings: Ratings) -> list[int]:
+    found = [*map(ratings.scores.get, names)]
     if None not in found:
         return found  # type: ignore[return-value]  # no None is left; a copy would double the cost
     middle = neutral(found)
     return [
-        unrated_score(name, middle, view.ratings) if score is None else score
+        unrated_score(name, middle, ratings) if score is None else score
         for name, score in zip(names, found, strict=True)
     ]
-
-
-def _measured_scores(pod: Pod, names: Collection[str], ratings: Ratings) -> list[int | None]:
-    """Return the score of each fully measured node, and None for the others."""
-    if ratings.ranking is None:
-        return [*map(ratings.scores.get, names)]
-    scores: list[int | None] = ratings.ranking.scores(pod, ratings.ranking.rows_of(names)).tolist()
-    return [None if score == UNRANKED else score for score in scores] if UNRANKED in scores else scores
 
 
 def unrated_score(node: str, middle: int, ratings: Ratings) -> int:

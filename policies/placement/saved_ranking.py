@@ -40,9 +40,9 @@ def rank_snapshot(
 ) -> RiskRanking | None:
     """Return the ranking of a snapshot's nodes, or None if the policy does not rank them."""
     policy, cluster = context.policy, context.cluster
-    tolerances = placement_tolerances(context.tolerances, policy, now=cluster.now)
-    if not policy.signals.with_history and not tolerances.services:
+    if not policy.ranks_by_risk:
         return None
+    tolerances = placement_tolerances(context.tolerances, policy, now=cluster.now)
     nodes = tuple(name for name in standings if name not in context.view.left_out)
     saturation = _saturation([standings[name] for name in nodes], policy, now=cluster.now)
     slacks = NodeSlacks(any={name: slack for name in nodes if (slack := standings[name].slack) is not None})

@@ -17,6 +17,7 @@ from policies.placement.gathering import Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, fullest_node_for, pinned_node_for
+from policies.placement.siblings import Siblings, sibling_nodes
 from policies.scope import PodScope, confining_nodes, owners, sick_nodes, steered_nodes
 from policies.scoring.ranking import Ratings, rate_node
 from policies.values.cluster import Node, why_unusable
@@ -99,6 +100,7 @@ def view_of_snapshot(pod: Pod | None, context: EvictionContext, standings: Mappi
         reserved=NOTHING_RESERVED if pod is None else reserved_nodes(pod, context.records, now=context.now),
         gathering=_gathering(pod, context) if pod is not None and policy.consolidates else None,
         packing=_packing(pod, context) if pod is not None and policy.packs else None,
+        siblings_of=lambda new_pod: Siblings(nodes=sibling_nodes(new_pod, context.cluster.pods.values())),
     )
 
 

@@ -58,6 +58,15 @@ def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
     return _crossing(first, min(_STEEPEST, _slope(first, last)) if last.use - first.use >= _WIDE else _USUAL_SLOPE)
 
 
+def shows_limit(curve: Iterable[CurvePoint]) -> bool:
+    """Return whether the service met its objective on quieter nodes and missed it on busier ones.
+
+    Otherwise `tolerated_use` only extrapolates.
+    """
+    points = _rising(curve)
+    return bool(points) and points[0].log_ratio <= 0 < points[-1].log_ratio
+
+
 def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -> float:
     """Return the latency at a use; infinity if that is more than `reach` above all samples."""
     points = _rising(curve)

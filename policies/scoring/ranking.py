@@ -1,11 +1,11 @@
-"""Rates nodes for a new pod: by buoyancy, and by the overload that it is expected to add in additive resources.
+"""Rates nodes for a new pod: by buoyancy, and by the risk of overload and missed objectives.
 
 Everything that does not depend on the pod is computed at each poll, and for one node when a pod comes or goes. A
-request then costs one product of a matrix and a vector, and a lookup in `ServiceCosts` if services have limits.
+request then weighs only the nodes that the pod would bring near a limit.
 """
 
 import math
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import repeat
 from typing import Final, NotRequired, TypedDict
@@ -18,17 +18,18 @@ from policies.scope import workload_of
 from policies.scoring.assumed_load import LoadEstimator, with_load
 from policies.scoring.contention import headroom
 from policies.scoring.expected_use import HISTORY_POINTS, expected_use
+from policies.scoring.node_layout import NodeLayout
 from policies.scoring.node_scores import Standings, node_score, node_scores, score_buoyancy
 from policies.scoring.overload import (
     NodeLoads,
     exposure,
     marginal_overload,
-    placement_scores,
     present_load,
     risk_model,
     time_over_limit,
 )
 from policies.scoring.resource_scores import Flags, below
+from policies.scoring.risk_scores import NEAR_LIMIT, NodeRisks, Scores, Spread, is_often_above, scores_by_risk
 from policies.scoring.service_costs import ServiceCosts
 from policies.values.pods import Pod
 from policies.values.resources import CPU
@@ -36,18 +37,14 @@ from policies.values.signals import Confidence, Floats, NodeStanding
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
 UNRANKED: Final = -1
-_UNRANKED_BYTE: Final = np.int8(UNRANKED).tobytes()
 _SCENARIOS: Final = 1 + HISTORY_POINTS
 _UNCONTENDED_SCORE: Final = 2  # a buoyancy above 0.25
 _LEAST_SHARE: Final = 0.001  # of a typical node; a pod that is expected to use nothing still prefers a safe node
-_UNKNOWN_SHARE: Final = 0.05  # of a typical node; beside a service, a pod without history counts as at least this
-_NOTABLE_COST: Final = 0.4  # pods on an overloaded node; a service's pod that misses for a twelfth of the time
-_HARMLESS_SCORE: Final = 3  # 120 points, more than kube-scheduler gives a node for having no requests
-_RUNNERS_UP: Final = 5
-_SHORTLIST: Final = 128  # nodes; weighing every scenario of 5,000 would take 4 ms
+_UNKNOWN_SHARE: Final = 0.05  # of a typical node; a pod without history may well use this much
+_CONTENDED_COST: Final = 1.0  # pods on an overloaded node; for contention that is not a sum of pods' usage
+_MEMORY_COST: Final = 1000.0  # no objective is worth a node that runs out of memory
 _MOST_PACKED: Final = 1000  # pods whose use is remembered
 _ROUNDING: Final = 1e-5  # of a node
-_BURST: Final = 4  # pods that kube-scheduler may place before the first is seen bound
 
 
 class ExpectedLoad(TypedDict):
@@ -73,17 +70,11 @@ class _Resource:
     capacity: Floats
     least_use: float
     load: Floats
+    peak: Floats
 
 
 class RiskRanking:
-    """The scores that nodes get for a new pod. One thread may call `update` while others read.
-
-    Contention that pods' use does not add up to, such as pressure or an SLO breach, caps a node's score at what it
-    would be without ranking.
-
-    A pod whose workload has no history may use far more than is assumed, so a burst of such pods must not all go to
-    the best node. They get the wide steps of `node_scores`, for a load halfway between the present and the peak.
-    """
+    """The risk that a new pod runs on each node. One thread may call `update` while others read."""
 
     def __init__(
         self,
@@ -97,6 +88,7 @@ class RiskRanking:
         """Rank the nodes of `standings`. `workloads` lists, for each of them, the workload of each of its pods."""
         count = len(standings.nodes)
         self.row = standings.row
+        self.layout = NodeLayout(standings.nodes, estimator.nodes)
         self._standings, self._estimator, self._buoyancy = standings, estimator, buoyancy
         self._model, self._tolerances = risk_model(buoyancy), tolerances
         self._pods_per_node = sum(map(len, workloads)) / max(count, 1)
@@ -106,7 +98,9 @@ class RiskRanking:
         # The extra last row stands for all unknown nodes. The extra last column is each node's `exposure`.
         self._weights = np.zeros((count + 1, len(ranked) * _SCENARIOS + 1), np.float32)
         self._ceilings = np.full(count + 1, UNRANKED, np.int8)
-        self._unknown_pod_scores = self._ceilings.copy()
+        self._contention_costs = np.zeros(count + 1)
+        self._congested: Flags = np.zeros(count + 1, np.bool_)
+        self._chances = self._model.weights(_SCENARIOS)
         self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
         self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
         self._cpu = next((one for one in self._resources if one.name == CPU), None)
@@ -129,63 +123,74 @@ class RiskRanking:
         """Return the rows to pass to `scores` for some node names."""
         return np.fromiter(map(self.row.get, nodes, repeat(-1)), np.intp, len(nodes))
 
-    def scores(self, pod: Pod, rows: NDArray[np.intp]) -> NDArray[np.int8]:
-        """Return the pod's score on each of the nodes, or `UNRANKED` for a node that is not fully measured."""
-        workload = workload_of(pod)
-        if self._services is not None and self._cpu is not None:
-            scores = self._ceilings.take(rows)
-            if (ranked := scores != UNRANKED).any():
-                found = self._scores_among_services(pod, rows[ranked], services=self._services, cpu=self._cpu)
-                scores[ranked] = np.minimum(scores[ranked], found)
-            return scores
-        if not self._has_history(workload):
-            return self._unknown_pod_scores.take(rows)
-        added, ceilings = self._added_overload(self._use(pod), rows), self._ceilings.take(rows)
-        if _UNRANKED_BYTE not in ceilings.tobytes():
-            return np.minimum(ceilings, placement_scores(added))
-        ranked = ceilings != UNRANKED
-        ceilings[ranked] = np.minimum(ceilings[ranked], placement_scores(added[ranked]))
-        return ceilings
+    def scores(
+        self,
+        pod: Pod,
+        rows: NDArray[np.intp],
+        *,
+        find_spread: Callable[[], Spread] | None = None,
+        filtered_out: bool = False,
+    ) -> Scores:
+        """Return the pod's score on each of the nodes, by `scores_by_risk`. By default the pod has no siblings."""
+        find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
+        return scores_by_risk(self._risks(pod, rows), find_spread, filtered_out=filtered_out)
 
-    def _has_history(self, workload: str) -> bool:
-        return any(self._estimator.has_history(workload, one.name) for one in self._resources)
+    def _risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
+        """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
+        cost = self._contention_costs.take(rows)
+        unsafe = self._congested.take(rows)
+        measured = self._ceilings.take(rows) != UNRANKED
+        if measured.all():
+            forecast = self._forecast_risks(pod, rows)
+            return NodeRisks(cost=cost + forecast.cost, unsafe=unsafe | forecast.unsafe)
+        if measured.any():
+            forecast = self._forecast_risks(pod, rows[measured])
+            cost[measured] += forecast.cost
+            unsafe[measured] |= forecast.unsafe
+            cost[~measured] += np.median(cost[measured])
+            unsafe[~measured] |= np.median(unsafe[measured]) > 0
+        return NodeRisks(cost=cost, unsafe=unsafe)
+
+    def _forecast_risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
+        """Return the risks of overload and of missed objectives on fully measured nodes."""
+        use = self._use(pod)
+        risks = self._overload_risks(use, rows)
+        if self._services is None or self._cpu is None:
+            return risks
+        workload = workload_of(pod)
+        cores = use[self._cpu.columns]
+        if not self._estimator.has_history(workload, CPU):
+            cores = np.maximum(cores, self._cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
+        misses = self._services.risks(workload, rows, cores)
+        return NodeRisks(cost=risks.cost + misses.cost, unsafe=risks.unsafe | misses.unsafe)
+
+    def _overload_risks(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
+        limit = self._model.limit
+        cost = np.zeros(len(rows))
+        unsafe = np.zeros(len(rows), np.bool_)
+        near_limit = np.zeros(len(rows), np.bool_)
+        for resource in self._resources:
+            pod_use = use[resource.columns]
+            capacity = resource.capacity.take(rows)
+            highest_load = resource.peak.take(rows) + pod_use.max() / capacity
+            near_limit |= highest_load > limit - NEAR_LIMIT
+            # Only these nodes can pass the limit. Whether they do depends on when the pod and the node peak.
+            doubtful = np.flatnonzero(highest_load > limit)
+            if not len(doubtful):
+                continue
+            load = resource.load.take(rows[doubtful], axis=0) + pod_use / capacity[doubtful, None]
+            unsafe[doubtful] |= is_often_above(load, limit, self._chances)
+            if resource is not self._cpu:
+                cost[doubtful[load[:, 0] > limit]] += _MEMORY_COST
+        if near_limit.any():
+            overload = self._added_overload(use, rows)
+            cost += near_limit * overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
+        return NodeRisks(cost=cost, unsafe=unsafe)
 
     def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
         weights = self._weights
         # Copying a row costs more than multiplying it.
         return weights.take(rows, axis=0) @ use if 3 * len(rows) < len(weights) else (weights @ use).take(rows)
-
-    def _scores_among_services(
-        self, pod: Pod, rows: NDArray[np.intp], *, services: ServiceCosts, cpu: _Resource
-    ) -> NDArray[np.int8]:
-        """Score measured nodes by overload and missed objectives. One that costs notably more than the best gets 0.
-
-        The runners-up are raised if kube-scheduler's own scores might otherwise choose such a node, or if a burst would
-        make the best node one. It counts the pods that it has just placed, so it spreads a burst over close scores.
-        """
-        workload, use, pods = workload_of(pod), self._use(pod), max(self._pods_per_node, 1.0)
-        cores, known = use[cpu.columns], self._has_history(workload)
-        if not known:
-            cores = np.maximum(cores, cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
-        overload = self._added_overload(use, rows)
-        every, listed = np.zeros(len(rows), np.int8), np.arange(len(rows))
-        if len(rows) > _SHORTLIST:
-            excess = services.rough_excess(workload, rows, cores) + pods * overload
-            capped = self._ceilings.take(rows) < _HARMLESS_SCORE
-            every, listed = (excess < 0).view(np.int8), (excess + capped).argpartition(_SHORTLIST)[:_SHORTLIST]
-            rows, overload = rows[listed], overload[listed]
-        cost = services.added(workload, rows, cores) + overload * (pods / self._model.penalty)
-        for one in self._resources:
-            if one is not cpu:  # no objective is worth a node that runs out of memory
-                short = one.load[rows, 0] + use[one.columns.start] / one.capacity.take(rows) > self._model.limit
-                cost[short] += cost.max() + _NOTABLE_COST
-        scores = placement_scores(cost) if known else self._unknown_pod_scores.take(rows)
-        harmful = cost >= cost.min() + _NOTABLE_COST
-        if harmful.any() or services.added(workload, rows[[cost.argmin()]], _BURST * cores)[0] > _NOTABLE_COST:
-            last = min(_RUNNERS_UP, len(cost) - 1)
-            scores[(cost <= np.partition(cost, last)[last]) & (scores < _HARMLESS_SCORE)] = _HARMLESS_SCORE
-        every[listed] = np.where(harmful, 0, np.maximum(scores, every[listed]))
-        return every
 
     def is_tolerated(self, pod: Pod, node: str, *, share: float) -> bool:
         """Return whether a pod and a node's services tolerate its present CPU use with `share` more."""
@@ -274,15 +279,24 @@ class RiskRanking:
             if len(known := capacity[capacity > 0]):
                 columns = slice(len(found) * _SCENARIOS, (len(found) + 1) * _SCENARIOS)
                 least, load = _LEAST_SHARE * float(known.mean()), np.full((len(nodes), _SCENARIOS), math.nan)
+                peak = np.full(len(nodes), math.nan)
                 found.append(
-                    _Resource(name=name, index=index, columns=columns, capacity=capacity, least_use=least, load=load)
+                    _Resource(
+                        name=name,
+                        index=index,
+                        columns=columns,
+                        capacity=capacity,
+                        least_use=least,
+                        load=load,
+                        peak=peak,
+                    )
                 )
         return found
 
     def _fill(self, rows: slice, assumed: Floats, workloads: Sequence[Sequence[str]]) -> None:
         standings, newest = self._standings, self._standings.newest
         scores, known = with_load(newest.scores[:, rows], assumed), standings.full[rows]
-        weights, raised = np.zeros((len(workloads), self._weights.shape[1])), scores.copy()
+        weights = np.zeros((len(workloads), self._weights.shape[1]))
         for place, one in enumerate(self._resources):
             capacity, pressure = one.capacity[rows], self._estimator.saturation.pressure[one.index, rows, -1]
             present = present_load(scores[one.index], pressure, self._buoyancy) * capacity
@@ -294,14 +308,26 @@ class RiskRanking:
             one.load[rows], weights[:, one.columns] = nodes.load, marginal_overload(nodes)
             weights[:, -1] += exposure(nodes, pods_per_node=self._pods_per_node)
             peak = nodes.load.max(axis=1)
+            one.peak[rows] = peak
             self._peak_room[place, rows] = (self._model.limit - 2 * self._model.error + _ROUNDING - peak) * capacity
-            raised[one.index] += (peak - nodes.load[:, 0]) / 2
             known = known & (capacity > 0)
         rest = score_buoyancy(headroom(scores[self._others]), newest.slack[rows], newest.include)
         ceilings = node_scores(np.fmin(rest, 1.0)) * (headroom(scores) > 0)
         self._weights[rows] = np.where(known[:, None], weights, 0.0)
         self._ceilings[rows] = np.where(known, ceilings, UNRANKED)
-        self._unknown_pod_scores[rows] = np.minimum(self._ceilings[rows], node_scores(headroom(raised)))
+        self._fill_contention(rows, scores, ranked=known)
+
+    def _fill_contention(self, rows: slice, scores: Floats, *, ranked: Flags) -> None:
+        """Judge what no forecast covers: pressure, missed SLOs, and whatever is known of a partly measured node."""
+        newest = self._standings.newest
+        threshold = self._buoyancy.filter_below
+        present_headroom = headroom(scores)
+        unforecast_headroom = np.where(ranked, headroom(scores[self._others]), present_headroom)
+        contended = below(unforecast_headroom, threshold + NEAR_LIMIT)
+        if newest.include != "off":
+            contended |= newest.slack[rows] <= 0
+        self._contention_costs[rows] = np.where(contended, _CONTENDED_COST, 0.0)
+        self._congested[rows] = below(present_headroom, threshold)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -13,12 +13,16 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.policy import Policy
+from policies.scoring.latency_curve import shows_limit
 from policies.scoring.overload import RiskModel, expected_misses, time_over_limit
 from policies.scoring.resource_scores import Flags
+from policies.scoring.risk_scores import NodeRisks, is_often_above
 from policies.values.signals import Floats
 from policies.values.tolerances import NO_TOLERANCES, SHARED_UP_TO, Tolerances
 
 _VALID_FOR: Final = 3 * 3600.0  # seconds; outlasts two missed runs of an hourly CronJob
+_SHORTLIST: Final = 128  # nodes; weighing every scenario of 5,000 would take 4 ms
+_UNLISTED_COST: Final = 1.0  # pods on an overloaded node
 _STEP: Final = 0.01
 _USES: Final[Floats] = SHARED_UP_TO + _STEP * np.arange(81, dtype=np.float64)  # the columns of the tables
 
@@ -55,6 +59,7 @@ class ServiceCosts:
         self._limits = np.full(count, math.inf)
         self._load = np.zeros((count, scenarios), np.float32)
         self._usual = np.zeros(count, np.float32)
+        self._peak = np.zeros(count, np.float32)
         self._per_core = np.zeros(count, np.float32)
         self._tables = np.zeros((count, len(_USES)), np.float32)
         self._present = np.zeros(count, np.float32)
@@ -69,8 +74,50 @@ class ServiceCosts:
         self._tables[rows] = pods @ self._kind_costs
         # Unmeasured nodes are not ranked, but their rows must be valid places in the tables.
         self._load[rows], self._per_core[rows] = np.fmax(use / capacity[:, None], 0.0), np.fmax(1 / capacity, 0.0)
-        self._usual[rows] = (self._load[rows] @ self._chances + self._load[rows].max(axis=1)) / 2
+        self._peak[rows] = self._load[rows].max(axis=1)
+        self._usual[rows] = (self._load[rows] @ self._chances + self._peak[rows]) / 2
         self._present[rows] = self._cost(np.arange(*rows.indices(len(self._limits))), self._load[rows])
+
+    def risks(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> NodeRisks:
+        """Return what a pod of a workload risks on each node, if it uses so many cores in each scenario.
+
+        Only the pod's own objective makes a node unsafe. The objectives of the node's other pods add to its cost.
+        """
+        highest_load = self._peak.take(rows) + self._per_core.take(rows) * use.max()
+        unsafe = self.shuns(workload, rows)
+        own_limit = self._observed_limit(workload)
+        doubtful = np.flatnonzero(highest_load > own_limit)
+        if len(doubtful):
+            unsafe[doubtful] |= is_often_above(self.load(rows[doubtful], use), own_limit, self._chances)
+
+        risky_load = np.maximum(self.limits(workload, rows) - 2 * self._model.error, SHARED_UP_TO)
+        near_limit = np.flatnonzero(unsafe | (highest_load > risky_load))
+        cost = np.zeros(len(rows))
+        if len(near_limit):
+            cost[near_limit] = self._shortlisted_costs(workload, rows[near_limit], use)
+        return NodeRisks(cost=cost, unsafe=unsafe)
+
+    def _observed_limit(self, workload: str) -> float:
+        """Return the CPU usage of a node above which a workload was seen to miss its objective, or infinity.
+
+        Until a service has been seen on both sides of its limit, that is a guess, and no reason to give up a replica's
+        node. Nor is a node that is half idle.
+        """
+        service = self._known.services.get(workload)
+        # A very large report leaves the samples out, so a limit without any is taken as it is.
+        if service is None or (service.curve and not shows_limit(service.curve)):
+            return math.inf
+        return max(self._known.own_limit(workload), SHARED_UP_TO)
+
+    def _shortlisted_costs(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> Floats:
+        """Return `added` for the most promising nodes. The others count as harmful, and no better than any of those."""
+        if len(rows) <= _SHORTLIST:
+            return self.added(workload, rows, use).astype(np.float64)
+        shortlist = self.rough_excess(workload, rows, use).argpartition(_SHORTLIST)[:_SHORTLIST]
+        listed_costs = self.added(workload, rows[shortlist], use)
+        cost = np.full(len(rows), max(float(listed_costs.max()), _UNLISTED_COST))
+        cost[shortlist] = listed_costs
+        return cost
 
     def load(self, rows: NDArray[np.intp], use: NDArray[np.float32]) -> NDArray[np.float32]:
         """Return the nodes' expected CPU use, as shares, with so many more cores in each scenario."""

@@ -10,6 +10,7 @@ from policies.scoring.expected_use import deviations, expected_use, history_time
 from policies.scoring.node_scores import EXTENDER_POINTS
 from policies.scoring.overload import NodeLoads, RiskModel
 from policies.scoring.resource_scores import Flags, below
+from policies.scoring.risk_scores import NEAR_LIMIT, NodeRisks, Spread, is_often_above, scores_by_risk
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
@@ -21,7 +22,7 @@ _SWAPPED_PODS: Final = 8  # of a hot node, those whose leaving relieves it most
 
 
 class OverloadStrategy(ExtenderStrategy):
-    """Ranks nodes by the overload that a new pod adds, and moves or swaps the pods that lower it most."""
+    """Keeps new pods off the nodes at risk of overload, and moves or swaps the pods that lower it most."""
 
     def __init__(self, policy: Policy, model: RiskModel | None = None, *, swaps: bool = True) -> None:
         super().__init__(policy)
@@ -65,13 +66,30 @@ class OverloadStrategy(ExtenderStrategy):
             nodes[destination] += pods[pod]
 
     def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
-        """Add the extender's points for the rank of the overload that the pod adds."""
-        nodes = self._nodes(cluster)
-        added = overload.marginal_overload(nodes) @ self._use(cluster)[0][pod]
-        added += overload.exposure(nodes, pods_per_node=len(cluster.node) / len(cluster.cores))
+        """Add the extender's points, which only nodes at risk lose."""
+        candidates = np.flatnonzero(feasible)
+        siblings = cluster.siblings[cluster.history.workload[pod], candidates]
+        scores = scores_by_risk(
+            self.risks(cluster, pod, candidates),
+            lambda: Spread.over_nodes(siblings.astype(np.intp)),
+            filtered_out=bool(self._congested(cluster).any()),
+        )
         points = cluster.least_allocated(pod)
-        points[feasible] += EXTENDER_POINTS * overload.placement_scores(added[feasible]).astype(np.intp)
+        points[candidates] += EXTENDER_POINTS * scores.astype(np.intp)
         return points
+
+    def risks(self, cluster: ModelCluster, pod: int, candidates: Indices) -> NodeRisks:
+        """Return what a new pod risks on each candidate node, as the extender's `RiskRanking` does."""
+        nodes = self._nodes(cluster)
+        use = self._use(cluster)[0][pod]
+        pods_per_node = len(cluster.node) / len(cluster.cores)
+        added = overload.marginal_overload(nodes) @ use + overload.exposure(nodes, pods_per_node=pods_per_node)
+        highest_load = nodes.load.max(axis=1) + use.max() / nodes.capacity
+        near_limit = highest_load > self.model.limit - NEAR_LIMIT
+        cost = near_limit * added * pods_per_node / self.model.penalty
+        load = nodes.load + use / nodes.capacity[:, None]
+        unsafe = is_often_above(load, self.model.limit, self.model.weights(len(use))) | self._congested(cluster)
+        return NodeRisks(cost=cost[candidates], unsafe=unsafe[candidates])
 
     def _congested(self, cluster: ModelCluster) -> Flags:
         return below(1.0 - self.cpu_scores(cluster.load), self.policy.buoyancy.filter_below)

@@ -12,7 +12,7 @@ from policies.placement.saved_ranking import rank_snapshot
 from policies.scope import workload_of
 from policies.scoring.expected_use import HISTORY_POINTS
 from policies.scoring.node_scores import NodeSlacks
-from policies.values.tolerances import Service, Tolerances
+from policies.values.tolerances import CurvePoint, Service, Tolerances
 from sources.kube.tolerances import TOLERANCES, encode_tolerances
 from tests import recordings
 from tests.builders import NOW, make_cluster, make_resources
@@ -37,11 +37,11 @@ def extender(cpu, limits, *, policy=PROTECTING, past=STEADY, **changes):
 def test_heavy_pod_avoids_the_emptiest_node_if_it_would_pass_a_residents_limit():
     one = extender({"n1": 0.4, "n3": 0.5, "n4": 0.55}, {"day": 0.6})
 
-    assert one.scores(["n1", "n3", "n4", "silent", "unknown"]) == [0, 4, 3, 3, 3]
-    assert one.scores(["silent"]) == [0]
+    assert one.scores(["n1", "n3", "n4", "silent", "unknown"]) == [1, 4, 4, 4, 4]
+    assert one.scores(["silent"]) == [4]
 
 
-@pytest.mark.parametrize(("millicores", "expected"), [(1000, [0, 3]), (100, [3, 2])])
+@pytest.mark.parametrize(("millicores", "expected"), [(1000, [1, 4]), (100, [4, 4])])
 def test_workload_without_history_counts_as_its_request(millicores, expected):
     one = extender({"n1": 0.4, "n3": 0.55}, {"day": 0.66})
 
@@ -51,15 +51,37 @@ def test_workload_without_history_counts_as_its_request(millicores, expected):
 def test_service_gets_points_only_where_it_will_be_well():
     one = extender({"n2": 0.2, "n3": 0.25, "n4": 0.4, "n5": 0.45}, {"shop": 0.6})
 
-    assert one.scores(["n2", "n3", "n4", "n5"]) == [4, 3, 0, 0]
+    assert one.scores(["n2", "n3", "n4", "n5"]) == [4, 4, 0, 0]
 
 
-def test_residents_limit_counts_at_its_peak():
-    assert extender({"n1": 0.05, "n3": 0.4}, {"day": 0.6}, past=PAST).scores(["n1", "n3"]) == [0, 4]
+def test_service_has_no_preference_among_nodes_that_are_well_within_its_limit():
+    one = extender({"n3": 0.0, "n4": 0.2, "n5": 0.35}, {"shop": 0.7})
+
+    assert one.scores(["n3", "n4", "n5"]) == [4, 4, 4]
 
 
 @pytest.mark.parametrize(
-    ("workload", "until", "expected"), [("shop", NOW + 1, [0, 4]), ("shop", NOW, [4, 1]), ("night", NOW + 1, [4, 3])]
+    ("log_ratios", "expected"),
+    [((-0.3, 0.3), 0), ((-0.3, -0.1), 1), ((0.1, 0.3), 1)],
+    ids=["seen well and missing", "never seen missing", "never seen well"],
+)
+def test_only_an_observed_limit_rules_a_node_out(log_ratios, expected):
+    curve = tuple(CurvePoint(use, ratio, 5.0) for use, ratio in zip((0.4, 0.7), log_ratios, strict=True))
+    services = {workload_of(pod("shop")): Service(tolerates=0.6, curve=curve)}
+
+    assert extender({"n3": 0.1, "n4": 0.45}, {}, services=services).scores(["n3", "n4"]) == [4, expected]
+
+
+def test_half_idle_node_is_safe_whatever_a_service_is_thought_to_tolerate():
+    assert extender({"n3": 0.0, "n4": 0.2}, {"shop": 0.3}).scores(["n3", "n4"]) == [4, 4]
+
+
+def test_residents_limit_counts_at_its_peak():
+    assert extender({"n1": 0.05, "n3": 0.4}, {"day": 0.6}, past=PAST).scores(["n1", "n3"]) == [1, 4]
+
+
+@pytest.mark.parametrize(
+    ("workload", "until", "expected"), [("shop", NOW + 1, [0, 4]), ("shop", NOW, [4, 4]), ("night", NOW + 1, [4, 4])]
 )
 def test_only_a_service_avoids_a_node_and_only_while_it_is_suspect(workload, until, expected):
     one = extender({"n1": 0.1, "n3": 0.4}, {"shop": None}, suspects={"n1": until})
@@ -69,7 +91,7 @@ def test_only_a_service_avoids_a_node_and_only_while_it_is_suspect(workload, unt
 
 @pytest.mark.parametrize("changes", [{"at": NOW - 4 * 3600}, {"policy": POLICY}], ids=["old", "rule off"])
 def test_limits_are_ignored(changes):
-    assert extender({"n1": 0.4, "n3": 0.5}, {"day": 0.6}, **changes).scores(["n1", "n3"]) == [4, 1]
+    assert extender({"n1": 0.4, "n3": 0.5}, {"day": 0.6}, **changes).scores(["n1", "n3"]) == [4, 4]
 
 
 @pytest.mark.parametrize("limit", [None, 0.05])
@@ -86,7 +108,7 @@ def test_bound_service_brings_its_limit_at_once():
 
     one.board.turn(one.cache.put(pod("day", "day-1", node="n3", bound_at=NOW + 1), now=NOW + 1))
 
-    assert one.scores(["n3", "n4"]) == [0, 4]
+    assert one.scores(["n3", "n4"]) == [1, 4]
 
 
 @pytest.mark.parametrize("service", ["day", "shop"])
@@ -136,12 +158,20 @@ def test_annotation_is_decoded_once_and_a_broken_one_is_ignored():
     assert not broken.tolerances.services
 
 
-def test_among_many_nodes_the_best_is_found_and_a_harmful_one_gets_nothing():
+def test_among_many_nodes_only_a_harmful_one_loses_points():
     cpu = {"n1": 0.4} | {f"m{at}": 0.45 + at / 2000 for at in range(200)}
 
-    harmful, best, *others = extender(cpu, {"day": 0.6}).scores([*cpu])
+    harmful, *others = extender(cpu, {"day": 0.6}).scores([*cpu])
 
-    assert (harmful, best, {*others}) == (0, 4, {1, 2, 3})
+    assert (harmful, {*others}) == (1, {4})
+
+
+def test_among_many_nodes_near_a_services_limit_the_best_is_found():
+    cpu = {f"m{at}": 0.3 + at / 4500 for at in range(200)}
+
+    best, *_, worst = extender(cpu, {"shop": 0.6}).scores([*cpu])
+
+    assert (best, worst) == (4, 1)
 
 
 def test_a_suspect_node_is_described_as_such_without_a_limit():

@@ -15,18 +15,18 @@ from evaluation.recorded.clusters import ClusterKind
 from evaluation.recorded.traces import TRACES, load_trace
 from policies.model.loading import load
 from policies.model.policy import Policy
-from policies.scoring import overload
 from policies.scoring.node_scores import EXTENDER_POINTS, HIGHEST_SCORE
 from policies.scoring.resource_scores import Flags
+from policies.scoring.risk_scores import NodeRisks
 from policies.scoring.service_costs import ServiceCosts
 from policies.values.signals import Floats
 from policies.values.tolerances import Service, Tolerances
 from simulator.estimate.cluster import ModelCluster
+from simulator.estimate.history import Indices
 from simulator.estimate.outcome import HOT
 from simulator.estimate.overload import OverloadStrategy
 
 _PLACEMENTS: Final = ("load", "objectives", "pack")
-_NOTABLE_COST, _RUNNERS_UP = 0.4, 5  # as in `RiskRanking`
 _ROOMY: Final = 0.5  # of a cluster that is worth packing: its requests, and its peak
 
 
@@ -51,19 +51,11 @@ class _AmongServices(OverloadStrategy):
         if self._changed is not None:
             self._changed |= {int(cluster.node[pod]), destination}
 
-    def score(self, cluster: ModelCluster, pod: int, feasible: Flags) -> Floats:
-        nodes, use, rows = self._nodes(cluster), self._use(cluster)[0][pod], np.flatnonzero(feasible)
-        pods = len(cluster.node) / len(cluster.cores)
-        added = overload.marginal_overload(nodes) @ use + overload.exposure(nodes, pods_per_node=pods)
-        misses = self._current_costs(cluster).added(str(cluster.history.workload[pod]), rows, use.astype(np.float32))
-        cost = misses + added[rows] * pods / self.model.penalty
-        scores, harmful = overload.placement_scores(cost).astype(np.intp), cost >= cost.min() + _NOTABLE_COST
-        if harmful.any():
-            best = cost.argsort()[: _RUNNERS_UP + 1]
-            scores[best] = np.maximum(scores[best], HIGHEST_SCORE - 1)
-        points = cluster.least_allocated(pod)
-        points[rows] += EXTENDER_POINTS * np.where(harmful, 0, scores)
-        return points
+    def risks(self, cluster: ModelCluster, pod: int, candidates: Indices) -> NodeRisks:
+        overload = super().risks(cluster, pod, candidates)
+        cores = self._use(cluster)[0][pod].astype(np.float32)
+        misses = self._current_costs(cluster).risks(str(cluster.history.workload[pod]), candidates, cores)
+        return NodeRisks(cost=overload.cost + misses.cost, unsafe=overload.unsafe | misses.unsafe)
 
     def _current_costs(self, cluster: ModelCluster) -> ServiceCosts:
         use, count = self._use(cluster)[1], len(cluster.cores)

@@ -1,0 +1,91 @@
+"""Describes where a new pod's siblings are among the candidate nodes, so that scores can keep the workload spread.
+
+Siblings are the other pods of its controller. As in kube-scheduler, the pods of an older ReplicaSet do not count.
+"""
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple, TypeAlias
+
+import numpy as np
+
+from policies.feasibility.preferences import ZONE, avoids, preferences_of
+from policies.feasibility.scheduler_scores import HOSTNAME
+from policies.scoring.node_layout import NodeLayout
+from policies.scoring.ranking import RiskRanking
+from policies.scoring.resource_scores import Flags
+from policies.scoring.risk_scores import NO_ZONE, Counts, Spread
+from policies.values.pods import Pod
+from policies.values.resources import LabelSelector
+
+
+class Siblings(NamedTuple):
+    """The node of each bound sibling, and the number of siblings that were placed too recently to be seen bound."""
+
+    nodes: Sequence[str] = ()
+    unseen: int = 0
+
+
+SiblingsOf: TypeAlias = Callable[[Pod], Siblings]
+
+
+def no_siblings(_pod: Pod) -> Siblings:
+    """Stand in for `SiblingsOf` where the other pods are not known."""
+    return Siblings()
+
+
+def sibling_nodes(pod: Pod, others: Iterable[Pod]) -> list[str]:
+    """Return the node of each pod among `others` that has the pod's controller, and is not on its way out."""
+    owner = pod.owner
+    if owner is None:
+        return []
+    return [
+        other.node
+        for other in others
+        if other.owner == owner and other.namespace == pod.namespace and other.uid != pod.uid
+        if other.node is not None and not other.terminating and not other.ended
+    ]
+
+
+def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Counts) -> Spread:
+    """Return the pod's spread over the candidate nodes, which are given as rows of the ranking."""
+    zones = ranking.layout.zones
+    sibling_rows = ranking.rows_of(siblings.nodes)
+    # All unknown nodes share one row, so a count for it would say nothing about any of them.
+    known_rows = sibling_rows[sibling_rows >= 0]
+    by_node = np.bincount(known_rows, minlength=len(zones))
+    by_zone = np.bincount(zones[known_rows], minlength=len(zones))
+    by_zone[NO_ZONE] = 0
+    candidate_zones = zones.take(rows)
+    return Spread(
+        on_node=by_node.take(rows),
+        in_zone=by_zone.take(candidate_zones),
+        zone=candidate_zones,
+        bound=len(siblings.nodes),
+        unseen=siblings.unseen,
+        avoided=_avoided_nodes(pod, ranking.layout).take(rows),
+        has_other_preferences=_has_other_preferences(pod),
+    )
+
+
+def _avoided_nodes(pod: Pod, layout: NodeLayout) -> Flags:
+    """Return by row whether a node has a `PreferNoSchedule` taint that the pod does not tolerate."""
+    avoided = np.zeros(len(layout.zones), np.bool_)
+    for taint, rows in layout.soft_taints.items():
+        if avoids(pod.constraints, taint):
+            avoided[rows] = True
+    return avoided
+
+
+def _has_other_preferences(pod: Pod) -> bool:
+    """Return whether a pod prefers anything else than its own replicas on different nodes and zones."""
+    preferences = preferences_of(pod)
+    if preferences.nodes:
+        return True
+    for weight, term in preferences.pods:
+        if weight > 0 or not _spreads_replicas(pod, term.topology_key, term.selector):
+            return True
+    return not all(_spreads_replicas(pod, rule.topology_key, rule.selector) for rule in preferences.spread)
+
+
+def _spreads_replicas(pod: Pod, topology_key: str, selector: LabelSelector | None) -> bool:
+    return topology_key in {HOSTNAME, ZONE} and selector is not None and selector.matches(pod.labels)

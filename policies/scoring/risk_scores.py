@@ -1,0 +1,163 @@
+"""Turns the risk that a new pod runs on each node into the extender's scores. See docs/design/overload.md.
+
+A node is in one of three states for a pod:
+
+* *calm*: it stays well below its limits. Calm nodes all get the same score, so kube-scheduler decides among them.
+* *near a limit*: it loses points, but only to a node that spreads the pod's workload as well.
+* *unsafe*: the pod would overload it, or miss its own objective there. Only that outweighs spread and preferences.
+"""
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Final, NamedTuple, TypeAlias
+
+import numpy as np
+from numpy.typing import NDArray
+
+from policies.scoring.node_scores import HIGHEST_SCORE
+from policies.scoring.resource_scores import Flags
+from policies.values.signals import Floats
+
+Scores: TypeAlias = NDArray[np.int8]
+Counts: TypeAlias = NDArray[np.intp]
+
+NO_ZONE: Final = 0
+NEAR_LIMIT: Final = 0.1  # of a node; a peak this close to the overload threshold is a risk
+_UNSAFE_SHARE: Final = 0.099  # of the time: the present alone, or any two moments of the last day
+_UNSAFE_SCORE: Final = 0
+_LOWEST_SAFE_SCORE: Final = 1  # 120 points behind the best, which outweighs any difference in requests
+_COST_STEPS: Final = np.array([0.01, 0.1, 0.4])  # a node loses a point for each that it costs more than the best
+
+
+class NodeRisks(NamedTuple):
+    """What a new pod risks on each candidate node.
+
+    `cost` is the harm that it is expected to add, counted in pods on an overloaded node. It is 0 on a calm node.
+    """
+
+    cost: Floats
+    unsafe: Flags
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Spread:
+    """Where a new pod's siblings are. Each array has an element for each candidate node.
+
+    Attributes:
+        on_node: the siblings on the node.
+        in_zone: the siblings in the node's zone.
+        zone: a number for the node's zone, or `NO_ZONE`.
+        bound: all siblings that have a node, also those on other nodes than the candidates.
+        unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
+        avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
+        has_other_preferences: whether the pod prefers some nodes for another reason than to keep replicas apart.
+    """
+
+    on_node: Counts
+    in_zone: Counts
+    zone: Counts
+    bound: int
+    unseen: int = 0
+    avoided: Flags
+    has_other_preferences: bool = False
+
+    @staticmethod
+    def over_nodes(on_node: Counts) -> "Spread":
+        """Return the spread of a pod without preferences, over nodes without zones or taints."""
+        count = len(on_node)
+        return Spread(
+            on_node=on_node,
+            in_zone=np.zeros(count, np.intp),
+            zone=np.full(count, NO_ZONE, np.intp),
+            bound=int(on_node.sum()),
+            avoided=np.zeros(count, np.bool_),
+        )
+
+
+def is_often_above(load: NDArray[np.floating], limit: float, weights: NDArray[np.floating]) -> Flags:
+    """Return for each row of scenarios whether the load is above a limit now, or for a tenth of the time."""
+    return np.asarray((load > limit) @ weights >= _UNSAFE_SHARE)
+
+
+def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filtered_out: bool = False) -> Scores:
+    """Return a score from 0 to 4 for each candidate node.
+
+    `filtered_out` says that there are overloaded nodes which the filter keeps from being candidates.
+    """
+    scores = np.full(len(risks.cost), HIGHEST_SCORE, np.int8)
+    rules_out_nodes = filtered_out or bool(risks.unsafe.any())
+    if not len(scores) or not (rules_out_nodes or risks.cost.any()):
+        return scores
+
+    # If every node is unsafe, the pod still has to go somewhere.
+    usable = risks.unsafe if risks.unsafe.all() else ~risks.unsafe
+    spread = find_spread()
+    wanted = usable & ~spread.avoided
+    if not wanted.any():
+        wanted = usable
+
+    # Any difference between usable nodes could outweigh a preference with a low weight.
+    if not spread.has_other_preferences:
+        scores = _scores_by_cost(risks.cost, spread, among=wanted)
+        if rules_out_nodes:
+            scores[_single_points_of_failure(spread, among=wanted)] = _LOWEST_SAFE_SCORE
+    scores[~usable] = _UNSAFE_SCORE
+    return scores
+
+
+def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
+    """Let the cost choose among the nodes that keep the spread, and never in favour of any other node."""
+    if spread.unseen:
+        choices = among
+        acceptable_cost = _cost_with_room_in_each_zone(cost, spread, among=among)
+    else:
+        choices = _best_spread(spread, among=among)
+        acceptable_cost = cost[choices].min()
+
+    scores = np.full(len(cost), HIGHEST_SCORE, np.int8)
+    for step in _COST_STEPS:
+        scores -= cost > acceptable_cost + step
+    return np.where(choices, scores, np.minimum(scores, scores[choices].min()))
+
+
+def _best_spread(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes with the fewest siblings nearby, as kube-scheduler's default topology spread weighs them."""
+    if not spread.bound:
+        return among
+    node_weight = math.log(len(among) + 2)
+    zone_weight = math.log(np.count_nonzero(np.bincount(spread.zone)) + 2)
+    crowding = node_weight * spread.on_node + zone_weight * spread.in_zone
+    return np.asarray(among & (crowding == crowding[among].min()))
+
+
+def _cost_with_room_in_each_zone(cost: Floats, spread: Spread, *, among: Flags) -> float:
+    """Return the lowest cost up to which every zone has a node without a sibling, wherever the unseen ones went.
+
+    In a burst, only kube-scheduler knows where the last pods went. It needs equal scores to choose from.
+    """
+    acceptable_cost = 0.0
+    for zone in np.flatnonzero(np.bincount(spread.zone[among])):
+        in_zone = among & (spread.zone == zone)
+        costs = cost[in_zone & (spread.on_node == 0)]
+        if len(costs) <= spread.unseen:
+            needed = cost[in_zone].max()
+        else:
+            needed = np.partition(costs, spread.unseen)[spread.unseen]
+        acceptable_cost = max(acceptable_cost, float(needed))
+    return acceptable_cost
+
+
+def _single_points_of_failure(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes that would leave the whole workload on one node or in one zone, if there is another choice.
+
+    kube-scheduler's second choice may be a node that Bayplan has ruled out. Its third can then be the sibling's.
+    """
+    if spread.bound and not spread.unseen:
+        same_zone = spread.in_zone == spread.bound
+        if same_zone.any() and (among & ~same_zone & (spread.zone != NO_ZONE)).any():
+            return np.asarray(same_zone)
+        same_node = spread.on_node == spread.bound
+        if (among & ~same_node).any():
+            return np.asarray(same_node)
+    return np.zeros(len(among), np.bool_)

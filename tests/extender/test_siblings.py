@@ -1,0 +1,75 @@
+"""A sibling counts from the moment it passes the filter: first as unseen, then on its node."""
+
+from dataclasses import replace
+
+import pytest
+
+from extender.memory import ReplicaState, WatchDispatcher
+from extender.state import CompiledPolicy
+from policies.model.loading import load
+from policies.placement.siblings import Siblings
+from policies.values.cluster import PODS
+from policies.values.pods import Owner
+from simulator.cluster import deployment
+from sources.kube.informers import ObjectChange
+from sources.runtime import SystemClock
+from tests.builders import make_pod
+from tests.policies.placement.test_siblings import prefers_spot
+
+OWNER = Owner("StatefulSet", "shop")
+FIRST = make_pod("shop-0", node=None, owner=OWNER)
+SECOND = make_pod("shop-1", node=None, owner=OWNER)
+
+
+def compiled(text="preset: recommended-v2"):
+    return CompiledPolicy.of(load(text, file="policy").policy, digest="", own_namespace="bayplan-system")
+
+
+@pytest.fixture
+def memory():
+    memory = ReplicaState.under(compiled())
+    memory.siblings.passed_filter(FIRST, now=0.0)
+    memory.siblings.passed_filter(SECOND, now=1.0)
+    return memory
+
+
+def change(memory, before, after):
+    WatchDispatcher(memory=memory, clock=SystemClock())(ObjectChange(kind=PODS, before=before, after=after))
+
+
+def test_pod_that_passed_the_filter_is_unseen_to_its_siblings_only(memory):
+    memory.siblings.passed_filter(FIRST, now=1.0)
+    stranger = make_pod("cart-0", node=None, owner=Owner("StatefulSet", "cart"))
+
+    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1)
+    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0)
+
+
+def test_bound_sibling_counts_on_its_node(memory):
+    change(memory, FIRST, replace(FIRST, node="n1"))
+
+    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=["n1"], unseen=0)
+
+
+def test_deleted_sibling_stops_counting(memory):
+    change(memory, FIRST, None)
+
+    assert memory.siblings.siblings_of(SECOND, now=1.0).unseen == 0
+
+
+def test_sibling_that_is_never_bound_stops_counting(memory):
+    assert memory.siblings.siblings_of(SECOND, now=10.5).unseen == 0
+
+
+@pytest.mark.parametrize("more", ["", "\nenforce: [shop]\nplan: {consolidation: {mode: enforce}}"])
+def test_scored_pod_is_decoded_with_its_preferences(more):
+    template = deployment("shop", namespace="shop", replicas=1, cores=1, spec=prefers_spot())["spec"]["template"]
+    raw = template | {
+        "metadata": {"namespace": "shop", "name": "shop-0", "uid": "0", "creationTimestamp": "2027-01-01T00:00:00Z"}
+    }
+    policy = compiled("preset: recommended-v2" + more)
+
+    pod = policy.decode_scored_pod(raw)
+
+    assert policy.policy.consolidates is bool(more)
+    assert len(pod.constraints.preferences.nodes) == 1

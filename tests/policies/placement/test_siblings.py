@@ -1,0 +1,92 @@
+"""The spread of a new pod, as found among ranked nodes."""
+
+from dataclasses import replace
+
+import pytest
+
+from policies.feasibility.preferences import ZONE
+from policies.feasibility.scheduler_scores import HOSTNAME
+from policies.placement.siblings import Siblings, sibling_nodes, spread_among
+from policies.values.cluster import Taint
+from policies.values.pods import Owner
+from sources.kube.decode_fields import pod_constraints
+from tests.builders import NOW, make_node, make_pod
+from tests.extender.test_ranking import Extender
+
+NODES = ["n1", "n2", "n3", "n4", "unknown"]
+OWN = {"matchLabels": {"app": "shop"}}
+OTHER = {"matchLabels": {"app": "cache"}}
+
+
+def spread_of(siblings=(), **spec):
+    extender = Extender(dict.fromkeys(NODES[:-1], 0.1))
+    extender.cache.nodes["n1"] = make_node("n1", labels={ZONE: "a"})
+    extender.cache.nodes["n2"] = make_node("n2", labels={ZONE: "a"})
+    extender.cache.nodes["n3"] = make_node("n3", labels={ZONE: "b"}, taints=(Taint("dear", "", "PreferNoSchedule"),))
+    extender.cache.nodes["n4"] = replace(make_node("n4"), labels={})
+    extender.board.age(now=NOW)
+    labels = {"app": "shop"}
+    pod = make_pod("new", labels=labels)
+    pod = replace(pod, constraints=pod_constraints({"containers": [], **spec}, namespace=pod.namespace, labels=labels))
+    ranking = extender.board.ratings.ranking
+    return spread_among(pod, Siblings(nodes=siblings), ranking, ranking.rows_of(NODES))
+
+
+def preferred(kind, selector, key=HOSTNAME):
+    term = {"weight": 1, "podAffinityTerm": {"topologyKey": key, "labelSelector": selector}}
+    return {"affinity": {kind: {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}}
+
+
+def soft_spread(key):
+    rule = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "topologyKey": key, "labelSelector": OWN}
+    return {"topologySpreadConstraints": [rule]}
+
+
+def prefers_spot():
+    term = {"weight": 1, "preference": {"matchExpressions": [{"key": "spot", "operator": "Exists"}]}}
+    return {"affinity": {"nodeAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}}
+
+
+def test_siblings_count_by_node_and_zone_and_an_unknown_node_has_none():
+    spread = spread_of(["n1", "n1", "n4", "gone"])
+
+    assert spread.on_node.tolist() == [2, 0, 0, 1, 0]
+    assert spread.in_zone.tolist() == [2, 2, 0, 0, 0]
+    assert spread.bound == 4
+
+
+def test_soft_taint_is_avoided_unless_it_is_tolerated():
+    assert spread_of().avoided.tolist() == [False, False, True, False, False]
+    assert not spread_of(tolerations=[{"key": "dear", "operator": "Exists"}]).avoided.any()
+
+
+@pytest.mark.parametrize(
+    ("spec", "expected"),
+    [
+        ({}, False),
+        (preferred("podAntiAffinity", OWN), False),
+        (soft_spread(ZONE), False),
+        (soft_spread("rack"), True),
+        (preferred("podAntiAffinity", OTHER), True),
+        (preferred("podAffinity", OWN), True),
+        (prefers_spot(), True),
+    ],
+)
+def test_only_the_wish_to_keep_replicas_apart_is_no_other_preference(spec, expected):
+    assert spread_of(**spec).has_other_preferences is expected
+
+
+def test_siblings_are_the_staying_pods_of_the_same_controller():
+    owner = Owner("ReplicaSet", "shop-2")
+    new = make_pod("new", node=None, owner=owner)
+    others = [
+        new,
+        make_pod("sibling", node="n1", owner=owner),
+        make_pod("pending", node=None, owner=owner),
+        make_pod("leaving", node="n2", owner=owner, terminating=True),
+        make_pod("older", node="n3", owner=Owner("ReplicaSet", "shop-1")),
+        make_pod("stranger", node="n4", owner=owner, namespace="other"),
+    ]
+
+    assert sibling_nodes(new, others) == ["n1"]
+    assert sibling_nodes(replace(new, owner=None), others) == []

@@ -1,0 +1,125 @@
+"""Scores by risk never cost a workload its spread, except to avoid an unsafe node."""
+
+import numpy as np
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from policies.scoring.node_scores import EXTENDER_POINTS
+from policies.scoring.risk_scores import NO_ZONE, NodeRisks, Spread, is_often_above, scores_by_risk
+
+UNSAFE = "unsafe"
+
+
+def scores(costs, *, siblings=None, zones=None, avoided=(), filtered_out=False, **changes):
+    """Score nodes. `costs` has a number or UNSAFE for each, and `zones` a letter, or a blank for none."""
+    count = len(costs)
+    on_node = np.array(siblings or [0] * count, np.intp)
+    zone = np.array([" abc".index(letter) for letter in zones or " " * count], np.intp)
+    in_zone = np.where(zone == NO_ZONE, 0, np.bincount(zone, on_node).astype(np.intp)[zone])
+    spread = Spread(
+        on_node=on_node,
+        in_zone=in_zone,
+        zone=zone,
+        bound=int(on_node.sum()),
+        avoided=np.isin(np.arange(count), avoided),
+        **changes,
+    )
+    risks = NodeRisks(
+        cost=np.array([2.0 if cost is UNSAFE else cost for cost in costs]),
+        unsafe=np.array([cost is UNSAFE for cost in costs]),
+    )
+    return scores_by_risk(risks, lambda: spread, filtered_out=filtered_out).tolist()
+
+
+def test_calm_nodes_get_equal_scores_without_a_look_at_the_siblings():
+    risks = NodeRisks(cost=np.zeros(3), unsafe=np.zeros(3, np.bool_))
+
+    assert scores_by_risk(risks, lambda: pytest.fail("the siblings were looked up")).tolist() == [4, 4, 4]
+
+
+def test_no_nodes_get_no_scores():
+    risks = NodeRisks(cost=np.zeros(0), unsafe=np.zeros(0, np.bool_))
+
+    assert scores_by_risk(risks, lambda: Spread.over_nodes(np.zeros(0, np.intp)), filtered_out=True).tolist() == []
+
+
+def test_first_replica_goes_by_cost():
+    assert scores([0, 0, 0.05, 0.2, 1.0, UNSAFE]) == [4, 4, 3, 2, 1, 0]
+
+
+def test_node_near_its_limit_keeps_its_score_if_only_it_keeps_the_spread():
+    assert scores([0, 0, 1.0], siblings=[1, 1, 0]) == [4, 4, 4]
+
+
+def test_zone_near_its_limit_keeps_its_score_if_only_it_keeps_the_spread():
+    assert scores([0, 0, 1.0, 1.0], siblings=[1, 0, 0, 0], zones="aabb") == [4, 4, 4, 4]
+
+
+def test_cost_chooses_among_nodes_that_keep_the_spread_and_never_favours_a_siblings_node():
+    assert scores([0, 0, 1.0], siblings=[1, 0, 0]) == [1, 4, 1]
+
+
+def test_workload_gives_up_a_node_to_avoid_an_unsafe_one():
+    assert scores([0, 0, UNSAFE], siblings=[1, 1, 0]) == [4, 4, 0]
+
+
+def test_workload_keeps_two_nodes_while_a_safe_one_exists():
+    assert scores([0, 0.3, UNSAFE], siblings=[1, 0, 0]) == [1, 4, 0]
+
+
+def test_workload_keeps_two_zones_while_a_safe_node_exists_in_another():
+    assert scores([0, 0, 0, UNSAFE], siblings=[1, 1, 0, 0], zones="aabc") == [1, 1, 4, 0]
+
+
+def test_workload_keeps_two_nodes_if_the_filter_has_taken_the_unsafe_one_away():
+    assert scores([0, 0], siblings=[1, 0], filtered_out=True) == [1, 4]
+
+
+def test_only_safe_node_is_not_penalised_for_its_sibling():
+    assert scores([0, UNSAFE], siblings=[1, 0], zones="ab") == [4, 0]
+
+
+def test_pod_with_preferences_only_avoids_unsafe_nodes():
+    assert scores([0, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], has_other_preferences=True) == [4, 4, 4, 0]
+
+
+def test_soft_tainted_node_never_gets_a_lead():
+    assert scores([0.2, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], avoided=[1, 2]) == [4, 1, 4, 0]
+
+
+def test_in_a_burst_every_zone_has_more_best_nodes_than_unseen_siblings():
+    assert scores([0, 0, 5.0, 1.0, 2.0, 5.0], zones="aaabbb", unseen=1) == [4, 4, 1, 4, 4, 1]
+
+
+def test_burst_as_large_as_a_zone_only_avoids_unsafe_nodes():
+    assert scores([0, 1.0, UNSAFE], unseen=2) == [4, 4, 0]
+
+
+@pytest.mark.parametrize(("above", "expected"), [([0], True), ([5], False), ([5, 6], True)])
+def test_node_is_unsafe_if_it_is_above_the_limit_now_or_at_two_moments(above, expected):
+    load = np.full((1, 19), 0.5)
+    load[0, above] = 0.95
+    weights = np.array([0.1, *[0.05] * 18])
+
+    assert is_often_above(load, 0.9, weights).item() is expected
+
+
+NODES = st.lists(
+    st.tuples(st.sampled_from([0, 0.05, 0.2, 1.0]), st.integers(0, 3), st.sampled_from("abc"), st.integers(0, 100)),
+    min_size=2,
+    max_size=8,
+)
+
+
+@given(NODES)
+def test_without_an_unsafe_node_the_chosen_node_is_never_more_crowded_than_stocks(nodes):
+    costs, siblings, zones, request_points = zip(*nodes, strict=True)
+    in_zone = [sum(count for _, count, other, _ in nodes if other == zone) for zone in zones]
+    crowding = np.log(len(nodes) + 2) * np.array(siblings) + np.log(len({*zones}) + 2) * np.array(in_zone)
+    stock_points = np.array(request_points) - 20 * crowding
+
+    points = stock_points + EXTENDER_POINTS * np.array(scores(costs, siblings=siblings, zones=zones))
+
+    if crowding[stock_points.argmax()] == crowding.min():
+        assert crowding[points.argmax()] == pytest.approx(crowding.min())
