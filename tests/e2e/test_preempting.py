@@ -3,12 +3,15 @@
 import time
 from collections.abc import Callable
 
+import pytest
+
 from controlplane import objects
 from controlplane.objects import Object, PodShape
 from controlplane.observer import Observer
 from controlplane.waiting import wait_until
-from tests.e2e.placing import TWO_RESOURCES, Placing, fill, urgent
+from tests.e2e.placing import TWO_RESOURCES, Placing, fill, patient_configuration, urgent
 from tests.e2e.services import Extender
+from tests.e2e.versions import NOMINATION_WAKES
 
 HOLD = 6.0
 # Pods have no part of it: without the victims the node is as pressed as with them.
@@ -28,7 +31,7 @@ def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
 
     created = time.time()
     urgent(placing)
-    # No event of ours wakes a pod whose preemption was vetoed, only in-tree ones do: here bystanders that end.
+    # This extender may not nominate, so only in-tree events wake the vetoed pod: here bystanders that end.
     ended = 0
     while not _preempted(pod_observer) and time.time() < created + HOLD + 10:
         _bystander(placing, nodes[ended % 3], f"bystander-{ended}")
@@ -42,6 +45,44 @@ def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
     assert first - created >= HOLD
     assert _outcomes(extender, "vetoed") >= 3
     assert [name for _, name in _preempted(pod_observer)] == [f"low-{nodes.index(bound_to)}"]
+
+
+@pytest.mark.needs(NOMINATION_WAKES)
+def test_vetoed_pod_is_woken_when_the_overload_ends(placing: Placing) -> None:
+    node = _full_and_overloaded_node(placing)
+    # Like the second scheduler's account, the administrator's may nominate pods.
+    extender = placing.extend(placing.services.extender(_policy_by_risk(placing), on=placing.host()))
+    placing.schedule(patient_configuration(extender.url))
+    placing.wait_refusable(extender, 1)
+    urgent(placing)
+    wait_until(lambda: _outcomes(extender, "vetoed") >= 1, "a veto")
+
+    placing.measure(node, cpu=0.9, io=0.1)
+
+    assert placing.scene.wait_bound("urgent") == node
+    assert extender.metric("bayplan_extender_wakes_total", result="woken") >= 1
+
+
+def test_extender_that_could_not_wake_a_pod_lets_it_preempt_despite_overload(placing: Placing) -> None:
+    node = _full_and_overloaded_node(placing)
+    extender = placing.start(_policy_by_risk(placing), measured=1)
+    placing.wait_refusable(extender, 1)
+
+    urgent(placing)
+
+    assert placing.scene.wait_bound("urgent") == node
+    assert not _outcomes(extender, "vetoed")
+
+
+def _full_and_overloaded_node(placing: Placing) -> str:
+    (node,) = placing.scene.nodes(1)
+    fill(placing, node, "low", "low")
+    placing.measure(node, cpu=0.9, io=PRESSED)
+    return node
+
+
+def _policy_by_risk(placing: Placing) -> dict[str, object]:
+    return placing.policy(signals=TWO_RESOURCES) | {"rules": {"expectedOverload": {"enabled": True}}}
 
 
 def test_one_node_is_chosen_by_budgets_then_priority_then_gain(placing: Placing, pod_observer: Observer) -> None:

@@ -1,5 +1,7 @@
 """Under `recommended-v2`, `db` can run elsewhere only by preempting a pod on an overloaded node."""
 
+from dataclasses import replace
+
 import pytest
 
 from policies.values.pods import NO_EVICT
@@ -64,6 +66,41 @@ def test_a_further_replica_still_waits(shop):
     patch(shop, "deployments", ("shop", "db"), {"replicas": 2})
     shop.run(25)
     assert (shop.places("db"), shop.places("batch")) == ({"n1": 1, None: 1}, {"n2": 2})
+
+
+def veto_a_second_replica(shop):
+    patch(shop, "nodes", ("", "n1"), {"taints": [{"key": "retired", "effect": "NoSchedule"}]})
+    patch(shop, "deployments", ("shop", "db"), {"replicas": 2})
+    shop.run(10)
+    assert shop.places("db") == {"n1": 1, None: 1}
+
+
+def test_a_vetoed_pod_is_woken_when_the_overload_ends(shop):
+    veto_a_second_replica(shop)
+
+    shop.use["hog"] = replace(shop.use["hog"], cores=2)
+    shop.run(60)  # the samples take most of that to show it
+
+    assert shop.places("db") == {"n1": 1, "n2": 1}
+
+
+def test_a_vetoed_pod_is_woken_when_it_becomes_the_last_hope_of_its_workload(shop):
+    veto_a_second_replica(shop)
+
+    patch(shop, "nodes", ("", "n1"), {"unschedulable": True})
+    shop.run(10)
+
+    assert shop.places("db") == {"n1": 1, "n2": 1}
+
+
+def test_a_vetoed_pod_is_woken_when_max_hold_ends(shop):
+    shop.cluster.install(POLICY + "buoyancy: {maxHold: 30s}")
+    shop.run(20)
+    veto_a_second_replica(shop)
+
+    shop.run(30)
+
+    assert shop.places("db") == {"n1": 1, "n2": 1}
 
 
 def test_only_one_of_several_replacements_preempts(shop):
