@@ -135,6 +135,7 @@ class _Facts:
     is_clean_up = _Flag("action.cleanUp")
     is_optional = _Flag("optional")  # the move evens out requests, or meets a soft constraint better
     evens_out = _Flag("evensOut")  # the pod leaves a pile of its siblings; nothing is wrong with its node
+    adds_redundancy = _Flag("evensOut.redundancy")  # that pile was nearly all on one node or in one zone
     is_swap = _Flag("swap")  # the pod trades places with another
     is_hypothetical = _Flag("hypothetical")
     has_gap = _Flag("gap")  # the eviction leaves its workload without a Ready pod

@@ -104,3 +104,17 @@ def test_what_placement_by_load_has_chosen_stays(replicas, event):
 
     assert sum(played.last) == 60
     assert not played.records
+
+
+@pytest.mark.parametrize("layout", LAYOUTS)
+@pytest.mark.parametrize(("replicas", "expected"), [(2, [0, 1, 1]), (3, [1, 1, 1]), (6, [2, 2, 2])])
+def test_replicas_on_the_idlest_node_are_spread_over_busier_ones(layout, replicas, expected):
+    piled = WEB | {"replicas": replicas, "startOn": ["node-1"], "readiness": {"after": "5s"}}
+    busy = {"replicas": 1, "requests": {"cpu": "800m"}, "usage": {"cpu": 3}}
+    neighbours = [busy | {"name": f"on-{node}", "startOn": [node]} for node in ("node-2", "node-3")]
+
+    played = Played(piled, *neighbours, minutes=9, policy=LAYOUTS[layout])
+
+    assert sorted(played.last) == expected, str(played.counts)
+    assert len(played.records) == replicas - played.last[0]
+    assert played.gaps[540] == 0

@@ -1,7 +1,8 @@
 """Counts each controller's pods by node. Every cycle asks, so it costs only as much as pods have come or gone."""
 
 from collections.abc import Mapping, Sequence
-from typing import Final, NamedTuple
+from dataclasses import dataclass, field
+from typing import Any, Final
 
 from policies.values.cluster import Cluster
 from policies.values.indexer import Changes, as_indexer
@@ -11,15 +12,18 @@ from policies.values.workload_kinds import traits_of
 HEAP: Final = 3  # pods; arbitrary: kube-scheduler's own spreading leaves differences of one or two
 
 
-class _Counts(NamedTuple):
-    """The pods that a drain would move. `heaps` has the counts of `HEAP` or more, by node and controller's UID.
+@dataclass(frozen=True, slots=True)
+class _Counts:
+    """The pods that a drain would move, which `nodes_of` counts by their controller's UID and their node.
 
-    `arrivals` are the times at which a node's pods came, the earliest first.
+    `heaps` has the counts of `HEAP` or more, by node and controller. `arrivals` are the times at which a node's pods
+    came, the earliest first. All versions share `notes`, where a caller may keep what it has derived.
     """
 
-    by_controller: Mapping[str, Mapping[str, int]]
-    arrivals: Mapping[str, Sequence[float]]
-    heaps: Mapping[tuple[str, str], int]
+    nodes_of: Mapping[str, Mapping[str, int]] = field(default_factory=dict)
+    arrivals: Mapping[str, Sequence[float]] = field(default_factory=dict)
+    heaps: Mapping[tuple[str, str], int] = field(default_factory=dict)
+    notes: dict[object, Any] = field(default_factory=dict, compare=False)
 
 
 def count_heaps(cluster: Cluster) -> _Counts:
@@ -39,28 +43,35 @@ def _place(pod: Pod | None) -> tuple[str, str, float] | None:
 
 
 def _advance(known: _Counts | None, changes: Changes[Pod]) -> _Counts:
-    known = known or _Counts({}, {}, {})
-    by_controller, arrivals, heaps = dict(known.by_controller), dict(known.arrivals), dict(known.heaps)
-    changed: dict[str, tuple[dict[str, int], list[float]]] = {}
+    known = known or _Counts()
+    nodes_of = dict(known.nodes_of)
+    arrivals = dict(known.arrivals)
+    heaps = dict(known.heaps)
+    new_counts: dict[str, dict[str, int]] = {}
+    new_arrivals: dict[str, list[float]] = {}
 
     def add(node: str, controller: str, at: float, pods: int) -> None:
-        if node not in changed:
-            changed[node] = dict(by_controller.pop(node, {})), [*arrivals.pop(node, ())]
-        counts, times = changed[node]
+        if controller not in new_counts:
+            new_counts[controller] = dict(nodes_of.pop(controller, {}))
+        if node not in new_arrivals:
+            new_arrivals[node] = [*arrivals.pop(node, ())]
+        counts = new_counts[controller]
+        times = new_arrivals[node]
         (times.append if pods > 0 else times.remove)(at)
-        if count := counts.pop(controller, 0) + pods:
-            counts[controller] = count
+        if count := counts.pop(node, 0) + pods:
+            counts[node] = count
         if count >= HEAP:
             heaps[node, controller] = count
         elif pods < 0:
             heaps.pop((node, controller), None)
 
     for old, new in changes:
-        left, joined = _place(old), _place(new)
+        left = _place(old)
+        joined = _place(new)
         if left and left != joined:
             add(*left, -1)
         if joined and left != joined:
             add(*joined, 1)
-    by_controller |= {node: counts for node, (counts, _) in changed.items() if counts}
-    arrivals |= {node: sorted(times) for node, (_, times) in changed.items() if times}
-    return _Counts(by_controller, arrivals, heaps)
+    nodes_of |= {controller: counts for controller, counts in new_counts.items() if counts}
+    arrivals |= {node: sorted(times) for node, times in new_arrivals.items() if times}
+    return _Counts(nodes_of, arrivals, heaps, known.notes)

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Final
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.evening.piles import Pile
 from policies.eviction.packed_nodes import packed_nodes
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Occupancy
@@ -37,6 +38,21 @@ def nodes_kept_empty(pod: Pod, context: EvictionContext, occupancy: Occupancy) -
     yield RejectedNodes("that the workload was evened off within the hour", rows.named(left))
     lost = (one.verification.node or "" for one in own if _was_lost(one, pod, context))
     yield RejectedNodes("that lost the pods of an earlier evening", rows.named(lost))
+
+
+def nodes_passed_over_again(pile: Pile, source: str, context: EvictionContext) -> Iterator[RejectedNodes]:
+    """Yield the nodes that the scheduler left out although an earlier evening had spread the workload.
+
+    A rollout or a scale-down has then piled it up again, as under a scheduler that packs, and would do so once more.
+    """
+    if not pile.is_concentrated:
+        return
+    records = context.view.workload_records(pile.workload.ref)
+    spread = (record.verification.replacement_uid for record in records if record.evens_out and record.counts)
+    if any(uid is not None and uid not in context.cluster.pods for uid in spread):
+        yield RejectedNodes(
+            "that the scheduler has passed over again since an evening", ~pile.away_while_piling(source)
+        )
 
 
 def _for_all(context: EvictionContext) -> Mapping[str, frozenset[str]]:

@@ -1,5 +1,6 @@
 """Finds the Deployments that are piled up, and the nodes that lack their pods. See docs/design/optional-moves.md.
 
+A Deployment is piled up if it is concentrated on one node or in one zone, or if a returned node lacks its pods.
 Kubernetes keeps no time for an uncordoning, so a returned node is known by how empty it is and how new its pods are.
 """
 
@@ -12,10 +13,11 @@ from zlib import crc32
 import numpy as np
 
 from policies.eviction.context import EvictionContext
+from policies.eviction.evening.concentration import concentrated_controllers, is_in_one_zone, is_on_one_node
 from policies.eviction.evening.heaps import HEAP, came_at, count_heaps
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Counts, Mask, Occupancy
-from policies.feasibility.preferences import ZONE, allowed_nodes
+from policies.feasibility.preferences import allowed_nodes, zone_numbers
 from policies.values.cluster import Workload
 from policies.values.evictions import EvictionRecord
 from policies.values.pods import Pod
@@ -53,19 +55,48 @@ def maybe_piled(
             heap = count, neighbours, node
             largest[controller] = max(heap, largest.get(controller, heap))
     pools: dict[int, tuple[int, int]] = {}
-    turn = int(context.now // max(_TURN, 2 * context.policy.eviction.misplaced_wait))
-    for controller in sorted(largest, key=lambda uid: crc32(uid.encode(), turn)):
-        count, neighbours, node = largest[controller]
-        pod = next(one for one in context.view.pods_on[node] if one.owner and one.owner.uid == controller)
-        ref = cluster.workload_of.get(pod.uid) if serves(pod.namespace) else None
-        if ref is None or not traits_of(ref).surges or (workload := cluster.workloads.get(ref)) is None:
-            continue
+    fullest = {controller: node for controller, (_, _, node) in largest.items()}
+    for controller, workload, pod in _by_turn(fullest, context, serves):
+        count, neighbours, _ = largest[controller]
         allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id
         if id(allowed) not in pools:
             pools[id(allowed)] = int(allowed.sum()), int(residents[allowed].min(initial=len(cluster.pods)))
         nodes, fewest = pools[id(allowed)]
         if (count >= _GROSS_PILE or 2 * fewest <= neighbours) and (count - 1) * nodes >= (workload.wanted or math.inf):
             yield workload, pod
+
+
+def maybe_concentrated(
+    context: EvictionContext, occupancy: Occupancy, *, serves: Callable[[str], bool]
+) -> Iterator[tuple[Workload, Pod]]:
+    """Yield the workloads that are concentrated although they may use another node or zone, in the same order."""
+    nodes_of = count_heaps(context.cluster).nodes_of
+    pools: dict[int, tuple[int, int]] = {}
+    for controller, workload, pod in _by_turn(concentrated_controllers(context.cluster), context, serves):
+        allowed = allowed_nodes(pod, occupancy)  # the occupancy keeps it, so no other can get its id
+        if id(allowed) not in pools:
+            pools[id(allowed)] = int(allowed.sum()), _count_zones(allowed, occupancy)
+        nodes, zones = pools[id(allowed)]
+        if zones > 1 or (nodes > 1 and is_on_one_node(nodes_of[controller].values())):
+            yield workload, pod
+
+
+def _by_turn(
+    nodes: Mapping[str, str], context: EvictionContext, serves: Callable[[str], bool]
+) -> Iterator[tuple[str, Workload, Pod]]:
+    """Given a node by controller's UID, yield each controller that can surge, with its workload and a pod there."""
+    cluster = context.cluster
+    turn = int(context.now // max(_TURN, 2 * context.policy.eviction.misplaced_wait))
+    for controller in sorted(nodes, key=lambda uid: crc32(uid.encode(), turn)):
+        pod = next(pod for pod in context.view.pods_on[nodes[controller]] if pod.owner and pod.owner.uid == controller)
+        ref = cluster.workload_of.get(pod.uid) if serves(pod.namespace) else None
+        if ref is not None and traits_of(ref).surges and ref in cluster.workloads:
+            yield controller, cluster.workloads[ref], pod
+
+
+def _count_zones(nodes: Mask, occupancy: Occupancy) -> int:
+    zones = zone_numbers(occupancy)[nodes]
+    return len(np.unique(zones[zones > 0]))
 
 
 def _residents(context: EvictionContext, occupancy: Occupancy) -> Counts:
@@ -143,10 +174,51 @@ class Pile:
         """Return the number of pods on a node."""
         return int(self.counts[self._occupancy.rows.row[node]])
 
+    def count_in_zone(self, node: str) -> int:
+        """Return the number of pods in a node's zone."""
+        return int(self._in_zone[self._occupancy.rows.row[node]])
+
+    def surplus_on(self, node: str) -> int:
+        """Return how many of a node's pods should leave: those beyond an even share, or one of a crowded zone."""
+        count = self.count_on(node)
+        if count > self.share:
+            return count - self.share
+        return int(self.is_concentrated and self._evens_zones(self._occupancy.rows.row[node]).any())
+
+    @cached_property
+    def is_concentrated(self) -> bool:
+        """Whether one node or zone has nearly all pods, or had them when the present evening began."""
+        if self._lacks_nodes:
+            return True
+        by_zone = np.bincount(zone_numbers(self._occupancy), self.counts).astype(np.int64)
+        return is_in_one_zone(by_zone.tolist()) and _count_zones(self.allowed, self._occupancy) > 1
+
+    @cached_property
+    def _lacks_nodes(self) -> bool:
+        """Whether one node has nearly all pods, or an evening for redundancy has begun, which goes on until it is even.
+
+        Being in one zone is not enough: its owner may want that, and its nodes may then differ as any others do.
+        """
+        context = self._context
+        own = (record for record in recent_evenings(context) if record.workload == self.workload.ref)
+        chosen = (victim.candidate for victim in context.chosen.of_workload(self.workload.ref))
+        if any(record.adds_redundancy for record in own) or any(candidate.adds_redundancy for candidate in chosen):
+            return True
+        return is_on_one_node(self.counts[self.counts > 0].tolist())
+
+    @cached_property
+    def _in_zone(self) -> Counts:
+        zones = zone_numbers(self._occupancy)
+        return np.bincount(zones, self.counts).astype(np.int64)[zones]
+
     @cached_property
     def lacking(self) -> Mask:
-        """The nodes that have less than half of their share, or that an evening has begun to fill."""
-        return self._starved | self._begun
+        """The nodes that may be short of pods.
+
+        For a concentrated workload that is any node. Otherwise a node must have less than half of its share, or an
+        evening must have begun to fill it.
+        """
+        return self.allowed if self.is_concentrated else self._starved | self._begun
 
     @cached_property
     def _starved(self) -> Mask:
@@ -164,16 +236,16 @@ class Pile:
     def _shares(self) -> tuple[Floats, Floats]:
         return _fullness(self._occupancy), _fullness(self._occupancy, adding=self.pod)
 
-    def _away_while_piling(self, source: str, among: Mask) -> Mask:
+    def away_while_piling(self, source: str) -> Mask:
         """Return the nodes that show no sign of service from before a node had more than its share.
 
-        The others were there to be chosen, and placement, by load or otherwise, has decided against them.
+        The others were there to be chosen, and the scheduler has decided against them.
         """
         times = sorted(map(came_at, self.staying.get(source, ())))
         since = self._occupancy.view.memo(_in_service_since, lambda: _in_service_since(self._occupancy))
         piled_at = max(times[: self.share + 1], default=0.0)
         # A burst is bound within one second.
-        return np.asarray(among & np.where(self.counts > 0, since > piled_at, since >= piled_at))
+        return np.where(self.counts > 0, since > piled_at, since >= piled_at)
 
     @cached_property
     def _passed_over(self) -> Mask:
@@ -184,18 +256,41 @@ class Pile:
     def no_evener(self, source: str) -> Iterator[RejectedNodes]:
         """Yield the nodes to which a move from `source` is not worth making.
 
-        A move must even out both the numbers of pods and their parts of the nodes' sizes, so none is ever reversed.
+        A move evens out the zones or the nodes, and makes neither less even, so none is ever reversed.
         """
-        rows, counts, sizes, context = self._occupancy.rows, self.counts, self._sizes, self._context
-        row = rows.row[source]
-        fewer = counts[row] - counts
-        empty = 2 * _residents(context, self._occupancy) <= len(count_heaps(context.cluster).arrivals.get(source, ()))
-        returned = self._away_while_piling(source, self._starved & (fewer >= np.where(empty, HEAP, _GROSS_PILE)))
-        short = self._begun | returned | (self._starved & self._passed_over)
-        evens = (fewer > 1) & ((counts + 0.5) * sizes[row] < (counts[row] - 0.5) * sizes)
-        yield RejectedNodes("with enough of the workload's pods", ~(short & evens))
+        row = self._occupancy.rows.row[source]
+        evens_nodes = (self.counts[row] - self.counts > 1) & self._large_enough(row)
+        # Redundancy is worth a node that was there all along, and that is fuller than the source.
+        for_redundancy = self.allowed & evens_nodes & self._lacks_nodes
+        if self.is_concentrated:
+            for_redundancy |= self._evens_zones(row)
+        short = evens_nodes & self._short_beside(source)
+        yield RejectedNodes("with enough of the workload's pods", ~(for_redundancy | short))
         fullness, with_pod = self._shares
-        yield RejectedNodes("that would be fuller than the pod's node", with_pod > fullness[row] + 1e-9)
-        zones = rows.codes(ZONE) + 1
-        in_zone = np.bincount(zones, counts)[zones]
-        yield RejectedNodes("in a zone with as many of its pods", (zones != zones[row]) & (in_zone >= in_zone[row]))
+        fuller = with_pod > fullness[row] + 1e-9
+        yield RejectedNodes("that would be fuller than the pod's node", fuller & ~for_redundancy)
+        zones = zone_numbers(self._occupancy)
+        as_full = (zones != zones[row]) & (self._in_zone >= self._in_zone[row])
+        yield RejectedNodes("in a zone with as many of its pods", as_full)
+
+    def _short_beside(self, source: str) -> Mask:
+        """Return the nodes that lack pods because they were away, and those that an evening has begun to fill."""
+        context = self._context
+        fewer = self.count_on(source) - self.counts
+        empty = 2 * _residents(context, self._occupancy) <= len(count_heaps(context.cluster).arrivals.get(source, ()))
+        returned = self.away_while_piling(source) & (fewer >= np.where(empty, HEAP, _GROSS_PILE))
+        return np.asarray(self._begun | (self._starved & (returned | self._passed_over)))
+
+    def _large_enough(self, source: int) -> Mask:
+        """Return the nodes whose pods would be a smaller part of their size than those of the row `source` are now."""
+        by_size = (self.counts + 0.5) * self._sizes[source] < (self.counts[source] - 0.5) * self._sizes
+        # A first pod adds redundancy, however small its node is.
+        return np.asarray(by_size | ((self.counts == 0) & self.is_concentrated))
+
+    def _evens_zones(self, source: int) -> Mask:
+        """Return the nodes to which a move from the row `source` evens out the zones without crowding a node."""
+        has_zone = zone_numbers(self._occupancy) > 0
+        emptier_zone = has_zone & has_zone[source] & (self._in_zone[source] - self._in_zone > 1)
+        return np.asarray(
+            self.allowed & emptier_zone & (self.counts < self.counts[source]) & self._large_enough(source)
+        )

@@ -12,12 +12,12 @@ from typing import Final
 import numpy as np
 
 from policies.eviction.context import EvictionContext
-from policies.eviction.evening.kept_empty import nodes_kept_empty
-from policies.eviction.evening.piles import Pile, maybe_piled, recent_evenings
+from policies.eviction.evening.kept_empty import nodes_kept_empty, nodes_passed_over_again
+from policies.eviction.evening.piles import Pile, maybe_concentrated, maybe_piled, recent_evenings
+from policies.eviction.evening.safe_nodes import AT_RISK, BUSIER, NOISE, busier_nodes, nodes_at_risk
 from policies.eviction.forecast import ClusterForecast
 from policies.eviction.optional_history import ruled_out_by_history
 from policies.eviction.optional_moves import gain_in_evenness, may_propose, optional_candidate, worse_to_scheduler
-from policies.eviction.overload_gain import capacities
 from policies.eviction.rails.cluster import LEDGER, READABLE
 from policies.eviction.rails.history import IN_FLIGHT
 from policies.eviction.rails.order import NEEDS_SURGE, RAILS, Hold
@@ -29,7 +29,7 @@ from policies.eviction.verdict.nodes import nodes_of_other_platforms
 from policies.feasibility.node_filters import RejectedNodes
 from policies.feasibility.occupancy import Mask
 from policies.feasibility.pod_filters import RemainingNodes, run_predicates
-from policies.feasibility.preferences import DECLARED_AIMS
+from policies.feasibility.preferences import DECLARED_AIMS, ZONE
 from policies.model.rules.base import RuleSettings
 from policies.values.cluster import Workload, WorkloadRef
 from policies.values.evictions import Candidate, ObstacleKind, Proposal, Refusal, Scope
@@ -37,11 +37,9 @@ from policies.values.pods import Pod
 
 _TROUBLE: Final = "piled-up pods"
 _ONLY_SURGES: Final = "a workload is evened out only by surges"
-_BUSIER: Final = "that would be busier than the pod's node"
 _MOST_CANDIDATES: Final = 30  # of a workload
-_MOST_WORKLOADS: Final = 10  # that a cycle looks at closely, besides those that are being evened out
+_MOST_WORKLOADS: Final = 10  # of each kind that a cycle looks at closely, besides those that are being evened out
 _MOST_REFUSED: Final = 2  # of the fullest nodes; what holds all their pods is taken to hold the whole workload
-_NOISE: Final = 0.05  # of a node; arbitrary: what idle nodes differ by
 # `covers` has checked the scope, and a surge under way must not seem needless because something was not read.
 _PROTECTING: Final = tuple(rail for rail in RAILS if rail.hold > Hold.BRIEF and rail.name not in {SCOPE, READABLE})
 
@@ -53,7 +51,7 @@ def build(_settings: RuleSettings) -> Rule:
         needs_signals=False,
         rations=True,
         gain=replace(gain_in_evenness(_useless, _is_needed), check_timing=_check_start),
-        otherwise="it is not among the surplus pods of a Deployment that is piled up beside a much emptier node",
+        otherwise="it is not among the surplus pods of a Deployment that is piled up on a node or in a zone",
     )
 
 
@@ -72,21 +70,24 @@ def _in_turn(given: RuleInput) -> Iterator[tuple[Workload, Pod]]:
         if ref and ref in context.cluster.workloads and (pods := context.view.pods_in(ref)):
             yield context.cluster.workloads[ref], pods[0]
     found: set[WorkloadRef] = set()
-    for workload, pod in maybe_piled(context, given.occupancy, serves=given.serves):
-        if workload.ref not in begun and workload.ref not in found and given.covers(pod):
-            found.add(workload.ref)
-            yield workload, pod
-            if len(found) == _MOST_WORKLOADS:
-                return
+    # Each search has its own quota, so that piles which cannot move do not hold up those of the other kind.
+    for search in (maybe_piled, maybe_concentrated):
+        enough = len(found) + _MOST_WORKLOADS
+        for workload, pod in search(context, given.occupancy, serves=given.serves):
+            if workload.ref not in begun and workload.ref not in found and given.covers(pod):
+                found.add(workload.ref)
+                yield workload, pod
+                if len(found) == enough:
+                    break
 
 
 def _proposal_for(pile: Pile, given: RuleInput) -> Proposal | None:
     """Return the surplus pods, from the fullest nodes in turn, or why none moves. None if nothing is amiss."""
     proposal = Proposal(rule="", trouble=_TROUBLE, workload=pile.workload.ref)
-    sources = sorted((-count, node) for node in pile.staying if (count := pile.count_on(node)) > pile.share)
+    fullest_first = sorted(pile.staying, key=lambda node: (-pile.count_on(node), node))
     ranked: list[tuple[int, Candidate]] = []
     refusals: list[Refusal] = []
-    for _, node in sources[:_MOST_CANDIDATES]:
+    for node in islice(filter(pile.surplus_on, fullest_first), _MOST_CANDIDATES):
         found = _surplus_on(node, pile, given)
         if isinstance(found, Refusal):
             refusals.append(found)
@@ -102,21 +103,31 @@ def _proposal_for(pile: Pile, given: RuleInput) -> Proposal | None:
 
 
 def _surplus_on(node: str, pile: Pile, given: RuleInput) -> list[Candidate] | Refusal:
-    """Return a node's pods beyond an even share. The oldest go first, since a drain's may be too young."""
-    context, count = given.context, pile.count_on(node)
+    """Return the pods that should leave a node. The oldest go first, since a drain's may be too young."""
+    context = given.context
     takers = _without(pile.lacking, pile.no_evener(node)).open
     pods = [pod for pod in pile.staying[node] if may_propose(pod, given)] if takers.any() else []
     pods.sort(key=lambda pod: (pod.uid in context.view.record_that_made, pod.created_at, pod.name))
-    if not pods or not (takers := _without(takers, _unwanted(pods[0], given)).open).any():
+    if not pods or not (takers := _without(takers, _unwanted(pods[0], pile, given)).open).any():
         return []
-    reason = f"{node} runs {count} of the {pile.total} pods of {pile.workload.ref}; an even share is {pile.share}"
-    candidates = [optional_candidate(pod, reason, given).noting(evens_out=True) for pod in pods]
-    if not (left := _without(takers, _ruled_out(candidates[0], given))).open.any():
+    reason = _describe(node, pile, given)
+    candidates = [
+        optional_candidate(pod, reason, given).noting(evens_out=True, adds_redundancy=pile.is_concentrated)
+        for pod in pods
+    ]
+    if not (left := _without(takers, _ruled_out(candidates[0], pile, given))).open.any():
         whys = ", ".join(f"{nodes} {why}" for why, nodes in left.reasons.items())
         return Refusal(NO_USEFUL_MOVE, f"{reason}, but the emptier nodes are left alone: {whys}")
     movable = (one for one in candidates if _find_protection(one, context) is None)
-    surplus = [*islice(movable, min(count - pile.share, _MOST_CANDIDATES))]
+    surplus = [*islice(movable, min(pile.surplus_on(node), _MOST_CANDIDATES))]
     return surplus or _find_protection(candidates[0], context) or []
+
+
+def _describe(node: str, pile: Pile, given: RuleInput) -> str:
+    pods = f"of the {pile.total} pods of {pile.workload.ref}"
+    if pile.count_on(node) > pile.share:
+        return f"{node} runs {pile.count_on(node)} {pods}; an even share is {pile.share}"
+    return f"zone {given.cluster.nodes[node].labels[ZONE]} runs {pile.count_in_zone(node)} {pods}"
 
 
 def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes:
@@ -128,13 +139,17 @@ def _without(nodes: Mask, rejections: Iterable[RejectedNodes]) -> RemainingNodes
     return left
 
 
-def _unwanted(pod: Pod, given: RuleInput) -> Iterator[RejectedNodes]:
+def _unwanted(pod: Pod, pile: Pile, given: RuleInput) -> Iterator[RejectedNodes]:
     """Yield the nodes that a pod has good reason to avoid, so that there is nothing to report."""
     view, occupancy, replacement = given.context.view, given.occupancy, given.context.replacements.of(pod)
     if given.analysis is not None and (own := given.analysis.contention.headroom_of(pod.node or "")) is not None:
         seen = given.analysis.contention
         places = view.memo((_unwanted, id(seen)), lambda: (seen, occupancy.rows.places_in(seen.saturation.row)))[1]
-        yield RejectedNodes(_BUSIER, np.append(seen.headroom, np.nan)[places] < own - _NOISE)
+        headroom = np.append(seen.headroom, np.nan)[places]
+        if pile.is_concentrated:
+            yield RejectedNodes(AT_RISK, headroom < given.policy.buoyancy.filter_below + NOISE)
+        else:
+            yield RejectedNodes(BUSIER, headroom < own - NOISE)
     yield from nodes_of_other_platforms(pod, occupancy)
     # The terms of other pods take a pass over the cluster, and are left to the verdict.
     for aim in DECLARED_AIMS if replacement.constraints.preferences else DECLARED_AIMS[:1]:
@@ -144,8 +159,9 @@ def _unwanted(pod: Pod, given: RuleInput) -> Iterator[RejectedNodes]:
     yield RejectedNodes("infeasible", ~view.memo((_unwanted, pod.owner), fit).open)
 
 
-def _ruled_out(candidate: Candidate, given: RuleInput) -> Iterator[RejectedNodes]:
+def _ruled_out(candidate: Candidate, pile: Pile, given: RuleInput) -> Iterator[RejectedNodes]:
     yield from nodes_kept_empty(candidate.pod, given.context, given.occupancy)
+    yield from nodes_passed_over_again(pile, candidate.node, given.context)
     for reason, names in ruled_out_by_history(candidate, given.context):
         yield RejectedNodes(reason, given.occupancy.rows.named(names))
 
@@ -193,15 +209,17 @@ def _pile_of(candidate: Candidate, forecast: ClusterForecast) -> Pile | None:
 
 def _is_needed(candidate: Candidate, forecast: ClusterForecast) -> bool:
     pile = _pile_of(candidate, forecast)
-    return pile is not None and pile.count_on(candidate.node) > pile.share
+    return pile is not None and pile.surplus_on(candidate.node) > 0
 
 
 def _useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
     if (pile := _pile_of(candidate, forecast)) is not None:
         yield from pile.no_evener(candidate.node)
+        yield from nodes_passed_over_again(pile, candidate.node, forecast.context)
     yield from nodes_kept_empty(candidate.pod, forecast.context, forecast.occupancy)
     yield RejectedNodes("where a first pod has yet to start", forecast.occupancy.rows.named(_on_trial(forecast)))
-    yield from _busier(candidate, forecast)
+    # Placement by load has often put a concentrated workload on the idlest node, so any safe node must do.
+    yield from (nodes_at_risk if candidate.adds_redundancy else busier_nodes)(candidate, forecast)
     if not _has_open_wave(candidate, forecast.context):  # then it has passed, and bound replacements would count twice
         yield worse_to_scheduler(candidate, forecast)
 
@@ -213,20 +231,3 @@ def _on_trial(forecast: ClusterForecast) -> set[str]:
     awaited = {one.destination or "" for one in records if one.surging}
     awaited |= {one.destination or "" for one in context.victims if one.candidate.evens_out}
     return awaited - {one.verification.node or one.destination or "" for one in records if not one.surging}
-
-
-def _busier(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    """Yield the nodes that placement by load would avoid: by their highest score, at its peak over the last day."""
-    if not forecast.scores:
-        return
-    rows, expected, added = forecast.occupancy.rows, forecast.context.expected, forecast.load_of(candidate)
-    names, here, there = [*rows.row], np.nan, np.full(len(rows.nodes), np.nan)
-    for name, scores in forecast.scores.items():
-        peaks = scores
-        if name in added:
-            sizes = forecast.context.view.memo(
-                (_busier, name), partial(capacities, rows.nodes, name, forecast.context.policy.signals)
-            )
-            peaks = scores + expected.resident_deviations(name, names).max(axis=1, initial=0.0) / sizes
-        here, there = np.fmax(here, peaks[rows.row[candidate.node]]), np.fmax(there, peaks + added.get(name, 0.0))
-    yield RejectedNodes(_BUSIER, there > here + _NOISE)

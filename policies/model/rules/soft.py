@@ -115,7 +115,8 @@ class DuplicatesRule(RuleSettings):
 class EvenOutRule(RuleSettings):
     """[Evens out a Deployment](../misplaced-pods.md#after-a-node-returns) that is piled up beside a much emptier node.
 
-    It moves several pods at once, and only by surges.
+    It also spreads one that runs [on one node or in one zone](../misplaced-pods.md#on-one-node-or-in-one-zone). It
+    moves several pods at once, and only by surges.
     """
 
     needs_destination: ClassVar[bool] = True

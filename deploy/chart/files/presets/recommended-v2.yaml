@@ -9,7 +9,7 @@ signals:  # where values come from
   calmStep: 1m  # ask Prometheus at every step only about nodes that are near a threshold, or whose load has just risen
 rules:  # besides those of recommended
   objectives: {enabled: true}  # moves whichever pod cures a miss at least cost; takes over from soft-slo
-  evenOut: {enabled: true}  # spreads a Deployment that is piled up after a node has returned; by surges only
+  evenOut: {enabled: true}  # spreads a Deployment that is piled up on some nodes or in one zone; by surges only
 eviction:  # which pods may move
   likeRollingUpdate: true  # what a Deployment's own rolling update does, unless there is a sign of state
 steering:  # where pods go
