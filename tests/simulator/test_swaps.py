@@ -177,3 +177,19 @@ def test_swap_does_not_wait_for_the_slow_surge_of_a_plan_for_a_pending_pod(shop)
 
     first, second = sorted(plans(shop), key=lambda plan: plan.started_at)
     assert (first.reason, second.trigger) == ("it made way for a more urgent plan (trigger swap)", "swap")
+
+
+def test_plan_and_record_say_that_a_swap_costs_a_zone(shop):
+    crowd(shop, siblings=["rest"])
+    for raw in shop.server.all("nodes"):
+        zone = "a" if raw["metadata"]["name"] == "n1" else "b"
+        shop.server.put(merged(raw, {"metadata": {"labels": {"topology.kubernetes.io/zone": zone}}}))
+
+    run_until_a_plan_ends(shop)
+
+    (plan,) = plans(shop)
+    reasons = {step.workload.name: step.reason for step in plan.entries}
+    records = map(decode_record, shop.server.all("evictionrecords"))
+    assert "; this leaves Deployment shop/big in 1 zone instead of 2, because" in reasons["big"]
+    assert "this leaves" not in reasons["small"]
+    assert {record.workload.name: record.reason for record in records} == reasons

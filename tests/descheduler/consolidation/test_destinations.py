@@ -122,3 +122,9 @@ def test_declared_preferences_come_before_headroom(web, nodes):
     (move,) = find(cluster_of(layout, pods={"web": web}, nodes=nodes), ask=ONLY_N1, **FREELY).moves
 
     assert move.target == "n3"
+
+
+def test_a_pod_goes_to_a_fuller_node_rather_than_to_one_with_a_sibling():
+    cluster = cluster_of({"n1": "web", "n2": "web", "n3": "web", "n4": "x y z"})
+
+    assert nodes_after(find(cluster, ask=ONLY_N1, **FREELY), cluster, "web") == ["n2", "n3", "n4"]
