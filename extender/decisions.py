@@ -25,6 +25,7 @@ from extender.replicas import ReplicaTracker
 from extender.reservations import ReservationTracker
 from extender.siblings import SiblingTracker
 from extender.state import CompiledPolicy, CompiledPolicyCache, LedgerCache, PodAndNodeCache, PodDecoder
+from extender.vetoes import Veto, VetoedPods
 from policies.eviction.reservations import NOTHING_RESERVED, ReservedNodes
 from policies.placement.filter import FilterDecision, PlacementView, Reason, decide_filter, hold_left
 from policies.placement.gathering import CHOSEN_SCORE, Gathering
@@ -103,6 +104,7 @@ class HandlerState:
     congests: Callable[[Pod, str], bool] = lambda _pod, _node: False
     replicas: ReplicaTracker = field(default_factory=lambda: ReplicaTracker(PodAndNodeCache()))
     siblings: SiblingTracker = field(default_factory=lambda: SiblingTracker(ReplicaTracker(PodAndNodeCache())))
+    vetoes: VetoedPods = field(default_factory=VetoedPods)
     reservations: ReservationTracker = field(default_factory=lambda: ReservationTracker(PodAndNodeCache()))
     detours: DetourTracker = field(default_factory=lambda: DetourTracker(PodAndNodeCache()))
     pins: PinTracker | None = None
@@ -248,21 +250,41 @@ class ExtenderHandler:
             return PreemptDecision(veto=_ON_DETOUR)
         options = [*starmap(self._state.nodes.option, candidates.items())]
         with self.lock:
-            view = self.view(pod)
-            passing = self._state.plans.passes(view.plan, pod, candidates, now=self._state.clock.monotonic())
-            # No plan makes room on a node that is left out.
-            plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
-            last = self._replaces_last(pod)
-            view = replace(view, plan_first=plan_first and view.preemption is None, passing=passing, replaces_last=last)
+            view = self._preemption_view(pod, candidates)
             decision = decide_preempt(pod, options, view)
-            if last and decision.kept:
+            if view.replaces_last and decision.kept:
                 self._state.replicas.found_place(pod, preempts=True, now=self._state.clock.now())
             self._state.plans.preempts(view.plan, pod, decision.kept, now=self._state.clock.monotonic())
         if decision.kept:
             self._state.detours.forget(pod.uid)
         if decision.held:
             self._hold(pod, view, asleep=view.emptied)
+        # A pod that the filter has just refused is woken together with the others that it refused.
+        if decision.kept or not candidates or view.passing or view.emptied:
+            self._state.vetoes.forget(pod.uid)
+        else:
+            self._state.vetoes.add(Veto(pod, candidates, at=self._state.clock.monotonic()))
         return decision
+
+    def node_to_preempt_on(self, pod: Pod, candidates: Mapping[str, Victims]) -> str | None:
+        """Return the node that a preempt call would get now, or None for a veto. No claim or hold is recorded."""
+        options = [*starmap(self._state.nodes.option, candidates.items())]
+        with self.lock:
+            decision = decide_preempt(pod, options, self._preemption_view(pod, candidates))
+        return next(iter(decision.kept), None)
+
+    def _preemption_view(self, pod: Pod, candidates: Mapping[str, Victims]) -> PlacementView:
+        state = self._state
+        view = self.view(pod)
+        # No plan makes room on a node that is left out.
+        plan_first = not candidates.keys() <= view.ratings.left_out.keys() and self._plan_first(pod)
+        return replace(
+            view,
+            plan_first=plan_first and view.preemption is None,
+            passing=state.plans.passes(view.plan, pod, candidates, now=state.clock.monotonic()),
+            replaces_last=self._replaces_last(pod),
+            may_wait_for_load=state.vetoes.can_wake or not state.compiled_policies.current.policy.ranks_by_risk,
+        )
 
     def view(self, pod: Pod) -> PlacementView:
         """Return the state needed to decide on a pod's placement. It is valid only while `lock` is held."""

@@ -23,6 +23,7 @@ from extender.state import (
     ReportTotals,
     decode_report,
 )
+from extender.vetoes import VetoedPods
 from policies.values import cluster
 from policies.values.cluster import Node
 from policies.values.evictions import EvictionRecord
@@ -50,6 +51,7 @@ class ReplicaState:
     ledger: LedgerCache = field(default_factory=LedgerCache)
     reports: ReportTotals = field(default_factory=ReportTotals)
     holding: BuoyancyHolds = field(default_factory=BuoyancyHolds)
+    vetoes: VetoedPods = field(default_factory=VetoedPods)
     metrics: RequestMetrics = field(default_factory=RequestMetrics)
     room: RoomTracker = field(init=False)
     reservations: ReservationTracker = field(init=False)
@@ -131,6 +133,7 @@ class WatchDispatcher:
             self.memory.holding.forget(settled.uid)
             self.memory.detours.forget(settled.uid)
             self.memory.siblings.forget(settled.uid)
+            self.memory.vetoes.forget(settled.uid)
             if before is None or before.node is None:
                 self.memory.reservations.pod_settled(settled)
 

@@ -28,6 +28,7 @@ from extender.page.live import LivePage
 from extender.polling import Poller, SignalExpirer, SignalSourceConfig, Sources
 from extender.standby import SchedulerLease, Standby
 from extender.state import CompiledPolicy
+from extender.veto_waking import VetoWaker
 from extender.waking import OwnPod, Waker
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import Policy
@@ -113,8 +114,8 @@ class ExtenderService:
         self.memory = ReplicaState.under(self._compile(around.policy_file.current))
         self._clock = ServerTime(around.clock)
         self._api = TimedApi(around.api, self._clock)
-        pod = OwnPod(around.namespace, around.identity)
-        self._waker = Waker(self._api, pod, self.memory, clock=self._clock)
+        self._handler = self._make_handler()
+        self._waker = self._make_waker()
         self._standby = Standby(around.clock, spare=self._is_spare)
         self._election = self._follow_election()
         sources = self._open(around.policy_file.current)
@@ -138,7 +139,6 @@ class ExtenderService:
         self._lease = ReplicaLease(
             TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
         )
-        self._handler = self._make_handler()
         self.readiness = self._make_readiness()
         self.memory.metrics.registry.register(
             Gauges(self.memory, around.policy_file, clock=self._clock, standby=self.readiness.standby)
@@ -437,11 +437,19 @@ class ExtenderService:
                 kept_room=lambda pod: memory.room.kept.closed_to(pod),  # noqa: PLW0108  # `kept` is replaced
                 replicas=memory.replicas,
                 siblings=memory.siblings,
+                vetoes=memory.vetoes,
                 reservations=memory.reservations,
                 detours=memory.detours,
                 pins=memory.pins,
             )
         )
+
+    def _make_waker(self) -> Waker:
+        own_pod = OwnPod(self._around.namespace, self._around.identity)
+        vetoed = VetoWaker(
+            self._api, self.memory, node_to_preempt_on=self._handler.node_to_preempt_on, clock=self._clock
+        )
+        return Waker(self._api, own_pod, self.memory, clock=self._clock, vetoed=vetoed)
 
     def _make_acknowledgement(self) -> PlanAcknowledgement:
         return PlanAcknowledgement(

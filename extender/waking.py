@@ -12,6 +12,7 @@ from typing import Final
 
 from extender.idling import Idler
 from extender.memory import ReplicaState
+from extender.veto_waking import VetoWaker
 from sources.kube.api import ApiError, Forbidden, KubeApi, ServerError, StatusError, TooManyRequests
 from sources.runtime import Clock
 
@@ -39,10 +40,14 @@ class OwnPod:
 class Waker:
     """Makes kube-scheduler retry waiting pods by annotating the extender's own pod.
 
-    It does so when `nudged` is set while pods are waiting, and when a pod's hold ends.
+    It does so when `nudged` is set while pods are waiting, and when a pod's hold ends. Each step also runs `vetoed`,
+    which wakes the pods that this annotation does not reach.
     """
 
-    def __init__(self, api: KubeApi, pod: OwnPod, memory: ReplicaState, *, clock: Clock) -> None:
+    def __init__(
+        self, api: KubeApi, pod: OwnPod, memory: ReplicaState, *, clock: Clock, vetoed: VetoWaker | None = None
+    ) -> None:
+        self._vetoed = vetoed
         self._api = api
         self._pod = pod
         self._memory = memory
@@ -79,6 +84,8 @@ class Waker:
         now = self._clock.monotonic()
         self._memory.holding.sweep(now)
         self._nominate(now)
+        if self._vetoed is not None:
+            self._vetoed.step()
         # Read the flag before the sleepers, so that a nudge for a pod added in between is kept.
         nudged = self._memory.nudged.is_set()
         if nudged:  # clearing unconditionally could lose a concurrent nudge

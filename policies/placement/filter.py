@@ -87,6 +87,7 @@ class PlacementView:
     `plan` says how the active plan, if any, affects the pod. `plan_first` means that the pod must not preempt yet,
     because a plan may place it. `passing` means that the filter has just refused every node for a temporary reason: a
     plan, a hold or other pods' claims. `replaces_last` means that the pod's workload has no other replica that stays.
+    `may_wait_for_load` is False if the pod could not be woken after a veto, so that overload must not cause one.
 
     `kept_room` are the nodes where the pod would take room kept by `plan.keepRoom`, the most important first.
     `preemption` is set if the pod is a replacement that is expected to preempt placeholder pods. `confined_to` are the
@@ -105,6 +106,7 @@ class PlacementView:
     plan_first: bool = False
     passing: bool = False
     replaces_last: bool = False
+    may_wait_for_load: bool = True
     kept_room: Sequence[str] = ()
     preemption: ExpectedPreemption | None = None
     confined_to: frozenset[str] = frozenset()

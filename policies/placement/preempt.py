@@ -91,7 +91,8 @@ def decide_preempt(pod: Pod, options: Sequence[PreemptionOption], view: Placemen
     promised = _promised(options, view) | _unexpected(options, view)
     left = [option for option in options if option.node not in promised] if promised else options
     decision = _weigh(left, view)
-    if decision.held and view.replaces_last:  # an overloaded node is better than an outage
+    # An overloaded node is better than an outage, or than a wait that would outlast the overload by minutes.
+    if decision.held and (view.replaces_last or not view.may_wait_for_load):
         decision = _weigh(left, replace(view, hold_over=True))
     return replace(decision, dropped={**decision.dropped, **promised}) if promised else decision
 
