@@ -116,7 +116,11 @@ class OverloadStrategy(ExtenderStrategy):
         replicas = cluster.siblings[cluster.history.workload[pods]]
         crowded = replicas >= replicas[:, [source]]
         allowed = np.stack([self.destinations(cluster, pod) for pod in pods.tolist()])
-        choice = overload.best_choice(gains, prices=np.where(crowded, 2 * price, price), allowed=allowed)
+        prices = np.where(crowded, 2 * price, price)
+        # Spread comes before load, so a pod joins a sibling only if no other destination is worth the move.
+        apart = allowed & (gains > prices) & (replicas == 0)
+        allowed = np.where(apart.any(axis=1, keepdims=True), apart, allowed)
+        choice = overload.best_choice(gains, prices=prices, allowed=allowed)
         if choice is not None:
             cluster.evict(int(pods[choice.pod]), checked=choice.target, pin=True)
         return choice is not None

@@ -49,6 +49,18 @@ def test_misses_are_counted_by_their_cause(changes, expected):
     assert [figures[name] / 100 for name in ("missed", "floor", "others_missed")] == pytest.approx(expected)
 
 
+def test_spread_is_the_share_of_a_workload_on_its_fullest_node():
+    world = busy_node()
+    piled = replace(world.history, node=np.where(world.history.workload == 0, 1, world.history.node))
+
+    spread_out, piled_up = (
+        play(replace(world, history=history), None, declares=False, seed=0)["node_share"]
+        for history in (world.history, piled)
+    )
+
+    assert (spread_out, piled_up) == pytest.approx((100 / 3, (100 + 2 * 100 / 3) / 3))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("arm", "moves"), [("without", 0), ("with", 1), ("webhook", 1)])
 def test_only_an_objective_relieves_a_node_that_is_not_overloaded(arm, moves):

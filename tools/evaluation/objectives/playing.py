@@ -1,8 +1,9 @@
-"""Gives the pods of a recorded cluster their world's latencies, and counts the true misses."""
+"""Gives the pods of a recorded cluster their world's latencies, and counts the true misses and the spread."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from statistics import fmean
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -38,6 +39,8 @@ class _LatentDemand(services.RecordedDemand):
         self._servers: dict[str, _Server] = {}  # the pods that get requests
         self._errors: dict[str, tuple[int, float]] = {}  # by pod: a slot, and the error of its measurements
         self._samples: Counter[tuple[bool, str]] = Counter()
+        self._replicas = np.bincount(world.history.workload).tolist()
+        self._node_shares: list[float] = []
 
     def annotations(self, workload: int) -> Mapping[str, str]:
         return {LATENCY: f"p99 <= {1000 * _OBJECTIVE:.0f}ms"} if self._exports[workload] else {}
@@ -69,6 +72,19 @@ class _LatentDemand(services.RecordedDemand):
             self._samples[group, "all"] += 1
             self._samples[group, "missed"] += self._latency(server, demand=nodes[server.node], now=now) > 1
             self._samples[group, "floor"] += idle[server.workload] > 1
+        self._sample_spread()
+
+    def _sample_spread(self) -> None:
+        """Note what share of its Ready pods a workload with replicas has on its fullest node, on average."""
+        nodes_of = defaultdict[int, Counter[int]](Counter)
+        for server in self._servers.values():
+            if self._replicas[server.workload] > 1:
+                nodes_of[server.workload][server.node] += 1
+        if nodes_of:
+            self._node_shares.append(fmean(max(pods.values()) / pods.total() for pods in nodes_of.values()))
+
+    def node_share(self) -> float | None:
+        return 100 * fmean(self._node_shares) if self._node_shares else None
 
     def percent(self, what: str, *, declared: bool) -> float:
         return 100 * self._samples[declared, what] / self._samples[declared, "all"]
@@ -91,5 +107,6 @@ def play(world: World, policy: Policy | None, *, declares: bool, seed: int) -> d
         "missed": loads.percent("missed", declared=True),
         "floor": loads.percent("floor", declared=True),
         "others_missed": loads.percent("missed", declared=False),
+        "node_share": loads.node_share(),
         **figures,
     }

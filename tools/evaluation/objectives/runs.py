@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from itertools import product
 from typing import Final
 
@@ -10,6 +11,7 @@ from evaluation.experiments import Experiment, ExperimentRun, Figures, ResultSet
 from evaluation.intervals import mean_interval
 from evaluation.objectives.playing import play
 from evaluation.objectives.world import draw_world
+from evaluation.recorded.clusters import KINDS
 from evaluation.recorded.services import by_webhook, cpu_only
 from evaluation.recorded.strategies import preset
 from evaluation.recorded.traces import TRACES, load_trace
@@ -30,7 +32,11 @@ _COLUMNS: Final = {
     "others_missed": "the other pods' missed time, %",
     "hot_pod_time": "overloaded time, %",
     "moves": "moves",
+    "node_share": "replicas on one node, %",
 }
+_USUAL_PEAK: Final = 80  # percent of the cluster's CPU
+_LOWER_PEAKS: Final = (50, 65)
+_PEAK_ARMS: Final = ("stock", "with")
 
 
 def policy_of(arm: str) -> Policy:
@@ -40,16 +46,17 @@ def policy_of(arm: str) -> Policy:
 
 
 def measure(run: ExperimentRun) -> Figures:
-    """Play the `hours` of a `trace` in one `arm`."""
+    """Play the `hours` of a `trace` in one `arm`, scaled to a `peak` in percent if that is given."""
     arm, trace = str(run.settings["arm"]), load_trace(str(run.settings["trace"]))
-    world = draw_world(trace, seed=run.seed, hours=float(run.settings["hours"]))
+    kind = replace(KINDS["16 nodes"], peak=float(run.settings.get("peak", _USUAL_PEAK)) / 100)
+    world = draw_world(trace, seed=run.seed, hours=float(run.settings["hours"]), kind=kind)
     return play(world, None if arm == "stock" else policy_of(arm), declares=arm not in _BASELINES, seed=run.seed)
 
 
-def _experiment(name: str, *arms: str) -> Experiment:
+def _experiment(name: str, *arms: str, **settings: int) -> Experiment:
     runs = [
         ExperimentRun(
-            settings={"arm": arm, "hours": HOURS, "trace": trace},
+            settings={"arm": arm, "hours": HOURS, "trace": trace, **settings},
             seed=seed,
             cost=_SECONDS / (15 if arm == "stock" else 1),
         )
@@ -63,6 +70,7 @@ _EXPERIMENTS: Final = (
     _experiment("objectives-extender", "with"),
     _experiment("objectives-webhook", "webhook"),
 )
+_AT_LOWER_PEAKS: Final = {peak: _experiment(f"objectives-peak-{peak}", *_PEAK_ARMS, peak=peak) for peak in _LOWER_PEAKS}
 
 
 def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
@@ -71,6 +79,7 @@ def _blocks(results: pages.ResultsByName) -> Mapping[str, str]:
     return {
         "objectives": pages.table(head, _rows(runs)),
         "objectives-traces": pages.table(["", *TRACES.values()], _by_trace(runs)),
+        "objectives-peaks": pages.table(["peak", *head[:3], *_COLUMNS.values()], _by_peak(results, runs)),
         "objectives-floor": _mean(runs.where(arm="stock"), "floor"),
     }
 
@@ -80,6 +89,14 @@ def _rows(runs: ResultSet) -> Iterator[list[object]]:
         if own := runs.where(arm=arm):
             ratios = (_ratio(own, runs.where(arm=one)) if one in _BASELINES[:at] else "" for one in _BASELINES)
             yield [label, len(own), _mean(own, "missed"), *ratios, *(_mean(own, one) for one in _COLUMNS)]
+
+
+def _by_peak(results: pages.ResultsByName, at_usual_peak: ResultSet) -> Iterator[list[object]]:
+    runs_by_peak = {peak: results[experiment.name].whole() for peak, experiment in _AT_LOWER_PEAKS.items()}
+    runs_by_peak[_USUAL_PEAK] = at_usual_peak
+    for (peak, runs), arm in product(runs_by_peak.items(), _PEAK_ARMS):
+        if own := runs.where(arm=arm):
+            yield [f"{peak}%", ARMS[arm], len(own), *(_mean(own, figure) for figure in ("missed", *_COLUMNS))]
 
 
 def _by_trace(runs: ResultSet) -> Iterator[list[str]]:
@@ -102,4 +119,4 @@ def _ratio(ours: ResultSet, theirs: ResultSet) -> str:
     return f"{mine / other:.2f}" if other else "n/a"
 
 
-STUDY: Final = pages.Study(experiments=_EXPERIMENTS, blocks=_blocks)
+STUDY: Final = pages.Study(experiments=(*_EXPERIMENTS, *_AT_LOWER_PEAKS.values()), blocks=_blocks)
