@@ -17,7 +17,7 @@ from tests.raw import raw_pod
 PATH = "/api/v1/namespaces/shop/pods/urgent"
 
 
-class VersionedApi(NonBlockingApi):
+class _VersionedApi(NonBlockingApi):
     version = "v1.37.2"
 
     def request(self, method, path, **more):
@@ -26,7 +26,7 @@ class VersionedApi(NonBlockingApi):
         return super().request(method, path, **more)
 
 
-class Scene:
+class _Scene:
     """One vetoed pod. The veto lasts until `node` is set."""
 
     def __init__(self, clock, *, rights=None):
@@ -34,7 +34,7 @@ class Scene:
         self.node = None
         self.server = ApiServer(clock)
         self.server.put(raw_pod("urgent", namespace="shop", node=None))
-        self.api = VersionedApi(self.server, "extender", rights)
+        self.api = _VersionedApi(self.server, "extender", rights)
         self.memory = make_memory()
         self.memory.vetoes.add(Veto(decode_lean_pod(self.pod()), {}, at=clock.monotonic()))
         self.waker = VetoWaker(self.api, self.memory, node_to_preempt_on=lambda *_: self.node, clock=clock)
@@ -58,7 +58,7 @@ class Scene:
 
 @pytest.fixture
 def scene(clock):
-    return Scene(clock)
+    return _Scene(clock)
 
 
 def test_pod_is_woken_once_and_only_after_the_reason_has_ended(scene):
@@ -113,7 +113,7 @@ def test_deleted_pod_is_forgotten(scene):
 
 
 def test_without_the_permission_nothing_is_tried(clock):
-    scene = Scene(clock, rights=Rights(()))
+    scene = _Scene(clock, rights=Rights(()))
     scene.node = "n1"
 
     scene.run()
