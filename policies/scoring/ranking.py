@@ -29,10 +29,10 @@ from policies.scoring.overload import (
     time_over_limit,
 )
 from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import NEAR_LIMIT, NodeRisks, Scores, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import NEAR_LIMIT, Danger, NodeRisks, Scores, Spread, is_often_above, scores_by_risk
 from policies.scoring.service_costs import ServiceCosts
 from policies.values.pods import Pod
-from policies.values.resources import CPU
+from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Confidence, Floats, NodeStanding
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 
@@ -42,7 +42,6 @@ _UNCONTENDED_SCORE: Final = 2  # a buoyancy above 0.25
 _LEAST_SHARE: Final = 0.001  # of a typical node; a pod that is expected to use nothing still prefers a safe node
 _UNKNOWN_SHARE: Final = 0.05  # of a typical node; a pod without history may well use this much
 _CONTENDED_COST: Final = 1.0  # pods on an overloaded node; for contention that is not a sum of pods' usage
-_MEMORY_COST: Final = 1000.0  # no objective is worth a node that runs out of memory
 _MOST_PACKED: Final = 1000  # pods whose use is remembered
 _ROUNDING: Final = 1e-5  # of a node
 
@@ -137,19 +136,22 @@ class RiskRanking:
 
     def _risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
-        cost = self._contention_costs.take(rows)
-        unsafe = self._congested.take(rows)
+        contention = NodeRisks(
+            cost=self._contention_costs.take(rows),
+            danger=Danger.PRESENT_OVERLOAD.where(self._congested.take(rows)),
+        )
         measured = self._ceilings.take(rows) != UNRANKED
+        if not measured.any():
+            return contention
         if measured.all():
-            forecast = self._forecast_risks(pod, rows)
-            return NodeRisks(cost=cost + forecast.cost, unsafe=unsafe | forecast.unsafe)
-        if measured.any():
-            forecast = self._forecast_risks(pod, rows[measured])
-            cost[measured] += forecast.cost
-            unsafe[measured] |= forecast.unsafe
-            cost[~measured] += np.median(cost[measured])
-            unsafe[~measured] |= np.median(unsafe[measured]) > 0
-        return NodeRisks(cost=cost, unsafe=unsafe)
+            return contention.plus(self._forecast_risks(pod, rows))
+
+        known = self._risks(pod, rows[measured])
+        cost = np.full(len(rows), np.median(known.cost)) + contention.cost
+        cost[measured] = known.cost
+        danger = np.maximum(contention.danger, np.sort(known.danger)[len(known.danger) // 2])
+        danger[measured] = known.danger
+        return NodeRisks(cost=cost, danger=danger)
 
     def _forecast_risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks of overload and of missed objectives on fully measured nodes."""
@@ -161,13 +163,12 @@ class RiskRanking:
         cores = use[self._cpu.columns]
         if not self._estimator.has_history(workload, CPU):
             cores = np.maximum(cores, self._cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
-        misses = self._services.risks(workload, rows, cores)
-        return NodeRisks(cost=risks.cost + misses.cost, unsafe=risks.unsafe | misses.unsafe)
+        return risks.plus(self._services.risks(workload, rows, cores))
 
     def _overload_risks(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
         limit = self._model.limit
         cost = np.zeros(len(rows))
-        unsafe = np.zeros(len(rows), np.bool_)
+        danger = np.zeros(len(rows), np.int8)
         near_limit = np.zeros(len(rows), np.bool_)
         for resource in self._resources:
             pod_use = use[resource.columns]
@@ -179,13 +180,12 @@ class RiskRanking:
             if not len(doubtful):
                 continue
             load = resource.load.take(rows[doubtful], axis=0) + pod_use / capacity[doubtful, None]
-            unsafe[doubtful] |= is_often_above(load, limit, self._chances)
-            if resource is not self._cpu:
-                cost[doubtful[load[:, 0] > limit]] += _MEMORY_COST
+            kind = Danger.OUT_OF_MEMORY if resource.name == MEMORY else Danger.EXPECTED_OVERLOAD
+            danger[doubtful] = np.maximum(danger[doubtful], kind.where(is_often_above(load, limit, self._chances)))
         if near_limit.any():
             overload = self._added_overload(use, rows)
             cost += near_limit * overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
-        return NodeRisks(cost=cost, unsafe=unsafe)
+        return NodeRisks(cost=cost, danger=danger)
 
     def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
         weights = self._weights

@@ -10,6 +10,7 @@ A node is in one of three states for a pod:
 import math
 from collections.abc import Callable
 from dataclasses import dataclass
+from enum import IntEnum
 from typing import Final, NamedTuple, TypeAlias
 
 import numpy as np
@@ -30,14 +31,33 @@ _LOWEST_SAFE_SCORE: Final = 1  # 120 points behind the best, which outweighs any
 _COST_STEPS: Final = np.array([0.01, 0.1, 0.4])  # a node loses a point for each that it costs more than the best
 
 
+class Danger(IntEnum):
+    """Why a node is unsafe for a pod, the mildest reason first."""
+
+    NONE = 0
+    MISSED_OBJECTIVE = 1  # the pod's own
+    EXPECTED_OVERLOAD = 2
+    PRESENT_OVERLOAD = 3
+    OUT_OF_MEMORY = 4
+
+    def where(self, nodes: Flags) -> NDArray[np.int8]:
+        """Return this danger for the marked nodes, and `NONE` for the others."""
+        return np.asarray(nodes * np.int8(self), np.int8)
+
+
 class NodeRisks(NamedTuple):
     """What a new pod risks on each candidate node.
 
     `cost` is the harm that it is expected to add, counted in pods on an overloaded node. It is 0 on a calm node.
+    `danger` holds each node's `Danger`.
     """
 
     cost: Floats
-    unsafe: Flags
+    danger: NDArray[np.int8]
+
+    def plus(self, other: "NodeRisks") -> "NodeRisks":
+        """Return both kinds of risk together."""
+        return NodeRisks(cost=self.cost + other.cost, danger=np.maximum(self.danger, other.danger))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -86,12 +106,12 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     `filtered_out` says that there are overloaded nodes which the filter keeps from being candidates.
     """
     scores = np.full(len(risks.cost), HIGHEST_SCORE, np.int8)
-    rules_out_nodes = filtered_out or bool(risks.unsafe.any())
+    rules_out_nodes = filtered_out or bool(risks.danger.any())
     if not len(scores) or not (rules_out_nodes or risks.cost.any()):
         return scores
 
     # If every node is unsafe, the pod still has to go somewhere.
-    usable = risks.unsafe if risks.unsafe.all() else ~risks.unsafe
+    usable = risks.danger == risks.danger.min()
     spread = find_spread()
     wanted = usable & ~spread.avoided
     if not wanted.any():

@@ -16,7 +16,7 @@ from policies.model.policy import Policy
 from policies.scoring.latency_curve import shows_limit
 from policies.scoring.overload import RiskModel, expected_misses, time_over_limit
 from policies.scoring.resource_scores import Flags
-from policies.scoring.risk_scores import NodeRisks, is_often_above
+from policies.scoring.risk_scores import Danger, NodeRisks, is_often_above
 from policies.values.signals import Floats
 from policies.values.tolerances import NO_TOLERANCES, SHARED_UP_TO, Tolerances
 
@@ -95,7 +95,7 @@ class ServiceCosts:
         cost = np.zeros(len(rows))
         if len(near_limit):
             cost[near_limit] = self._shortlisted_costs(workload, rows[near_limit], use)
-        return NodeRisks(cost=cost, unsafe=unsafe)
+        return NodeRisks(cost=cost, danger=Danger.MISSED_OBJECTIVE.where(unsafe))
 
     def _observed_limit(self, workload: str) -> float:
         """Return the CPU usage of a node above which a workload was seen to miss its objective, or infinity.

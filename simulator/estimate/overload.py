@@ -10,7 +10,7 @@ from policies.scoring.expected_use import deviations, expected_use, history_time
 from policies.scoring.node_scores import EXTENDER_POINTS
 from policies.scoring.overload import NodeLoads, RiskModel
 from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import NEAR_LIMIT, NodeRisks, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import NEAR_LIMIT, Danger, NodeRisks, Spread, is_often_above, scores_by_risk
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
@@ -88,8 +88,11 @@ class OverloadStrategy(ExtenderStrategy):
         near_limit = highest_load > self.model.limit - NEAR_LIMIT
         cost = near_limit * added * pods_per_node / self.model.penalty
         load = nodes.load + use / nodes.capacity[:, None]
-        unsafe = is_often_above(load, self.model.limit, self.model.weights(len(use))) | self._congested(cluster)
-        return NodeRisks(cost=cost[candidates], unsafe=unsafe[candidates])
+        overloaded = is_often_above(load, self.model.limit, self.model.weights(len(use)))
+        danger = np.maximum(
+            Danger.EXPECTED_OVERLOAD.where(overloaded), Danger.PRESENT_OVERLOAD.where(self._congested(cluster))
+        )
+        return NodeRisks(cost=cost[candidates], danger=danger[candidates])
 
     def _congested(self, cluster: ModelCluster) -> Flags:
         return below(1.0 - self.cpu_scores(cluster.load), self.policy.buoyancy.filter_below)

@@ -55,7 +55,7 @@ class _AmongServices(OverloadStrategy):
         overload = super().risks(cluster, pod, candidates)
         cores = self._use(cluster)[0][pod].astype(np.float32)
         misses = self._current_costs(cluster).risks(str(cluster.history.workload[pod]), candidates, cores)
-        return NodeRisks(cost=overload.cost + misses.cost, unsafe=overload.unsafe | misses.unsafe)
+        return overload.plus(misses)
 
     def _current_costs(self, cluster: ModelCluster) -> ServiceCosts:
         use, count = self._use(cluster)[1], len(cluster.cores)

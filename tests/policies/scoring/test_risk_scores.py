@@ -6,13 +6,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.scoring.node_scores import EXTENDER_POINTS
-from policies.scoring.risk_scores import NO_ZONE, NodeRisks, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import NO_ZONE, Danger, NodeRisks, Spread, is_often_above, scores_by_risk
 
-UNSAFE = "unsafe"
+UNSAFE = Danger.EXPECTED_OVERLOAD
 
 
 def scores(costs, *, siblings=None, zones=None, avoided=(), filtered_out=False, **changes):
-    """Score nodes. `costs` has a number or UNSAFE for each, and `zones` a letter, or a blank for none."""
+    """Score nodes. `costs` has a number or a `Danger` for each, and `zones` a letter, or a blank for none."""
     count = len(costs)
     on_node = np.array(siblings or [0] * count, np.intp)
     zone = np.array([" abc".index(letter) for letter in zones or " " * count], np.intp)
@@ -26,20 +26,20 @@ def scores(costs, *, siblings=None, zones=None, avoided=(), filtered_out=False, 
         **changes,
     )
     risks = NodeRisks(
-        cost=np.array([2.0 if cost is UNSAFE else cost for cost in costs]),
-        unsafe=np.array([cost is UNSAFE for cost in costs]),
+        cost=np.array([2.0 if isinstance(cost, Danger) else cost for cost in costs]),
+        danger=np.array([cost if isinstance(cost, Danger) else Danger.NONE for cost in costs], np.int8),
     )
     return scores_by_risk(risks, lambda: spread, filtered_out=filtered_out).tolist()
 
 
 def test_calm_nodes_get_equal_scores_without_a_look_at_the_siblings():
-    risks = NodeRisks(cost=np.zeros(3), unsafe=np.zeros(3, np.bool_))
+    risks = NodeRisks(cost=np.zeros(3), danger=np.zeros(3, np.int8))
 
     assert scores_by_risk(risks, lambda: pytest.fail("the siblings were looked up")).tolist() == [4, 4, 4]
 
 
 def test_no_nodes_get_no_scores():
-    risks = NodeRisks(cost=np.zeros(0), unsafe=np.zeros(0, np.bool_))
+    risks = NodeRisks(cost=np.zeros(0), danger=np.zeros(0, np.int8))
 
     assert scores_by_risk(risks, lambda: Spread.over_nodes(np.zeros(0, np.intp)), filtered_out=True).tolist() == []
 
@@ -82,6 +82,13 @@ def test_only_safe_node_is_not_penalised_for_its_sibling():
 
 def test_pod_with_preferences_only_avoids_unsafe_nodes():
     assert scores([0, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], has_other_preferences=True) == [4, 4, 4, 0]
+
+
+@pytest.mark.parametrize("has_other_preferences", [False, True])
+def test_where_no_node_is_safe_the_mildest_danger_is_taken(has_other_preferences):
+    dangers = [Danger.OUT_OF_MEMORY, Danger.EXPECTED_OVERLOAD, Danger.MISSED_OBJECTIVE, Danger.MISSED_OBJECTIVE]
+
+    assert scores(dangers, has_other_preferences=has_other_preferences) == [0, 0, 4, 4]
 
 
 def test_soft_tainted_node_never_gets_a_lead():
