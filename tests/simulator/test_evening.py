@@ -118,3 +118,19 @@ def test_replicas_on_the_idlest_node_are_spread_over_busier_ones(layout, replica
     assert sorted(played.last) == expected, str(played.counts)
     assert len(played.records) == replicas - played.last[0]
     assert played.gaps[540] == 0
+
+
+def test_a_deployment_that_each_scale_down_piles_up_is_spread_only_once():
+    def scale(minute, replicas):
+        return {"at": f"{minute}m", "scale": {"workload": "web", "replicas": replicas}}
+
+    # Of 13, 13 and 12 pods, the ReplicaSet removes the 26 on the fuller nodes.
+    web = WEB | {"replicas": 38, "readiness": {"after": "5s"}}
+    events = [scale(1, 12), scale(10, 38), scale(12, 12)]
+
+    played = Played(web, minutes=24, events=events)
+
+    assert max(played.counts[120]) >= 9, str(played.counts)
+    assert played.counts[585] == [4, 4, 4]
+    assert max(played.last) >= 9
+    assert len(played.records) == max(played.counts[120]) - 4
