@@ -111,6 +111,10 @@ test-gains: $(INSTALLED) ## the gain that Bayplan claims, against simulated runs
 test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, each without and with Bayplan (6 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.differential $(ARGS)
 
+.PHONY: test-spread
+test-spread: $(INSTALLED) ## 35 simulated clusters with rollouts, each placed without and with Bayplan (7 processor minutes; ARGS=--help)
+	$(BIN)/python -m evaluation.spread $(ARGS)
+
 .PHONY: test-soak
 test-soak: $(INSTALLED) ## 20 audited runs of three simulated hours with every feature on (over a processor hour; ARGS=--help)
 	$(BIN)/python -m evaluation.soak $(ARGS)

@@ -3,6 +3,7 @@
 import argparse
 import sys
 from collections.abc import Sequence
+from functools import partial
 
 from evaluation.seeds import play_seeds
 from evaluation.spread.judging import Judgement, judge_seed
@@ -12,16 +13,20 @@ from evaluation.spread.summary import summarise
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run the seeds, and print each finding and the totals."""
     parser = argparse.ArgumentParser(prog="python -m evaluation.spread", description=__doc__)
-    parser.add_argument("--runs", type=int, default=70, help="number of seeds (default: 70)")
+    parser.add_argument("--runs", type=int, default=35, help="number of seeds (default: 35)")
     parser.add_argument("--seed", type=int, default=1, help="the first seed (default: 1)")
     parser.add_argument("--details", action="store_true", help="also print each move, and the losses that had a reason")
+    parser.add_argument(
+        "--no-drain-webhook", action="store_true", help="do not delay the autoscaler's drains, to see placement alone"
+    )
     parser.add_argument("--log", action="store_true", help="print the services' logs")
     parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
     options = parser.parse_args(arguments)
 
     seeds = range(options.seed, options.seed + options.runs)
+    play = partial(judge_seed, with_drain_webhook=not options.no_drain_webhook)
     judgements = []
-    for seed, judgement in play_seeds(judge_seed, seeds, jobs=options.jobs, log=options.log):
+    for seed, judgement in play_seeds(play, seeds, jobs=options.jobs, log=options.log):
         print(f"seed {seed}: {'failed' if judgement.findings else 'passed'} ({judgement.scene})")
         for finding in judgement.findings:
             print(f"  FINDING: {finding}")

@@ -54,6 +54,7 @@ def draw_scene(seed: int) -> Scene:
         constraint=constraint,
         most_allocated=most_allocated,
         min_nodes=min_nodes,
+        has_drain_webhook=has_autoscaler,
         hours_before_peak=rng.choice((0, 0, 6)),
         preset=preset,
         source=source,

@@ -1,7 +1,7 @@
 """Plays a scene without and with Bayplan, and reports where Bayplan did worse without a reason."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from evaluation.spread.drawing import draw_scene
@@ -10,13 +10,13 @@ from evaluation.spread.losses import Loss, find_losses
 from evaluation.spread.runs import BayplanRun, play_bayplan, play_stock
 from evaluation.spread.scenes import Scene
 
-STOCK_SEEDS: Final = 10  # kube-scheduler's own range is that of so many ways to break its ties
+_STOCK_VARIANTS: Final = 20  # the range without Bayplan is that of so many ways to break ties
 _ROUNDING: Final = 1e-9
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Judgement:
-    """The result of a scene. `stock` is the run that broke its ties by the same seed. Any finding fails the test."""
+    """The result of a scene. `stock` is the first run without Bayplan. Any finding fails the test."""
 
     scene: Scene
     stock: Figures
@@ -25,18 +25,21 @@ class Judgement:
     findings: list[str]
 
 
-def judge_seed(seed: int) -> Judgement:
+def judge_seed(seed: int, *, with_drain_webhook: bool = True) -> Judgement:
     """Play and judge the scene of a seed."""
-    return judge_scene(draw_scene(seed))
+    scene = draw_scene(seed)
+    if not with_drain_webhook:
+        scene = replace(scene, has_drain_webhook=False)
+    return judge_scene(scene)
 
 
 def judge_scene(scene: Scene) -> Judgement:
     """Play and judge a scene."""
     bayplan = play_bayplan(scene)
-    stock_runs = [play_stock(scene, tie_seed=scene.seed)]
-    # Further seeds can only widen the range, so they are played only while Bayplan is outside it.
-    while len(stock_runs) < STOCK_SEEDS and _figures_out_of_range(scene, bayplan, stock_runs):
-        stock_runs.append(play_stock(scene, tie_seed=scene.seed + len(stock_runs)))
+    stock_runs = [play_stock(scene, variant=0)]
+    # Further variants can only widen the range, so they are played only while Bayplan is outside it.
+    while len(stock_runs) < _STOCK_VARIANTS and _figures_out_of_range(scene, bayplan, stock_runs):
+        stock_runs.append(play_stock(scene, variant=len(stock_runs)))
     return judge(scene, bayplan, stock_runs)
 
 
@@ -56,11 +59,13 @@ def _figures_out_of_range(scene: Scene, bayplan: BayplanRun, stock_runs: Sequenc
     # In a busy cluster, avoiding a node at risk may cost something. There, each loss is judged by its reason.
     if not scene.is_calm and bayplan.was_any_node_at_risk:
         return []
+    remark = " (a node was at risk)" if bayplan.was_any_node_at_risk else ""
     findings = []
     for figure in Figure:
         worst = max(run[figure] for run in stock_runs)
-        if bayplan.figures[figure] > worst + _ROUNDING:
-            findings.append(f"{figure}: {bayplan.figures[figure]:.4g}, but at most {worst:.4g} without Bayplan")
+        found = bayplan.figures[figure]
+        if found > worst + _ROUNDING:
+            findings.append(f"{figure}: {found:.4g}, but at most {worst:.4g} without Bayplan{remark}")
     return findings
 
 

@@ -38,15 +38,19 @@ class BayplanRun:
     was_any_node_at_risk: bool
 
 
-def play_stock(scene: Scene, *, tie_seed: int) -> Figures:
-    """Play a scene with kube-scheduler alone, which breaks its ties by `tie_seed`."""
+def play_stock(scene: Scene, *, variant: int) -> Figures:
+    """Play a scene with kube-scheduler alone. Each `variant` breaks ties in another way."""
     demand = _demand(scene)
     with closing(_starting_cluster(scene, demand)) as cluster:
         cluster.scraper.interval = 2 * _PAST_SECONDS  # nobody reads the samples
         cluster.clock.advance(_PAST_SECONDS)
         # Installing Bayplan restarts kube-scheduler too.
         cluster.server.leave(cluster.kube_scheduler)
-        cluster.kube_scheduler = KubeScheduler(cluster.server, seed=tie_seed, packs=scene.most_allocated)
+        cluster.kube_scheduler = KubeScheduler(cluster.server, seed=scene.seed + variant, packs=scene.most_allocated)
+        # A ReplicaSet that scales down breaks its ties by UID, and a simulated UID depends on how many objects came
+        # before it. Bayplan's own objects change that number, so the variants must too.
+        for index in range(variant):
+            cluster.server.put({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": f"unused-{index}"}})
         return _play(cluster, scene, demand)
 
 
@@ -57,7 +61,7 @@ def play_bayplan(scene: Scene) -> BayplanRun:
         _scrape_the_past(cluster)
         risks = Risks(cluster.server, demand)
         recorder = DecisionRecorder(cluster.server, scene, risks)
-        cluster.install(manifests.policy_text(scene), drained=scene.min_nodes is not None)
+        cluster.install(manifests.policy_text(scene), drained=scene.has_drain_webhook)
         figures = _play(cluster, scene, demand)
     return BayplanRun(
         figures=figures,

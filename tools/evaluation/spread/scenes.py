@@ -64,7 +64,8 @@ class Scene:
     """A cluster, its workloads and its events.
 
     `peak` is the share of the cluster's CPU that is in use at the daily peak, with every workload at its largest and
-    the cluster at its smallest. Cluster Autoscaler runs if `min_nodes` is set.
+    the cluster at its smallest. Cluster Autoscaler runs if `min_nodes` is set. Only it drains nodes, so other scenes
+    need no webhook for drains.
     """
 
     seed: int
@@ -76,6 +77,7 @@ class Scene:
     constraint: Constraint = Constraint.NONE
     most_allocated: bool = False
     min_nodes: int | None = None
+    has_drain_webhook: bool = False
     hours_before_peak: int = 0
     preset: str = "recommended-v2"
     source: str = "prometheus"
