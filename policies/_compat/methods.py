@@ -4,6 +4,7 @@
 
 import importlib
 import warnings
+from collections import Counter
 from dataclasses import replace
 from types import ModuleType
 from typing import Any
@@ -13,6 +14,8 @@ def add_retired_methods(module: ModuleType) -> None:
     """Adapt the classes of a module that has just been loaded."""
     if module.__name__ == "policies.eviction.known_load":
         module.KnownLoad.context = _context
+    elif module.__name__ == "policies.eviction.context":
+        module.EvictionContext.crowded_nodes = _crowded_nodes
     elif module.__name__ == "descheduler.moves.surging":
         module.Mover.inform = _inform
 
@@ -21,6 +24,13 @@ def _context(self: Any, cluster: Any, ledger: Any, policy: Any, *, own_namespace
     warnings.warn("KnownLoad.context is now policies.eviction.context.live_context", DeprecationWarning, stacklevel=2)
     build = importlib.import_module("policies.eviction.context").preview_context
     return build(cluster, policy, own_namespace=own_namespace, observing=observing, records=ledger.records, load=self)
+
+
+def _crowded_nodes(self: Any, candidate: Any) -> list[str]:
+    message = "EvictionContext.crowded_nodes is now policies.eviction.spreading.spread_of"
+    warnings.warn(message, DeprecationWarning, stacklevel=2)
+    replicas = Counter(pod.node or "" for pod in self.siblings(candidate))
+    return [node for node, count in replicas.items() if count > replicas[candidate.node]]
 
 
 def _inform(self: Any, context: Any) -> Any:

@@ -3,6 +3,9 @@
 from collections.abc import Mapping
 from typing import Final
 
+import numpy as np
+from numpy.typing import NDArray
+
 from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import WorkloadOnNode
 from policies.eviction.rails.surge import find_obstacle
@@ -81,3 +84,15 @@ def check_surge_instead(
 def why_not_again(workload: Workload, view: ClusterIndex) -> str | None:
     """Return why another surge of a workload would fail or do harm, or None."""
     return why_leader_only(workload, view) or why_grown(workload, view)
+
+
+def placement_scores(added: NDArray[np.floating]) -> NDArray[np.int8]:
+    """Return a score from 0 to 4 for each candidate node, by the rank of the overload that a new pod adds there.
+
+    The safest nodes get 4, the rest of the best tenth 3, of the best quarter 2 and of the better half 1. Equal values
+    get equal scores.
+    """
+    if not (count := len(added)):
+        return np.zeros(0, np.int8)
+    cuts = np.sort(added).take([0, count // 10, count // 4, count // 2])
+    return np.asarray(np.add.reduce((added <= cuts[:, None]).view(np.int8), dtype=np.int8))

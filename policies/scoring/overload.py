@@ -226,15 +226,3 @@ def marginal_overload(nodes: NodeLoads) -> Floats:
 def exposure(nodes: NodeLoads, *, pods_per_node: float) -> Floats:
     """Return the penalty that one more pod on each node adds just by being there while the node is over the limit."""
     return nodes.model.penalty / max(pods_per_node, 1.0) * time_over_limit(nodes.load, nodes.model)
-
-
-def placement_scores(added: NDArray[np.floating]) -> NDArray[np.int8]:
-    """Return a score from 0 to 4 for each candidate node, by the rank of the overload that a new pod adds there.
-
-    The safest nodes get 4, the rest of the best tenth 3, of the best quarter 2 and of the better half 1. Equal values
-    get equal scores.
-    """
-    if not (count := len(added)):
-        return np.zeros(0, np.int8)
-    cuts = np.sort(added).take([0, count // 10, count // 4, count // 2])
-    return np.asarray(np.add.reduce((added <= cuts[:, None]).view(np.int8), dtype=np.int8))

@@ -22,6 +22,7 @@ from descheduler.plans.planner import Planner
 from descheduler.plans.service import PlanService, PlanServiceSettings
 from policies._compat import moved, retired
 from policies._compat.renames import renamed
+from policies.eviction.context import EvictionContext
 from policies.eviction.rails.order import first_refusal
 from policies.feasibility.violations.base import constrained_pods
 from policies.feasibility.violations.of_nodes import NodeAffinityCheck
@@ -205,6 +206,14 @@ def test_a_mover_still_adds_its_lookups_to_a_context():
         context = Mover.inform(mover, scene({})[1])
 
     assert (context.surge_obstacle("web-0"), context.autoscaler_of(None)) == ("no quota for web-0", "hpa")
+
+
+def test_a_context_still_names_the_nodes_with_more_siblings():
+    siblings = [make_pod("web-1", node="n1"), make_pod("web-2", node="n2"), make_pod("web-3", node="n2")]
+    context = SimpleNamespace(siblings=lambda _: siblings)
+
+    with pytest.warns(DeprecationWarning, match="crowded_nodes is now"):
+        assert EvictionContext.crowded_nodes(context, SimpleNamespace(node="n1")) == ["n2"]
 
 
 def test_retired_functions_write_and_read_evidence():

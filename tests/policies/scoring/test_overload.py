@@ -13,7 +13,6 @@ from policies.scoring.overload import (
     is_cluster_overloaded,
     move_gains,
     move_price,
-    placement_scores,
     swap_gains,
 )
 
@@ -100,7 +99,10 @@ def test_cluster_is_overloaded_by_capacity_and_not_by_node_count():
     assert not is_cluster_overloaded(nodes([30], [10], cores=[40.0, 10.0]))
 
 
-def test_safer_nodes_score_higher_and_equal_ones_alike():
+def test_released_scores_by_rank_still_work():
+    with pytest.deprecated_call():
+        from policies.scoring.overload import placement_scores  # noqa: PLC0415  # the import warns
+
     assert placement_scores(np.arange(20.0)).tolist() == [4, 3, 3, 2, 2, 2, 1, 1, 1, 1, 1] + [0] * 9
     assert placement_scores(np.zeros(0)).tolist() == []
     assert placement_scores(np.zeros(3)).tolist() == [4, 4, 4]
