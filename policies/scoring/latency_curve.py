@@ -11,7 +11,7 @@ from typing import Final
 
 import numpy as np
 
-from policies.values.tolerances import CurvePoint
+from policies.values.tolerances import SHARED_UP_TO, CurvePoint, Service
 
 _STEP: Final = 0.05  # of use; the samples within one step are averaged
 _MOST_WEIGHT: Final = 30.0  # of one step, so that it follows a change
@@ -58,13 +58,19 @@ def tolerated_use(curve: Iterable[CurvePoint]) -> float | None:
     return _crossing(first, min(_STEEPEST, _slope(first, last)) if last.use - first.use >= _WIDE else _USUAL_SLOPE)
 
 
-def shows_limit(curve: Iterable[CurvePoint]) -> bool:
-    """Return whether the service met its objective on quieter nodes and missed it on busier ones.
+def observed_limit(service: Service | None) -> float:
+    """Return the CPU usage of a node above which a service may give up its spread; infinity if there is none.
 
-    Otherwise `tolerated_use` only extrapolates.
+    The service must have met its objective on quieter nodes and missed it on busier ones. Until then `tolerated_use`
+    only extrapolates. A node that is half idle is no reason either.
     """
-    points = _rising(curve)
-    return bool(points) and points[0].log_ratio <= 0 < points[-1].log_ratio
+    if service is None or service.tolerates is None:
+        return math.inf
+    # A very large report leaves the samples out, so a limit without any is taken as it is.
+    points = _rising(service.curve)
+    if points and not points[0].log_ratio <= 0 < points[-1].log_ratio:
+        return math.inf
+    return max(service.tolerates, SHARED_UP_TO)
 
 
 def expected_latency(curve: Iterable[CurvePoint], use: float, *, reach: float) -> float:

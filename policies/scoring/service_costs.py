@@ -13,7 +13,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.model.policy import Policy
-from policies.scoring.latency_curve import shows_limit
+from policies.scoring.latency_curve import observed_limit
 from policies.scoring.overload import RiskModel, expected_misses, time_over_limit
 from policies.scoring.resource_scores import Flags
 from policies.scoring.risk_scores import Danger, NodeRisks, is_often_above
@@ -85,7 +85,7 @@ class ServiceCosts:
         """
         highest_load = self._peak.take(rows) + self._per_core.take(rows) * use.max()
         unsafe = self.shuns(workload, rows)
-        own_limit = self._observed_limit(workload)
+        own_limit = observed_limit(self._known.services.get(workload))
         doubtful = np.flatnonzero(highest_load > own_limit)
         if len(doubtful):
             unsafe[doubtful] |= is_often_above(self.load(rows[doubtful], use), own_limit, self._chances)
@@ -96,18 +96,6 @@ class ServiceCosts:
         if len(near_limit):
             cost[near_limit] = self._shortlisted_costs(workload, rows[near_limit], use)
         return NodeRisks(cost=cost, danger=Danger.MISSED_OBJECTIVE.where(unsafe))
-
-    def _observed_limit(self, workload: str) -> float:
-        """Return the CPU usage of a node above which a workload was seen to miss its objective, or infinity.
-
-        Until a service has been seen on both sides of its limit, that is a guess, and no reason to give up a replica's
-        node. Nor is a node that is half idle.
-        """
-        service = self._known.services.get(workload)
-        # A very large report leaves the samples out, so a limit without any is taken as it is.
-        if service is None or (service.curve and not shows_limit(service.curve)):
-            return math.inf
-        return max(self._known.own_limit(workload), SHARED_UP_TO)
 
     def _shortlisted_costs(self, workload: str, rows: NDArray[np.intp], use: NDArray[np.float32]) -> Floats:
         """Return `added` for the most promising nodes. The others count as harmful, and no better than any of those."""
