@@ -227,11 +227,13 @@ class ExtenderHandler:
     def packed_scores(self, pod: Pod, names: IndexedNames) -> Scores | None:
         """Return the prioritize scores as an array, or None if the node names must be decoded to score them."""
         nodes, exempt = self._state.nodes, self._state.compiled_policies.current.scope.exemption(pod) is not None
-        return None if exempt else score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_of)
+        if exempt:
+            return None
+        return score_packed(names, nodes.table, nodes.ratings, pod, siblings_of=self._siblings_after_wait)
 
     def prioritize(self, pod: Pod, names: Collection[str]) -> list[int]:
         """Return a pod's score for each node of a prioritize call."""
-        return decide_prioritize(pod, names, self._view(pod))
+        return decide_prioritize(pod, names, replace(self._view(pod), siblings_of=self._siblings_after_wait))
 
     def lines(self, pod: Pod, names: Collection[str]) -> list[str] | None:
         """Return the prioritize scores as cached JSON entries, or None if any score has to be computed."""
@@ -331,6 +333,9 @@ class ExtenderHandler:
 
     def _siblings_of(self, pod: Pod) -> Siblings:
         return self._state.siblings.siblings_of(pod, now=self._state.clock.monotonic())
+
+    def _siblings_after_wait(self, pod: Pod) -> Siblings:
+        return self._state.siblings.siblings_after_wait(pod, now=self._state.clock.monotonic())
 
     def _replaces_last(self, pod: Pod) -> bool:
         records, now = self._state.ledger.of(owners(pod)), self._state.clock.now()

@@ -161,7 +161,7 @@ class NodeTable:
             self._scores[row], self._congested[row] = UNRATED if score is None else score, congested
 
     def scores_of(self, names: IndexedNames, pod: Pod | None = None) -> Scores:
-        """Return the score of each name, or `UNRATED`. If nodes are ranked, the scores are those for `pod`."""
+        """Return the score of each name, or `UNRATED`. If nodes are ranked, they are for `pod` without siblings."""
         if pod is None or (known := self._ranking) is None:
             return self._scores.take(self._rows(names))
         ranking, rows = known

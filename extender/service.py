@@ -167,6 +167,7 @@ class ExtenderService:
         if self._watch.synced:
             if not self._stepped:
                 self._stepped = True
+                self.memory.siblings.read_watches = partial(self._watch.step, self._stopping)
                 self._waker.wake_untracked_pods()
             self._poller.step()
         if self._around.page:

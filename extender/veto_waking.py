@@ -10,12 +10,12 @@ import math
 import re
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from extender.codec import Victims
 from extender.memory import ReplicaState
 from policies.values.pods import Pod
-from sources.kube.api import ApiError, Conflict, Forbidden, KubeApi, NotFound, may
+from sources.kube.api import ApiError, Forbidden, KubeApi, NotFound, may
 from sources.runtime import Clock
 
 _LOG = logging.getLogger("extender.waking")
@@ -29,8 +29,10 @@ _MERGE: Final = "application/merge-patch+json"
 
 
 class _Nomination(NamedTuple):
+    """A pod as it was just after Bayplan nominated it."""
+
     path: str
-    version: str
+    pod: Mapping[str, Any]
 
 
 class VetoWaker:
@@ -96,22 +98,24 @@ class VetoWaker:
             current = self._api.request("GET", path, timeout=_TIMEOUT).body
             is_placed = current["spec"].get("nodeName") or (current.get("status") or {}).get("nominatedNodeName")
             if current["metadata"]["uid"] == pod.uid and not is_placed:
-                version = self._write(path, node, version=current["metadata"]["resourceVersion"])
-                self._nomination = _Nomination(path, version)
+                self._nomination = _Nomination(path, self._write(path, current, node=node))
         self._memory.vetoes.forget(pod.uid)
 
     def _end_nomination(self) -> None:
         """Take the last nomination back, which wakes the pod. After an error, the next step tries again."""
         if self._nomination is None:
             return
-        # If the pod has changed, kube-scheduler has retried it, and the nomination may now be its own.
-        with suppress(NotFound, Conflict):
-            self._write(self._nomination.path, None, version=self._nomination.version)
-            self._memory.metrics.wakes.labels("woken").inc()
+        path, nominated = self._nomination
+        with suppress(NotFound):
+            current = self._api.request("GET", path, timeout=_TIMEOUT).body
+            # If the status has changed, kube-scheduler has retried the pod, and the nomination may now be its own.
+            if current.get("status") == nominated.get("status"):
+                self._write(path, current, node=None)
+                self._memory.metrics.wakes.labels("woken").inc()
         self._nomination = None
 
-    def _write(self, path: str, node: str | None, *, version: str) -> str:
-        """Set a pod's nominated node if the pod still has this resource version, and return its new one."""
+    def _write(self, path: str, pod: Mapping[str, Any], *, node: str | None) -> Mapping[str, Any]:
+        """Set a pod's nominated node unless the pod has changed since it was read, and return the new pod."""
+        version = pod["metadata"]["resourceVersion"]
         body = {"metadata": {"resourceVersion": version}, "status": {"nominatedNodeName": node}}
-        answer = self._api.request("PATCH", f"{path}/status", body=body, content_type=_MERGE, timeout=_TIMEOUT)
-        return str(answer.body["metadata"]["resourceVersion"])
+        return self._api.request("PATCH", f"{path}/status", body=body, content_type=_MERGE, timeout=_TIMEOUT).body

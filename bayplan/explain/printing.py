@@ -423,7 +423,7 @@ def _nodes(placement: _Json, own: str | None, most: int | None) -> Iterator[str]
     for (_, text), rows in sorted(groups.items()):
         yield f"{len(rows)} {text}"
         rows.sort(key=lambda row: (-row["score"], -(row.get("headroom") or 0)))
-        yield from columns([("", *_node_cells(row), f"score {row['score']}") for row in rows[:most]])
+        yield from columns([("", *_node_cells(row), _score(row)) for row in rows[:most]])
         if most is not None and len(rows) > most:
             yield f"  and {len(rows) - most} more (--all)"
 
@@ -438,6 +438,11 @@ def _group(row: _Json) -> tuple[int, str]:
     if row.get("leftOut"):
         return 2, f"passed, but left out ({row['leftOut']})"
     return (4, "feasible") if row["confidence"] == "full" else (3, "feasible, not fully measured")
+
+
+def _score(row: _Json) -> str:
+    reason = row.get("scoreReason")
+    return f"score {row['score']}" if reason is None else f"score {row['score']}: {reason}"
 
 
 def _node_cells(row: _Json) -> tuple[str, ...]:

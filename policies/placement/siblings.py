@@ -63,7 +63,9 @@ def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Count
         bound=len(siblings.nodes),
         unseen=siblings.unseen,
         avoided=_avoided_nodes(pod, ranking.layout).take(rows),
-        has_other_preferences=_has_other_preferences(pod),
+        node_preference=_node_preference(pod, ranking.layout).take(rows),
+        has_pod_preferences=_has_pod_preferences(pod),
+        seeks_other_pods=any(weight > 0 for weight, _term in preferences_of(pod).pods),
     )
 
 
@@ -76,11 +78,17 @@ def _avoided_nodes(pod: Pod, layout: NodeLayout) -> Flags:
     return avoided
 
 
-def _has_other_preferences(pod: Pod) -> bool:
-    """Return whether a pod prefers anything else than its own replicas on different nodes and zones."""
+def _node_preference(pod: Pod, layout: NodeLayout) -> Counts:
+    """Return by row the sum of the weights of the pod's preferred node affinity terms that a node meets."""
+    weights = np.zeros(len(layout.zones), np.intp)
+    for weight, term in preferences_of(pod).nodes:
+        weights += weight * layout.meeting(term)
+    return weights
+
+
+def _has_pod_preferences(pod: Pod) -> bool:
+    """Return whether a pod asks anything else of other pods than its own replicas on different nodes and zones."""
     preferences = preferences_of(pod)
-    if preferences.nodes:
-        return True
     for weight, term in preferences.pods:
         if weight > 0 or not _spreads_replicas(pod, term.topology_key, term.selector):
             return True

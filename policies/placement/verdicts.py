@@ -13,10 +13,11 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.kept_room import kept_room
 from policies.eviction.reservations import NOTHING_RESERVED, reserved_nodes
 from policies.placement.filter import TEXTS, FilterDecision, PlacementView, Reason, decide_filter
-from policies.placement.gathering import Gathering
+from policies.placement.gathering import CHOSEN_SCORE, Gathering
 from policies.placement.packing import Packing
 from policies.placement.placeholders import expected_preemption
 from policies.placement.prioritize import decide_prioritize, fullest_node_for, pinned_node_for
+from policies.placement.score_reasons import explain_scores
 from policies.placement.siblings import Siblings, sibling_nodes
 from policies.scope import PodScope, confining_nodes, owners, sick_nodes, steered_nodes
 from policies.scoring.ranking import Ratings, rate_node
@@ -127,6 +128,8 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
     passed = [name for name in names if name not in reasons]
     scores = dict(zip(names, decide_prioritize(pod, names, replace(view, gathering=None, packing=None)), strict=True))
     scores |= dict(zip(passed, decide_prioritize(pod, passed, view), strict=True))
+    # A node that consolidation chooses gets a lead over all others, whatever their risk.
+    score_reasons = {} if CHOSEN_SCORE in scores.values() else explain_scores(pod, passed, view)
     return {
         "pod": str(pod),
         "uid": pod.uid,
@@ -137,7 +140,12 @@ def describe_placement(answer: FilterAnswer, nodes: Mapping[str, Node], standing
         **_packed(pod, passed, view),
         "whatIf": [{"change": text, "opens": sorted(opened)} for text, opened in answer.opened.items() if opened],
         "nodes": [
-            {**row, **_verdict(row["node"], reasons.get(row["node"]), view), "score": scores[row["node"]]}
+            {
+                **row,
+                **_verdict(row["node"], reasons.get(row["node"]), view),
+                "score": scores[row["node"]],
+                **({"scoreReason": score_reasons[row["node"]]} if row["node"] in score_reasons else {}),
+            }
             for row in describe_nodes(nodes, view.ratings, standing, pod=pod)
         ],
     }

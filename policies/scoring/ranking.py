@@ -29,7 +29,16 @@ from policies.scoring.overload import (
     time_over_limit,
 )
 from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import NEAR_LIMIT, Danger, NodeRisks, Scores, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import (
+    NEAR_LIMIT,
+    UNSAFE_TIME,
+    Danger,
+    NodeRisks,
+    Scores,
+    Spread,
+    scores_by_risk,
+    time_above,
+)
 from policies.scoring.service_costs import ServiceCosts
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
@@ -39,8 +48,9 @@ from policies.values.tolerances import NO_TOLERANCES, Tolerances
 UNRANKED: Final = -1
 _SCENARIOS: Final = 1 + HISTORY_POINTS
 _UNCONTENDED_SCORE: Final = 2  # a buoyancy above 0.25
-_LEAST_SHARE: Final = 0.001  # of a typical node; a pod that is expected to use nothing still prefers a safe node
+_LEAST_SHARE: Final = 0.001  # of a typical node; even an idle pod costs something on a node that is near a limit
 _UNKNOWN_SHARE: Final = 0.05  # of a typical node; a pod without history may well use this much
+_SURE_SHARE: Final = 0.5  # of its request; only so much of a pod without history counts towards an unsafe node
 _CONTENDED_COST: Final = 1.0  # pods on an overloaded node; for contention that is not a sum of pods' usage
 _MOST_PACKED: Final = 1000  # pods whose use is remembered
 _ROUNDING: Final = 1e-5  # of a node
@@ -132,9 +142,9 @@ class RiskRanking:
     ) -> Scores:
         """Return the pod's score on each of the nodes, by `scores_by_risk`. By default the pod has no siblings."""
         find_spread = find_spread or (lambda: Spread.over_nodes(np.zeros(len(rows), np.intp)))
-        return scores_by_risk(self._risks(pod, rows), find_spread, filtered_out=filtered_out)
+        return scores_by_risk(self.risks(pod, rows), find_spread, filtered_out=filtered_out)
 
-    def _risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
+    def risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks on each node. One that is not fully measured counts as the median node, or as worse."""
         contention = NodeRisks(
             cost=self._contention_costs.take(rows),
@@ -146,7 +156,7 @@ class RiskRanking:
         if measured.all():
             return contention.plus(self._forecast_risks(pod, rows))
 
-        known = self._risks(pod, rows[measured])
+        known = self.risks(pod, rows[measured])
         cost = np.full(len(rows), np.median(known.cost)) + contention.cost
         cost[measured] = known.cost
         danger = np.maximum(contention.danger, np.sort(known.danger)[len(known.danger) // 2])
@@ -156,16 +166,16 @@ class RiskRanking:
     def _forecast_risks(self, pod: Pod, rows: NDArray[np.intp]) -> NodeRisks:
         """Return the risks of overload and of missed objectives on fully measured nodes."""
         use = self._use(pod)
-        risks = self._overload_risks(use, rows)
+        workload = workload_of(pod)
+        risks = self._overload_risks(workload, use, rows)
         if self._services is None or self._cpu is None:
             return risks
-        workload = workload_of(pod)
         cores = use[self._cpu.columns]
         if not self._estimator.has_history(workload, CPU):
             cores = np.maximum(cores, self._cpu.least_use / _LEAST_SHARE * _UNKNOWN_SHARE)
         return risks.plus(self._services.risks(workload, rows, cores))
 
-    def _overload_risks(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
+    def _overload_risks(self, workload: str, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NodeRisks:
         limit = self._model.limit
         cost = np.zeros(len(rows))
         danger = np.zeros(len(rows), np.int8)
@@ -179,9 +189,16 @@ class RiskRanking:
             doubtful = np.flatnonzero(highest_load > limit)
             if not len(doubtful):
                 continue
-            load = resource.load.take(rows[doubtful], axis=0) + pod_use / capacity[doubtful, None]
+            node_load = resource.load.take(rows[doubtful], axis=0)
+            pod_load = pod_use / capacity[doubtful, None]
+            overloaded_time = time_above(node_load + pod_load, limit, self._chances)
+            # The pod itself suffers for that long. The slope below would miss it if the pod is large.
+            cost[doubtful] += overloaded_time
+            # Most pods use far less than they request, so a request alone must not cost a workload its spread.
+            if not self._estimator.has_history(workload, resource.name):
+                overloaded_time = time_above(node_load + _SURE_SHARE * pod_load, limit, self._chances)
             kind = Danger.OUT_OF_MEMORY if resource.name == MEMORY else Danger.EXPECTED_OVERLOAD
-            danger[doubtful] = np.maximum(danger[doubtful], kind.where(is_often_above(load, limit, self._chances)))
+            danger[doubtful] = np.maximum(danger[doubtful], kind.where(overloaded_time >= UNSAFE_TIME))
         if near_limit.any():
             overload = self._added_overload(use, rows)
             cost += near_limit * overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
@@ -336,7 +353,7 @@ class Ratings:
 
     `below` holds the buoyancy of the nodes that the filter may reject. `scores` and `capped` hold the scores of fully
     and of partly measured nodes, respectively; a node in neither gets the neutral score. Entries may be updated in
-    place, because a decision reads each only once. If `ranking` is set, it gives the scores of fully measured nodes.
+    place, because a decision reads each only once. If `ranking` is set, it scores new pods instead of these tables.
     """
 
     below: dict[str, float] = field(default_factory=dict)

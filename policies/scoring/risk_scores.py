@@ -25,7 +25,7 @@ Counts: TypeAlias = NDArray[np.intp]
 
 NO_ZONE: Final = 0
 NEAR_LIMIT: Final = 0.1  # of a node; a peak this close to the overload threshold is a risk
-_UNSAFE_SHARE: Final = 0.099  # of the time: the present alone, or any two moments of the last day
+UNSAFE_TIME: Final = 0.099  # share of time above a limit: the present alone, or any two moments of the last day
 _UNSAFE_SCORE: Final = 0
 _LOWEST_SAFE_SCORE: Final = 1  # 120 points behind the best, which outweighs any difference in requests
 _COST_STEPS: Final = np.array([0.01, 0.1, 0.4])  # a node loses a point for each that it costs more than the best
@@ -71,7 +71,9 @@ class Spread:
         bound: all siblings that have a node, also those on other nodes than the candidates.
         unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
         avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
-        has_other_preferences: whether the pod prefers some nodes for another reason than to keep replicas apart.
+        node_preference: the sum of the weights of the preferred node affinity terms that the node meets.
+        has_pod_preferences: whether the pod prefers to be near or away from other pods than its own replicas.
+        seeks_other_pods: whether it has a preferred pod affinity.
     """
 
     on_node: Counts
@@ -80,7 +82,9 @@ class Spread:
     bound: int
     unseen: int = 0
     avoided: Flags
-    has_other_preferences: bool = False
+    node_preference: Counts
+    has_pod_preferences: bool = False
+    seeks_other_pods: bool = False
 
     @staticmethod
     def over_nodes(on_node: Counts) -> "Spread":
@@ -92,12 +96,13 @@ class Spread:
             zone=np.full(count, NO_ZONE, np.intp),
             bound=int(on_node.sum()),
             avoided=np.zeros(count, np.bool_),
+            node_preference=np.zeros(count, np.intp),
         )
 
 
-def is_often_above(load: NDArray[np.floating], limit: float, weights: NDArray[np.floating]) -> Flags:
-    """Return for each row of scenarios whether the load is above a limit now, or for a tenth of the time."""
-    return np.asarray((load > limit) @ weights >= _UNSAFE_SHARE)
+def time_above(load: NDArray[np.floating], limit: float, weights: NDArray[np.floating]) -> Floats:
+    """Return for each row of scenarios the share of time in which the load is above a limit."""
+    return np.asarray((load > limit) @ weights)
 
 
 def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filtered_out: bool = False) -> Scores:
@@ -113,17 +118,25 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     # If every node is unsafe, the pod still has to go somewhere.
     usable = risks.danger == risks.danger.min()
     spread = find_spread()
-    wanted = usable & ~spread.avoided
-    if not wanted.any():
-        wanted = usable
+    wanted = _most_preferred(spread, among=usable)
 
-    # Any difference between usable nodes could outweigh a preference with a low weight.
-    if not spread.has_other_preferences:
+    # A difference in cost could outweigh a preference with a low weight.
+    prefers_some_nodes = spread.has_pod_preferences or np.ptp(spread.node_preference[usable]) > 0
+    if not prefers_some_nodes:
         scores = _scores_by_cost(risks.cost, spread, among=wanted)
-        if rules_out_nodes:
-            scores[_single_points_of_failure(spread, among=wanted)] = _LOWEST_SAFE_SCORE
+    if rules_out_nodes and not spread.seeks_other_pods:
+        piled = _single_points_of_failure(spread, among=wanted)
+        if piled.any():
+            scores[piled | ~wanted] = _LOWEST_SAFE_SCORE
     scores[~usable] = _UNSAFE_SCORE
     return scores
+
+
+def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
+    """Return the nodes that suit the pod best, by their soft taints and then by its preferred node affinity."""
+    untainted = among & ~spread.avoided
+    nodes = untainted if untainted.any() else among
+    return np.asarray(nodes & (spread.node_preference == spread.node_preference[nodes].max()))
 
 
 def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:

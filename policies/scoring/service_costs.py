@@ -16,7 +16,7 @@ from policies.model.policy import Policy
 from policies.scoring.latency_curve import observed_limit
 from policies.scoring.overload import RiskModel, expected_misses, time_over_limit
 from policies.scoring.resource_scores import Flags
-from policies.scoring.risk_scores import Danger, NodeRisks, is_often_above
+from policies.scoring.risk_scores import UNSAFE_TIME, Danger, NodeRisks, time_above
 from policies.values.signals import Floats
 from policies.values.tolerances import NO_TOLERANCES, SHARED_UP_TO, Tolerances
 
@@ -88,7 +88,7 @@ class ServiceCosts:
         own_limit = observed_limit(self._known.services.get(workload))
         doubtful = np.flatnonzero(highest_load > own_limit)
         if len(doubtful):
-            unsafe[doubtful] |= is_often_above(self.load(rows[doubtful], use), own_limit, self._chances)
+            unsafe[doubtful] |= time_above(self.load(rows[doubtful], use), own_limit, self._chances) >= UNSAFE_TIME
 
         risky_load = np.maximum(self.limits(workload, rows) - 2 * self._model.error, SHARED_UP_TO)
         near_limit = np.flatnonzero(unsafe | (highest_load > risky_load))

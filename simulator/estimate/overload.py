@@ -10,7 +10,7 @@ from policies.scoring.expected_use import deviations, expected_use, history_time
 from policies.scoring.node_scores import EXTENDER_POINTS
 from policies.scoring.overload import NodeLoads, RiskModel
 from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import NEAR_LIMIT, Danger, NodeRisks, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import NEAR_LIMIT, UNSAFE_TIME, Danger, NodeRisks, Spread, scores_by_risk, time_above
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
@@ -86,11 +86,12 @@ class OverloadStrategy(ExtenderStrategy):
         added = overload.marginal_overload(nodes) @ use + overload.exposure(nodes, pods_per_node=pods_per_node)
         highest_load = nodes.load.max(axis=1) + use.max() / nodes.capacity
         near_limit = highest_load > self.model.limit - NEAR_LIMIT
-        cost = near_limit * added * pods_per_node / self.model.penalty
         load = nodes.load + use / nodes.capacity[:, None]
-        overloaded = is_often_above(load, self.model.limit, self.model.weights(len(use)))
+        overloaded_time = time_above(load, self.model.limit, self.model.weights(len(use)))
+        cost = overloaded_time + near_limit * added * pods_per_node / self.model.penalty
         danger = np.maximum(
-            Danger.EXPECTED_OVERLOAD.where(overloaded), Danger.PRESENT_OVERLOAD.where(self._congested(cluster))
+            Danger.EXPECTED_OVERLOAD.where(overloaded_time >= UNSAFE_TIME),
+            Danger.PRESENT_OVERLOAD.where(self._congested(cluster)),
         )
         return NodeRisks(cost=cost[candidates], danger=danger[candidates])
 

@@ -60,7 +60,9 @@ def test_explain_ranks_the_nodes_of_a_snapshot_by_its_history(tmp_path):
     text = explain("pod", "default/shop-1", f"--snapshot={tmp_path}/snapshot.json", f"--policy={tmp_path}/policy.yaml")
 
     n2, n1 = (line.split() for line in text.splitlines() if "expected to peak" in line)
-    assert " ".join(n1).endswith("cpu expected to peak at 109%, above 90% for 45% of the time score 0")
+    assert " ".join(n1).endswith(
+        "cpu expected to peak at 109%, above 90% for 45% of the time score 0: it would be overloaded with the pod"
+    )
     assert (n2[0], n2[-1]) == ("n2", "4")
 
 

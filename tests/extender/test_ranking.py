@@ -77,11 +77,12 @@ def test_safe_nodes_get_equal_scores_whatever_their_load(past, workload):
     assert extender.scores(["n3", "n4", "n5", "silent", "unknown"], workload) == [4, 4, 4, 4, 4]
 
 
-def test_pod_without_history_counts_as_its_request():
+def test_pod_without_history_counts_as_its_request_but_rules_a_node_out_by_only_half_of_it():
     extender = Extender({"n3": 0.1, "n4": 0.7, "n5": 1.1}, past=None)
 
     assert extender.scores(["n3", "n4", "n5"], "new", requests=make_resources(cpu=100)) == [4, 4, 0]
-    assert extender.scores(["n3", "n4", "n5"], "new", requests=make_resources(cpu=1000)) == [4, 0, 0]
+    assert extender.scores(["n3", "n4", "n5"], "new", requests=make_resources(cpu=1000)) == [4, 1, 0]
+    assert extender.scores(["n3", "n4", "n5"], "new", requests=make_resources(cpu=2000)) == [4, 0, 0]
 
 
 def test_pods_of_a_new_workload_have_several_best_nodes_but_avoid_one_that_is_often_overloaded():

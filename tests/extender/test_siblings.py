@@ -1,5 +1,6 @@
 """A sibling counts from the moment it passes the filter: first as unseen, then on its node."""
 
+import threading
 from dataclasses import replace
 
 import pytest
@@ -59,6 +60,27 @@ def test_deleted_sibling_stops_counting(memory):
 
 def test_sibling_that_is_never_bound_stops_counting(memory):
     assert memory.siblings.siblings_of(SECOND, now=10.5).unseen == 0
+
+
+def test_second_pod_waits_for_the_binding_of_the_first(memory, monkeypatch):
+    monkeypatch.setattr("extender.siblings._LONGEST_WAIT", 60.0)
+    binding = threading.Timer(0.01, change, (memory, FIRST, replace(FIRST, node="n1")))
+    binding.start()
+
+    siblings = memory.siblings.siblings_after_wait(SECOND, now=1.0)
+
+    binding.join()
+    assert siblings == Siblings(nodes=["n1"], unseen=0)
+
+
+def test_second_pod_goes_on_if_the_first_is_not_bound_soon(memory):
+    assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1)
+
+
+def test_later_pods_of_a_burst_do_not_wait(memory):
+    memory.siblings.read_watches = lambda: pytest.fail("the third pod waited")
+
+    assert memory.siblings.siblings_after_wait(make_pod("shop-2", node=None, owner=OWNER), now=1.0).unseen == 2
 
 
 @pytest.mark.parametrize("more", ["", "\nenforce: [shop]\nplan: {consolidation: {mode: enforce}}"])

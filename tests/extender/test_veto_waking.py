@@ -103,6 +103,19 @@ def test_nomination_is_taken_back_after_a_failed_try(scene):
     assert "nominatedNodeName" not in scene.pod()["status"]
 
 
+def test_nomination_is_taken_back_although_somebody_annotates_the_pod(scene):
+    def annotate():
+        body = {"metadata": {"annotations": {"note": "hello"}}}
+        scene.server.request("PATCH", PATH, body=body, content_type="application/merge-patch+json")
+
+    scene.server.faults.add(faults.After(annotate), method="PATCH", user="extender")
+    scene.node = "n1"
+
+    scene.run()
+
+    assert scene.nominations() == ["n1", None]
+
+
 def test_deleted_pod_is_forgotten(scene):
     scene.server.request("DELETE", PATH, body={"gracePeriodSeconds": 0})
     scene.node = "n1"

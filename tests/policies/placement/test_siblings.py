@@ -21,7 +21,7 @@ OTHER = {"matchLabels": {"app": "cache"}}
 def spread_of(siblings=(), **spec):
     extender = Extender(dict.fromkeys(NODES[:-1], 0.1))
     extender.cache.nodes["n1"] = make_node("n1", labels={ZONE: "a"})
-    extender.cache.nodes["n2"] = make_node("n2", labels={ZONE: "a"})
+    extender.cache.nodes["n2"] = make_node("n2", labels={ZONE: "a", "spot": "true"})
     extender.cache.nodes["n3"] = make_node("n3", labels={ZONE: "b"}, taints=(Taint("dear", "", "PreferNoSchedule"),))
     extender.cache.nodes["n4"] = replace(make_node("n4"), labels={})
     extender.board.age(now=NOW)
@@ -69,11 +69,15 @@ def test_soft_taint_is_avoided_unless_it_is_tolerated():
         (soft_spread("rack"), True),
         (preferred("podAntiAffinity", OTHER), True),
         (preferred("podAffinity", OWN), True),
-        (prefers_spot(), True),
+        (prefers_spot(), False),
     ],
 )
-def test_only_the_wish_to_keep_replicas_apart_is_no_other_preference(spec, expected):
-    assert spread_of(**spec).has_other_preferences is expected
+def test_only_the_wish_to_keep_replicas_apart_is_no_preference_about_pods(spec, expected):
+    assert spread_of(**spec).has_pod_preferences is expected
+
+
+def test_node_affinity_is_weighed_by_node():
+    assert spread_of(**prefers_spot()).node_preference.tolist() == [0, 1, 0, 0, 0]
 
 
 def test_siblings_are_the_staying_pods_of_the_same_controller():

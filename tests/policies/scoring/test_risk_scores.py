@@ -6,12 +6,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.scoring.node_scores import EXTENDER_POINTS
-from policies.scoring.risk_scores import NO_ZONE, Danger, NodeRisks, Spread, is_often_above, scores_by_risk
+from policies.scoring.risk_scores import NO_ZONE, UNSAFE_TIME, Danger, NodeRisks, Spread, scores_by_risk, time_above
 
 UNSAFE = Danger.EXPECTED_OVERLOAD
 
 
-def scores(costs, *, siblings=None, zones=None, avoided=(), filtered_out=False, **changes):
+def scores(costs, *, siblings=None, zones=None, avoided=(), weights=None, filtered_out=False, **changes):
     """Score nodes. `costs` has a number or a `Danger` for each, and `zones` a letter, or a blank for none."""
     count = len(costs)
     on_node = np.array(siblings or [0] * count, np.intp)
@@ -23,6 +23,7 @@ def scores(costs, *, siblings=None, zones=None, avoided=(), filtered_out=False, 
         zone=zone,
         bound=int(on_node.sum()),
         avoided=np.isin(np.arange(count), avoided),
+        node_preference=np.array(weights or [0] * count, np.intp),
         **changes,
     )
     risks = NodeRisks(
@@ -80,15 +81,32 @@ def test_only_safe_node_is_not_penalised_for_its_sibling():
     assert scores([0, UNSAFE], siblings=[1, 0], zones="ab") == [4, 0]
 
 
-def test_pod_with_preferences_only_avoids_unsafe_nodes():
-    assert scores([0, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], has_other_preferences=True) == [4, 4, 4, 0]
+@pytest.mark.parametrize("wish", [{"has_pod_preferences": True}, {"weights": [100, 101, 100, 100]}])
+def test_pod_with_preferences_ignores_the_cost(wish):
+    assert scores([0, 1.0, 0, UNSAFE], **wish) == [4, 4, 4, 0]
 
 
-@pytest.mark.parametrize("has_other_preferences", [False, True])
-def test_where_no_node_is_safe_the_mildest_danger_is_taken(has_other_preferences):
+def test_term_that_every_usable_node_meets_is_no_preference():
+    assert scores([0, 1.0, 0, UNSAFE], weights=[1, 1, 1, 0]) == [4, 1, 4, 0]
+
+
+def test_pod_with_preferences_keeps_two_zones_among_the_nodes_that_it_prefers():
+    assert scores([0, 0, 0, UNSAFE], siblings=[1, 0, 0, 0], zones="abbc", weights=[100, 100, 50, 100]) == [1, 4, 1, 0]
+
+
+def test_pod_that_prefers_one_zone_is_only_kept_off_its_siblings_node():
+    assert scores([0, 0, 0, UNSAFE], siblings=[1, 0, 0, 0], zones="aabc", weights=[100, 100, 50, 50]) == [1, 4, 1, 0]
+
+
+def test_pod_that_seeks_other_pods_only_avoids_unsafe_nodes():
+    assert scores([0, 0, UNSAFE], siblings=[1, 0, 0], has_pod_preferences=True, seeks_other_pods=True) == [4, 4, 0]
+
+
+@pytest.mark.parametrize("has_pod_preferences", [False, True])
+def test_where_no_node_is_safe_the_mildest_danger_is_taken(has_pod_preferences):
     dangers = [Danger.OUT_OF_MEMORY, Danger.EXPECTED_OVERLOAD, Danger.MISSED_OBJECTIVE, Danger.MISSED_OBJECTIVE]
 
-    assert scores(dangers, has_other_preferences=has_other_preferences) == [0, 0, 4, 4]
+    assert scores(dangers, has_pod_preferences=has_pod_preferences) == [0, 0, 4, 4]
 
 
 def test_soft_tainted_node_never_gets_a_lead():
@@ -109,7 +127,7 @@ def test_node_is_unsafe_if_it_is_above_the_limit_now_or_at_two_moments(above, ex
     load[0, above] = 0.95
     weights = np.array([0.1, *[0.05] * 18])
 
-    assert is_often_above(load, 0.9, weights).item() is expected
+    assert (time_above(load, 0.9, weights).item() >= UNSAFE_TIME) is expected
 
 
 NODES = st.lists(

@@ -1,0 +1,43 @@
+"""Says in a few words why a node has lost points for a pod, for `/explain` and `bayplan explain`."""
+
+from collections.abc import Sequence
+from typing import Final
+
+from policies.placement.filter import PlacementView
+from policies.placement.siblings import spread_among
+from policies.scoring.node_scores import HIGHEST_SCORE
+from policies.scoring.risk_scores import Danger
+from policies.values.pods import Pod
+
+_DANGERS: Final = {
+    Danger.MISSED_OBJECTIVE: "the pod would miss its objective here",
+    Danger.EXPECTED_OVERLOAD: "it would be overloaded with the pod",
+    Danger.PRESENT_OVERLOAD: "it is overloaded",
+    Danger.OUT_OF_MEMORY: "it would be short of memory with the pod",
+}
+
+
+def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[str, str]:
+    """Return the reason for each of the candidate nodes that scores below the best, if nodes are scored by risk."""
+    ranking = view.ratings.ranking
+    if ranking is None or not names or view.scope.exemption(pod) is not None:
+        return {}
+    rows = ranking.rows_of(names)
+    risks = ranking.risks(pod, rows)
+    spread = spread_among(pod, view.siblings_of(pod), ranking, rows)
+    scores = ranking.scores(pod, rows, find_spread=lambda: spread, filtered_out=bool(view.ratings.below))
+    best = scores.argmax()
+
+    def reason_at(at: int) -> str:
+        is_at_risk = risks.danger[at] or risks.cost[at]
+        if is_at_risk and not ranking.describe(names[at]):
+            return "it is not fully measured, and may be near a limit"
+        if risks.danger[at] > risks.danger.min():
+            return _DANGERS[Danger(risks.danger[at])]
+        if spread.on_node[at] > spread.on_node[best] or spread.in_zone[at] > spread.in_zone[best]:
+            return "other nodes keep the replicas further apart"
+        if risks.cost[at] > risks.cost[best]:
+            return "it would be near overload, or near the load that a service tolerates"
+        return "the pod prefers other nodes"
+
+    return {name: reason_at(at) for at, name in enumerate(names) if scores[at] < HIGHEST_SCORE}
