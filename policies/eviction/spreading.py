@@ -5,8 +5,12 @@ from typing import TYPE_CHECKING, Final
 
 from policies.feasibility.preferences import replica_spread
 from policies.feasibility.replica_spread import ReplicaSpread
+from policies.scope import workload_of
+from policies.scoring.latency_curve import observed_limit
 from policies.values.evictions import Candidate, Victim
 from policies.values.lost_spread import LostSpread
+from policies.values.resources import CPU
+from policies.values.tolerances import MARGIN, Tolerances
 
 if TYPE_CHECKING:
     from policies.eviction.forecast import ClusterForecast
@@ -22,6 +26,24 @@ def spread_of(candidate: Candidate, forecast: "ClusterForecast") -> ReplicaSprea
         return replica_spread(candidate.pod, forecast.occupancy.without(forecast.departing))
 
     return forecast.memo((ReplicaSpread, candidate.pod.uid), count)
+
+
+def must_keep_spread(candidate: Candidate, known: Tolerances) -> bool:
+    """Return whether a pod moves for an objective that does not justify the loss of a node or a zone.
+
+    The test is the extender's. With a laxer one, moves would pile up again what each rollout has spread.
+    """
+    if candidate.sufferers:
+        # The objective is a neighbour's, so the node is no risk for this pod.
+        return True
+    if not candidate.for_services:
+        return False
+    if candidate.tolerated_use is None or candidate.node in known.suspects:
+        # The node is slow at any load, so only leaving it can help.
+        return False
+    use = candidate.node_scores.get(CPU, 0.0) - (candidate.pressure or 0.0)
+    # The use is a single sample. Without the margin, noise would sooner or later take it over the limit.
+    return use <= observed_limit(known.services.get(workload_of(candidate.pod))) + MARGIN
 
 
 def rate_move(net_gain: float, spread: ReplicaSpread, row: int) -> tuple[bool, float]:

@@ -194,8 +194,8 @@ class _SwapSearch:
             among = allowed_nodes(SWAP_LEAVER if candidate.node == self._hot else SWAP_PARTNER, forecast)(candidate.pod)
             among = among & ~self._rows.named([candidate.node]) & (spread.nodes.surplus == 0)
             if candidate.node != self._hot:
-                # Nothing is wrong with a partner's node, so its workload has no reason to give up its second zone.
-                among &= ~spread.collapses
+                # Nothing is wrong with a partner's node, so its workload has no reason to give up a node or a zone.
+                among &= ~spread.shrinks
             weightless = replace(forecast.replacements.of(candidate.pod), requests=NOTHING)
             self._allowed[candidate.pod.uid] = run_predicates(weightless, forecast.occupancy, among=among).open
         return self._allowed[candidate.pod.uid]

@@ -65,6 +65,11 @@ class ReplicaSpread:
         return self.nodes.collapses | self.zones.collapses
 
     @property
+    def shrinks(self) -> Mask:
+        """The nodes with which the workload would be on fewer nodes or in fewer zones than now."""
+        return self.nodes.shrinks | self.zones.shrinks
+
+    @property
     def worsens(self) -> Mask:
         """The nodes on which the pod would share its node or its zone with more siblings than now."""
         return (self.nodes.surplus > 0) | (self.zones.surplus > 0)

@@ -17,7 +17,7 @@ from policies.eviction.forecast import ClusterForecast, forecast_cluster
 from policies.eviction.overload_gain import OverloadGain
 from policies.eviction.rails.history import helped, is_unhelpful
 from policies.eviction.rules import buoyancy
-from policies.eviction.spreading import spread_of
+from policies.eviction.spreading import must_keep_spread, spread_of
 from policies.eviction.verdict.headroom import BatchMoveScores, lacks_headroom, move_effects
 from policies.eviction.verdict.intents import (
     NO_DESTINATION,
@@ -214,10 +214,8 @@ def _unsuitable(candidate: Candidate, intent: Intent, forecast: ClusterForecast)
     # Congested nodes are rejected later, so that a refusal can say how much headroom they would have.
     yield from closed_nodes(candidate.pod, replace(intent, ignores=intent.ignores | Nodes.CONGESTED), forecast)
     yield from gain_of(candidate).rejects(candidate, forecast)
-    if candidate.sufferers:
-        # The pod moves for a neighbour's objective, which is no reason to give up its own redundancy.
-        collapses = spread_of(candidate, forecast).collapses
-        yield RejectedNodes("that would leave its workload on one node or in one zone", collapses)
+    if must_keep_spread(candidate, forecast.context.tolerances):
+        yield RejectedNodes("that would cost its workload a node or a zone", spread_of(candidate, forecast).shrinks)
 
 
 def _awaits_relief(node: str, standing: NodeStanding, forecast: ClusterForecast) -> bool:

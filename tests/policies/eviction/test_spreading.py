@@ -1,6 +1,9 @@
 """Moves and swaps keep replicas apart. Nodes have 4 cores and are named after their zone; a1 is overloaded."""
 
+import math
 from dataclasses import replace
+
+import pytest
 
 from policies.eviction.choosing import choose
 from policies.eviction.forecast import forecast_cluster
@@ -14,6 +17,7 @@ from policies.values.controls import Controls
 from policies.values.evictions import Proposal, Victim
 from policies.values.pods import Constraints, Preferences
 from policies.values.resources import CPU, NodeSelectorTerm, Operator, Requirement
+from policies.values.tolerances import CurvePoint, Service, Tolerances
 from tests.builders import make_cluster, make_node
 from tests.policies.situations import (
     chosen,
@@ -27,6 +31,7 @@ from tests.policies.situations import (
 )
 
 GAIN = OverloadGain(CPU, RiskModel())
+ANY_GAIN = OverloadGain(CPU, RiskModel(price=-1.0))
 
 
 def context_of(loads, *workloads, **situation):
@@ -145,7 +150,57 @@ def test_neighbour_keeps_its_second_node_although_a_service_misses_its_objective
 
     refused = refusals(relieve(loads, context_of(loads, web), neighbour))
 
-    assert "1 that would leave its workload on one node or in one zone" in refused["web-0"]
+    assert "1 that would cost its workload a node or a zone" in refused["web-0"]
+
+
+def destinations_for_objective(loads, nodes, known, **evidence):
+    """Return where the first replica may go for an objective."""
+    web = make_replicas(nodes=nodes)
+    context = replace(context_of(loads, web), tolerances=known)
+    candidate = candidate_of(web[0], 0.05).noting(for_services={"web": 1.0}, node_scores={CPU: loads["a1"] / 4})
+    candidate = replace(candidate, gain=ANY_GAIN).noting(**evidence)
+    forecast = forecast_cluster(context, make_standings(**loads), [])
+    return {destination.node for destination in search_destinations(candidate, forecast).ranked}
+
+
+def tolerating(limit, *, curve=(), suspects=()):
+    service = Service(tolerates=limit, curve=curve)
+    return Tolerances(services={"default/web-rs": service}, suspects=dict.fromkeys(suspects, math.inf))
+
+
+NEVER_MET = (CurvePoint(use=0.7, log_ratio=0.2, weight=20), CurvePoint(use=0.8, log_ratio=0.4, weight=20))
+MET_AND_MISSED = (CurvePoint(use=0.3, log_ratio=-0.5, weight=20), *NEVER_MET)
+
+
+@pytest.mark.parametrize(
+    ("use", "known", "expected"),
+    [
+        pytest.param(0.48, tolerating(0.4), {"c1"}, id="half idle"),
+        pytest.param(0.51, tolerating(0.4), {"c1"}, id="within the noise"),
+        pytest.param(0.75, tolerating(0.6, curve=NEVER_MET), {"c1"}, id="extrapolated limit"),
+        pytest.param(0.75, tolerating(0.6, curve=MET_AND_MISSED), {"b1", "b2", "c1"}, id="observed limit"),
+        pytest.param(0.48, tolerating(0.4, suspects=["a1"]), {"b1", "b2", "c1"}, id="suspect node"),
+    ],
+)
+def test_service_gives_up_spread_only_where_the_extender_would(use, known, expected):
+    loads = {"a1": 4 * use, "b1": 0.2, "b2": 0.2, "c1": 0.2}
+
+    assert (
+        destinations_for_objective(loads, ["a1", "b1"], known, tolerated_use=known.own_limit("default/web-rs"))
+        == expected
+    )
+
+
+def test_pod_that_is_slow_on_one_quiet_node_may_try_any_other():
+    assert destinations_for_objective({"a1": 1.6, "b1": 0.2}, ["a1", "b1"], tolerating(0.8)) == {"b1"}
+
+
+def test_neighbour_keeps_its_third_zone():
+    loads = {"a1": 3.0, "a2": 0.2, "b1": 0.2, "b2": 0.2, "c1": 0.2}
+
+    found = destinations_for_objective(loads, ["a1", "b1", "c1"], Tolerances(), sufferers={"uid-api-0": 1.0})
+
+    assert found == {"a2"}
 
 
 def swap_partners(loads, big, *partners):
@@ -176,3 +231,10 @@ def test_partner_of_a_swap_does_not_give_up_its_second_zone():
 
     assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "c1"])) == ["small-0"]
     assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "a2"])) == []
+
+
+def test_partner_of_a_swap_does_not_give_up_its_third_zone():
+    loads = {"a1": 4.4, "a2": 3.5, "b1": 2.0, "c1": 3.5}
+    big = make_replicas("big", nodes=["a1", "a2"])
+
+    assert swap_partners(loads, big, make_replicas("small", nodes=["b1", "a2", "c1"])) == []
