@@ -287,6 +287,15 @@ class Pile:
         # A first pod adds redundancy, however small its node is.
         return np.asarray(by_size | ((self.counts == 0) & self.is_concentrated))
 
+    def zone_of(self, source: str) -> Mask:
+        """Return the nodes of a node's zone."""
+        zones = zone_numbers(self._occupancy)
+        return np.asarray(zones == zones[self._occupancy.rows.row[source]])
+
+    def in_emptier_zones(self, source: str) -> Mask:
+        """Return the nodes to which a move from `source` evens out the zones."""
+        return self._evens_zones(self._occupancy.rows.row[source])
+
     def _evens_zones(self, source: int) -> Mask:
         """Return the nodes to which a move from the row `source` evens out the zones without crowding a node."""
         has_zone = zone_numbers(self._occupancy) > 0

@@ -24,6 +24,7 @@ from policies.eviction.rails.order import NEEDS_SURGE, RAILS, Hold
 from policies.eviction.rails.pod import SCOPE
 from policies.eviction.rails.surge import find_obstacle
 from policies.eviction.rules.rule import Rule, RuleInput
+from policies.eviction.verdict.destinations import search_destinations
 from policies.eviction.verdict.intents import NO_USEFUL_MOVE
 from policies.eviction.verdict.nodes import nodes_of_other_platforms
 from policies.feasibility.node_filters import RejectedNodes
@@ -213,15 +214,57 @@ def _is_needed(candidate: Candidate, forecast: ClusterForecast) -> bool:
 
 
 def _useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
-    if (pile := _pile_of(candidate, forecast)) is not None:
+    yield from _lastingly_useless(candidate, forecast)
+    yield RejectedNodes("where a first pod has yet to start", forecast.occupancy.rows.named(_on_trial(forecast)))
+    pile = _pile_of(candidate, forecast)
+    if pile is not None and _has_taker_in_another_zone(candidate, pile, forecast):
+        # If that taker has to wait for a moment, a move within the zone would only be followed by a second one.
+        yield RejectedNodes("in the pod's zone, while another zone can take it", pile.zone_of(candidate.node))
+
+
+def _lastingly_useless(candidate: Candidate, forecast: ClusterForecast) -> Iterator[RejectedNodes]:
+    pile = _pile_of(candidate, forecast)
+    if pile is not None:
         yield from pile.no_evener(candidate.node)
         yield from nodes_passed_over_again(pile, candidate.node, forecast.context)
     yield from nodes_kept_empty(candidate.pod, forecast.context, forecast.occupancy)
-    yield RejectedNodes("where a first pod has yet to start", forecast.occupancy.rows.named(_on_trial(forecast)))
     # Placement by load has often put a concentrated workload on the idlest node, so any safe node must do.
     yield from (nodes_at_risk if candidate.adds_redundancy else busier_nodes)(candidate, forecast)
-    if not _has_open_wave(candidate, forecast.context):  # then it has passed, and bound replacements would count twice
-        yield worse_to_scheduler(candidate, forecast)
+    if _has_open_wave(candidate, forecast.context):
+        # The move has passed kube-scheduler's scores, and bound replacements would now count twice.
+        return
+    no_better = worse_to_scheduler(candidate, forecast)
+    if pile is None or not _is_piled_by_load(candidate, pile, forecast, preferred=~no_better.rows):
+        yield no_better
+
+
+def _is_steered_apart(candidate: Candidate, forecast: ClusterForecast) -> bool:
+    """Return whether a move is for redundancy, and Bayplan rather than kube-scheduler chooses its node."""
+    return candidate.adds_redundancy and forecast.context.is_reserved(candidate.pod)
+
+
+def _is_piled_by_load(candidate: Candidate, pile: Pile, forecast: ClusterForecast, *, preferred: Mask) -> bool:
+    """Return whether kube-scheduler alone would spread the workload, but onto a node that is at risk.
+
+    Any safe node may then stand in for that one. `preferred` are the nodes that it scores above the pod's own.
+    """
+    if not _is_steered_apart(candidate, forecast):
+        return False
+    spreading = _without(preferred, pile.no_evener(candidate.node)).open
+    return any((spreading & at_risk.rows).any() for at_risk in nodes_at_risk(candidate, forecast))
+
+
+def _has_taker_in_another_zone(candidate: Candidate, pile: Pile, forecast: ClusterForecast) -> bool:
+    """Return whether a node of an emptier zone can take the pod, now or once its first pod has started."""
+    if not _is_steered_apart(candidate, forecast) or _has_open_wave(candidate, forecast.context):
+        return False
+    elsewhere = pile.in_emptier_zones(candidate.node)
+    if not elsewhere.any():
+        return False
+    # It takes the whole verdict to tell: waiting for a node that never qualifies would keep the pile on one node.
+    patient = replace(candidate, gain=gain_in_evenness(_lastingly_useless, _is_needed))
+    takers = (destination.node for destination in search_destinations(patient, forecast).ranked)
+    return any(elsewhere[forecast.occupancy.rows.row[node]] for node in takers)
 
 
 def _on_trial(forecast: ClusterForecast) -> set[str]:

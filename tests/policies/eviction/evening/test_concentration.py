@@ -10,6 +10,7 @@ from policies.scoring.expected_use import HISTORY_POINTS, ExpectedUse, ReplicaUs
 from policies.values.cluster import Cluster, Taint
 from policies.values.handover import NODE_POOL
 from policies.values.indexer import Indexer
+from policies.values.resources import Resources
 from policies.values.tolerances import Service, Tolerances
 from tests.builders import HOUR, NOW, make_node
 from tests.policies.drains.cases import table
@@ -154,6 +155,58 @@ def test_a_node_that_the_service_does_not_tolerate_takes_none():
 
     assert outcome.victim is None
     assert "where a service could miss its objective at the daily peak" in outcome.refused[0][1].message
+
+
+def beside_a_full_zone(*, emptier_node_uses, emptier_node_requests=0, **settings):
+    """Return two replicas in zone a. In zone b, n4 is safe but has so many requests that it scores lower."""
+    ballast = pile(0, 0, emptier_node_requests, 3, app="ballast", requests=Resources({"cpu": 1000, "memory": 2**32}))
+    pods = pile(1, 1, **NEW) + pile(1, 1, 1, 1, app="older")
+    standings = make_standings(n1=0.4, n2=0.4, n3=emptier_node_uses, n4=1.6)
+    among = [replace(node, **sized(4)) for node in zones("aabb")]
+    bare = [replace(pod, owner=None) for pod in ballast]
+    site = Evening(pods, among=among, signals=MEASURED, standings=standings, **settings)
+    site.cluster = replace(site.cluster, pods={**site.cluster.pods, **{pod.uid: pod for pod in bare}})
+    return site
+
+
+def test_a_safe_node_stands_in_for_the_overloaded_one_that_the_scheduler_prefers():
+    site = beside_a_full_zone(emptier_node_uses=3.8)
+
+    assert len(site.settle()) == 1, site.refusals
+    assert site.counts("web")[2:] == [0, 1]
+
+
+@table(
+    ("given",),
+    {
+        "a calm cluster": ({"emptier_node_uses": 0.4, "emptier_node_requests": 3},),
+        "an overloaded node that it would not choose": ({"emptier_node_uses": 3.8, "emptier_node_requests": 3},),
+        "no reserved destination": ({"emptier_node_uses": 3.8, "steered": False},),
+    },
+)
+def test_a_pile_that_the_scheduler_would_make_again_stays(given):
+    site = beside_a_full_zone(**given)
+
+    assert site.settle() == []
+    assert "no better in kube-scheduler's scores" in site.refusals[0]
+
+
+def test_a_replica_waits_for_another_zone_rather_than_move_twice():
+    pods = pile(2, **NEW) + pile(2, app="api", **NEW) + pile(3, 3, 3, app="older")
+    site = Evening(pods, among=zones("aab"))
+
+    moves = site.settle()
+
+    assert site.counts("web") == site.counts("api") == [1, 0, 1]
+    assert len(moves) == 2
+
+
+def test_a_replica_moves_within_its_zone_if_the_other_zone_is_not_safe():
+    site = evening(2, among=zones("aab"), signals=MEASURED, standings=make_standings(n1=0.4, n2=0.4, n3=3.5))
+
+    site.settle()
+
+    assert site.counts("web") == [1, 1, 0]
 
 
 def test_the_search_follows_changes_of_pods_and_of_zones():
