@@ -112,7 +112,7 @@ test-differential: $(INSTALLED) ## 500 simulated drains and other evictions, eac
 	$(BIN)/python -m evaluation.differential $(ARGS)
 
 .PHONY: test-spread
-test-spread: $(INSTALLED) ## 35 simulated clusters with rollouts, each placed without and with Bayplan (7 processor minutes; ARGS=--help)
+test-spread: $(INSTALLED) ## 35 simulated clusters with rollouts, each placed without and with Bayplan (9 processor minutes; ARGS=--help)
 	$(BIN)/python -m evaluation.spread $(ARGS)
 
 .PHONY: test-soak
