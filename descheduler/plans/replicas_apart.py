@@ -30,7 +30,7 @@ def with_replicas_apart(first: Solved, solve: Callable[[BuiltProblem], Solved | 
         return first
     occupancy = settled_occupancy(built.context)
     losses = [*find_spread_losses(plan.entries, occupancy)]
-    least_severity = _severity(losses)
+    least_severity = severity(losses)
     spreads = built.problem.spreads
     tried: set[Spread] = set()
     while len(tried) < _MOST_SOLVES:
@@ -47,14 +47,14 @@ def with_replicas_apart(first: Solved, solve: Callable[[BuiltProblem], Solved | 
         # The answer may only pass the loss on to another workload, which is then capped as well.
         losses = [*find_spread_losses(other_plan.entries, occupancy)]
         spreads = (*spreads, cap)
-        if _severity(losses) < least_severity:
-            least_severity = _severity(losses)
+        if severity(losses) < least_severity:
+            least_severity = severity(losses)
             best = replace(best, assignment=solution.assignment, vector=solution.vector)
             plan = other_plan
     return built, best, plan
 
 
-def _severity(losses: Sequence[SpreadLoss]) -> tuple[int, int, int]:
+def severity(losses: Sequence[SpreadLoss]) -> tuple[int, int, int]:
     """Count the workloads that are left on one node, those left in one zone, and all that lose something."""
     on_one_node = sum(loss.lost.nodes_after == 1 < loss.lost.nodes_before for loss in losses)
     in_one_zone = sum(loss.lost.zones_after == 1 < loss.lost.zones_before for loss in losses)
@@ -63,7 +63,7 @@ def _severity(losses: Sequence[SpreadLoss]) -> tuple[int, int, int]:
 
 def _caps(losses: Sequence[SpreadLoss], built: BuiltProblem, occupancy: Occupancy) -> Iterator[Spread]:
     """Yield a constraint that would avoid each loss, the worst loss first."""
-    for loss in sorted(losses, key=lambda loss: _severity([loss]), reverse=True):
+    for loss in sorted(losses, key=lambda loss: severity([loss]), reverse=True):
         lost = loss.lost
         # Only for a second node or zone may a pod be sent against a preference or a soft taint.
         has_wishes = any(aim.cost(loss.pod, occupancy).any() for aim in DECLARED_AIMS)

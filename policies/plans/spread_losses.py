@@ -10,13 +10,14 @@ import numpy as np
 from policies.eviction.context import EvictionContext
 from policies.eviction.forecast import forecast_of
 from policies.feasibility.occupancy import Codes, Occupancy
-from policies.feasibility.preferences import DECLARED_AIMS, nodes_that_could_help, replica_rows, zone_numbers
+from policies.feasibility.preferences import DECLARED_AIMS, nodes_that_could_help, replica_rows, with_room, zone_numbers
 from policies.values.cluster import WorkloadRef
 from policies.values.lost_spread import LostSpread
 from policies.values.plans import PlanEntry
 from policies.values.pods import Pod
 
 _REDUNDANT: Final = 2  # nodes or zones
+_MOST_NODES: Final = 5  # that are looked at again for one workload; arbitrary
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -50,6 +51,21 @@ def find_spread_losses(entries: Iterable[PlanEntry], occupancy: Occupancy) -> It
         loss = _compare(workload, steps, occupancy)
         if loss is not None and loss.lost.is_loss:
             yield loss
+
+
+def nodes_that_avoid(loss: SpreadLoss, occupancy: Occupancy) -> list[str]:
+    """Return the nodes that would give the workload back a node or a zone, if they could take its pod.
+
+    Those with room for its requests come first, and among them those that add a zone.
+    """
+    zones = zone_numbers(occupancy)
+    adds_zone = ~np.isin(zones, zones[loss.after])
+    adds_node = ~np.isin(np.arange(len(zones)), loss.after)
+    helps = adds_node if loss.lost.nodes_after < loss.lost.nodes_before else adds_zone
+    rows = np.flatnonzero(helps & nodes_that_could_help(loss.pod, occupancy))
+    has_room = with_room(loss.pod, occupancy)
+    best_first = rows[np.lexsort((~adds_zone[rows], ~has_room[rows]))]
+    return [occupancy.rows.nodes[row].name for row in best_first[:_MOST_NODES]]
 
 
 def noting_spread_losses(entries: Sequence[PlanEntry], context: EvictionContext) -> tuple[PlanEntry, ...]:
@@ -93,6 +109,8 @@ def _compare(workload: WorkloadRef, steps: Sequence[PlanEntry], occupancy: Occup
         nodes_after=nodes_after,
         zones_before=zones_before,
         zones_after=zones_after,
+        # A search may run out of time, goes by estimates, and makes no extra move for spread.
+        cause="no equally good plan was found that keeps its replicas apart",
     )
     return SpreadLoss(lost=lost, pod=pod, after=after, targets=targets)
 

@@ -15,6 +15,7 @@ class LostSpread:
     nodes_after: int
     zones_before: int
     zones_after: int
+    cause: str = "no suitable node keeps its replicas apart"
 
     @property
     def is_loss(self) -> bool:
@@ -27,4 +28,4 @@ class LostSpread:
             places.append(f"on {format_count(self.nodes_after, 'node')} instead of {self.nodes_before}")
         if self.zones_after < self.zones_before:
             places.append(f"in {format_count(self.zones_after, 'zone')} instead of {self.zones_before}")
-        return f"this leaves {self.workload} {' and '.join(places)}, because no suitable node keeps its replicas apart"
+        return f"this leaves {self.workload} {' and '.join(places)}, because {self.cause}"

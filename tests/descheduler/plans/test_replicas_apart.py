@@ -91,7 +91,7 @@ def test_plan_says_that_a_moved_pod_had_to_join_its_sibling():
 
     assert steps["web-0"].reason == (
         "makes room on a1 for default/large, and fits on b1; this leaves Deployment default/web on 1 node instead of 2 "
-        "and in 1 zone instead of 2, because no suitable node keeps its replicas apart"
+        "and in 1 zone instead of 2, because no equally good plan was found that keeps its replicas apart"
     )
     assert steps["large"].reason == "fits on a1 after default/web-0 leaves"
 
