@@ -122,7 +122,8 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
 
     # A difference in cost could outweigh a preference with a low weight.
     prefers_some_nodes = spread.has_pod_preferences or np.ptp(spread.node_preference[usable]) > 0
-    if not prefers_some_nodes:
+    # In a burst, only kube-scheduler knows which nodes keep the spread.
+    if not prefers_some_nodes and not spread.unseen:
         scores = _scores_by_cost(risks.cost, spread, among=wanted)
     if rules_out_nodes and not spread.seeks_other_pods:
         piled = _single_points_of_failure(spread, among=wanted)
@@ -140,18 +141,16 @@ def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
 
 
 def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
-    """Let the cost choose among the nodes that keep the spread, and never in favour of any other node."""
-    if spread.unseen:
-        choices = among
-        acceptable_cost = _cost_with_room_in_each_zone(cost, spread, among=among)
-    else:
-        choices = _best_spread(spread, among=among)
-        acceptable_cost = cost[choices].min()
+    """Let the cost choose among the nodes that spread the workload best.
 
+    All other nodes score like the worst of those. So kube-scheduler's choice changes only to one of the best.
+    """
+    choices = _best_spread(spread, among=among)
+    lowest_cost = cost[choices].min()
     scores = np.full(len(cost), HIGHEST_SCORE, np.int8)
     for step in _COST_STEPS:
-        scores -= cost > acceptable_cost + step
-    return np.where(choices, scores, np.minimum(scores, scores[choices].min()))
+        scores -= cost > lowest_cost + step
+    return np.where(choices, scores, scores[choices].min())
 
 
 def _best_spread(spread: Spread, *, among: Flags) -> Flags:
@@ -162,23 +161,6 @@ def _best_spread(spread: Spread, *, among: Flags) -> Flags:
     zone_weight = math.log(np.count_nonzero(np.bincount(spread.zone)) + 2)
     crowding = node_weight * spread.on_node + zone_weight * spread.in_zone
     return np.asarray(among & (crowding == crowding[among].min()))
-
-
-def _cost_with_room_in_each_zone(cost: Floats, spread: Spread, *, among: Flags) -> float:
-    """Return the lowest cost up to which every zone has a node without a sibling, wherever the unseen ones went.
-
-    In a burst, only kube-scheduler knows where the last pods went. It needs equal scores to choose from.
-    """
-    acceptable_cost = 0.0
-    for zone in np.flatnonzero(np.bincount(spread.zone[among])):
-        in_zone = among & (spread.zone == zone)
-        costs = cost[in_zone & (spread.on_node == 0)]
-        if len(costs) <= spread.unseen:
-            needed = cost[in_zone].max()
-        else:
-            needed = np.partition(costs, spread.unseen)[spread.unseen]
-        acceptable_cost = max(acceptable_cost, float(needed))
-    return acceptable_cost
 
 
 def _single_points_of_failure(spread: Spread, *, among: Flags) -> Flags:

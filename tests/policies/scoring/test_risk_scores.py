@@ -110,15 +110,15 @@ def test_where_no_node_is_safe_the_mildest_danger_is_taken(has_pod_preferences):
 
 
 def test_soft_tainted_node_never_gets_a_lead():
-    assert scores([0.2, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], avoided=[1, 2]) == [4, 1, 4, 0]
+    assert scores([0.2, 1.0, 0, UNSAFE], siblings=[1, 0, 0, 0], avoided=[1, 2]) == [4, 4, 4, 0]
 
 
-def test_in_a_burst_every_zone_has_more_best_nodes_than_unseen_siblings():
-    assert scores([0, 0, 5.0, 1.0, 2.0, 5.0], zones="aaabbb", unseen=1) == [4, 4, 1, 4, 4, 1]
+def test_pod_with_unseen_siblings_only_avoids_unsafe_nodes():
+    assert scores([0, 0, 1.0, UNSAFE], siblings=[1, 0, 0, 0], unseen=1) == [4, 4, 4, 0]
 
 
-def test_burst_as_large_as_a_zone_only_avoids_unsafe_nodes():
-    assert scores([0, 1.0, UNSAFE], unseen=2) == [4, 4, 0]
+def test_cost_does_not_choose_among_the_nodes_that_spread_worse():
+    assert scores([0, 1.0, 0], siblings=[1, 0, 0], zones="aab") == [4, 4, 4]
 
 
 @pytest.mark.parametrize(("above", "expected"), [([0], True), ([5], False), ([5, 6], True)])
@@ -146,5 +146,4 @@ def test_without_an_unsafe_node_the_chosen_node_is_never_more_crowded_than_stock
 
     points = stock_points + EXTENDER_POINTS * np.array(scores(costs, siblings=siblings, zones=zones))
 
-    if crowding[stock_points.argmax()] == crowding.min():
-        assert crowding[points.argmax()] == pytest.approx(crowding.min())
+    assert crowding[points.argmax()] <= crowding[stock_points == stock_points.max()].max() + 1e-9
