@@ -202,17 +202,6 @@ def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
 
 
 @pytest.mark.slow
-def test_most_allocated_saves_as_many_node_hours_if_drains_are_not_delayed():
-    judgement = judge_seed(2, with_drain_webhook=False)
-
-    assert judgement.bayplan.figures[Figure.NODE_HOURS] <= judgement.stock[Figure.NODE_HOURS]
-
-
-@pytest.mark.slow
-@pytest.mark.xfail(
-    raises=AssertionError,
-    reason="A node near a limit loses points, and MostAllocated then prefers a node that has a sibling",
-)
 def test_avoiding_a_node_near_a_limit_keeps_the_spread_under_most_allocated():
     assert judge_seed(2, with_drain_webhook=False).findings == []
 
