@@ -337,7 +337,7 @@ class CompiledPolicy:
 
     def decode_scored_pod(self, raw: Mapping[str, Any]) -> Pod:
         """Decode the pod of a prioritize call. Scores must respect its preferences, which the cache does not keep."""
-        if self.decode_pod is decode_lean_pod:
+        if not self.policy.consolidates:
             return decode_lean_pod_with_constraints(raw)
         pod = self.decode_pod(raw)
         return replace(pod, constraints=pod_constraints(raw["spec"], namespace=pod.namespace, labels=pod.labels))

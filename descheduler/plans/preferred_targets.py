@@ -18,7 +18,7 @@ from policies.eviction.forecast import forecast_of
 from policies.eviction.verdict.intents import MAKE_ROOM, PLACE_PENDING
 from policies.eviction.verdict.nodes import last_resorts
 from policies.feasibility.occupancy import Amounts, Counts, Mask, Occupancy
-from policies.feasibility.preferences import DECLARED_AIMS, preference_costs, replica_spread
+from policies.feasibility.preferences import DECLARED_AIMS, replica_spread
 from policies.plans.spread_losses import settled_occupancy
 from policies.plans.ties import tied_node
 from policies.values.pods import Pod
@@ -41,7 +41,7 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
         return solution
     forecast = forecast_of(built.context)
     occupancy = settled_occupancy(built.context)
-    costs_of = _costs_for_paper if built.context.policy.plan.solver in PAPER_SOLVERS else preference_costs
+    costs_of = _costs_for_paper if built.context.policy.plan.solver in PAPER_SOLVERS else _costs_for_plans
     for at, item in enumerate(problem.items):
         if assignment[at] != item.node and not (item.must_leave and assignment[at] is None):
             occupancy.leave(built.pods[at])
@@ -67,6 +67,21 @@ def with_preferred_targets(built: BuiltProblem, solution: Solution, options: Opt
     changed = tuple(assignment)
     unchanged = changed == solution.assignment or check(problem, changed, options)
     return solution if unchanged else replace(solution, assignment=changed)
+
+
+def _costs_for_plans(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:
+    """Yield the costs of a single move, but do not even out the nodes that have a sibling anyway.
+
+    A moved pod cannot move again during its cool-down. One on every node would block the next plan.
+    """
+    spread = replica_spread(pod, occupancy)
+    yield from spread.collapse_costs()
+    yield from (aim.cost(pod, occupancy) for aim in DECLARED_AIMS)
+    yield spread.zones.shared
+    yield spread.nodes.shared
+    yield spread.zones.surplus
+    replicas = spread.nodes.siblings.sum() + 1
+    yield np.maximum(spread.nodes.siblings + 1 - replicas // 2, 0)  # beyond half of the workload
 
 
 def _costs_for_paper(pod: Pod, occupancy: Occupancy) -> Iterator[Counts | Mask]:

@@ -146,6 +146,7 @@ def test_the_extenders_lean_pods_and_nodes(seed, more, monkeypatch):
     lean = answers(seed, policy)
     monkeypatch.setattr("extender.state.decode_lean_pod", decode_pod)
     monkeypatch.setattr("extender.state.decode_lean_pod_with_protections", decode_pod)
+    monkeypatch.setattr("extender.state.decode_lean_pod_with_constraints", decode_pod)
     monkeypatch.setattr("sources.signals.node_copies.for_signals", lambda node: node)
 
     assert lean == answers(seed, policy)

@@ -155,7 +155,8 @@ def test_recommended_v2_makes_room_on_full_nodes_without_a_gap():
 
     outcome = run(trial)
 
-    assert {one.rule for one in outcome.evictions} == {"plan"}
+    # The scenario starts both replicas of `search` on one node, which is evenOut's business.
+    assert [one.rule for one in outcome.evictions if one.workload.name != "search"] == ["plan", "plan"]
     assert 0 < outcome.measures["deferredResizePodSeconds"] <= 90
     assert trial.cluster.server.find("pods", "logs-node-2", "kube-system")  # runs are compared by pod name
     assert outcome.measures["belowWantedWorkloadSeconds"] == 0

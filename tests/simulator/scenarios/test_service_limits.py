@@ -24,21 +24,36 @@ def play(folder, policy, **scenario):
     return run(ScenarioTrial(read_scenario(path), _enforcing(policy), installed=True))
 
 
-def test_burst_of_heavy_pods_spares_the_service_on_the_least_requested_node(tmp_path):
-    outcome = play(
-        tmp_path,
+def play_scale_ups(folder, *replicas, duration):
+    """Scale `heavy` up beside the service `db`, whose node has the fewest requests and tolerates one such pod."""
+    events = [
+        {"at": f"{360 + 10 * step}s", "scale": {"workload": "heavy", "replicas": count}}
+        for step, count in enumerate(replicas)
+    ]
+    return play(
+        folder,
         load_preset("recommended-v2").policy,
-        duration="8m",
+        duration=duration,
         nodes={"count": 4, "cpu": 16},
         workloads=[
             workload("db", 1, 5, request=1, tolerates=0.55),
             workload("quiet", 3, 5),
             workload("heavy", 1, 2, request="100m"),
         ],
-        events=[{"at": "6m", "scale": {"workload": "heavy", "replicas": 10}}],
+        events=events,
     )
 
+
+def test_heavy_pods_spare_the_service_on_the_least_requested_node_while_they_keep_their_spread(tmp_path):
+    outcome = play_scale_ups(tmp_path, 2, 3, 4, 5, 6, 7, duration="9m")
+
     assert (outcome.measures["missedObjectivePodSeconds"], len(outcome.evictions)) == (0, 0)
+
+
+def test_burst_of_heavy_pods_keeps_its_spread_and_a_move_then_relieves_the_service(tmp_path):
+    outcome = play_scale_ups(tmp_path, 10, duration="15m")
+
+    assert [(move.workload.name, move.rule) for move in outcome.evictions] == [("heavy", "objectives")]
 
 
 @pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
