@@ -45,8 +45,8 @@ TROUBLES = {
     guide.MEND: (Workload("cart", (1, 3, 3)), Workload("chat", (2, 3, 3), namespace=INTERNAL)),
     guide.RELIEVE: (
         Workload("encoder", (2,), use=3),
-        Workload("search", (2, 2), use=1.2),
-        Workload("suggest", (2, 2), use=1.2),
+        # Single replicas, because evenOut would spread two on one node.
+        *(Workload(app, (2,), use=1.2) for app in ("search", "suggest", "ranking", "spelling")),
         Workload("api", (1, 3), use=5.4),
     ),
     guide.DRAIN: (Workload("checkout", (3,)), Workload("catalog", (1, 2), requests=4)),
