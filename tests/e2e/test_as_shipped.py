@@ -23,6 +23,7 @@ from tests.e2e.hosting.cluster import (
     SHOP,
     TAINTED,
     WARM,
+    WORKLOADS,
     hosted_cluster,
 )
 from tests.e2e.hosting.installation import Installation
@@ -44,6 +45,17 @@ MOVES = {
 }
 
 
+def without_piles(workloads):
+    """Split each Deployment that runs on a single node into single replicas, or evenOut would spread it too."""
+    found = {}
+    for (namespace, app), (nodes, shape) in workloads.items():
+        if len(nodes) > 1 and len(set(nodes)) == 1:
+            found |= {(namespace, f"{app}{number}"): ([node], shape) for number, node in enumerate(nodes)}
+        else:
+            found[namespace, app] = nodes, shape
+    return found
+
+
 @pytest.fixture(scope="module")
 def cluster(binaries):
     with hosted_cluster(binaries) as started:
@@ -53,7 +65,7 @@ def cluster(binaries):
 @pytest.fixture(params=[pytest.param(kind, marks=kind.marks) for kind in WAYS], ids=lambda kind: kind.__name__)
 def way(request, cluster, tmp_path):
     with (
-        cluster.shop(request.param.named_scheduler),
+        cluster.shop(request.param.named_scheduler, without_piles(WORKLOADS)),
         cluster.prometheus() if request.param.source == "prometheus" else contextlib.nullcontext(),
         cluster.metrics_server() if request.param.source == "metrics-server" else contextlib.nullcontext(),
     ):
@@ -84,7 +96,7 @@ def test_works_as_shipped(way, subtests):
         with subtests.test("a pod that is no replacement is not changed"):
             steered.check_left_alone(cluster, "new")
     elif way.source:
-        with subtests.test("scores differ with load, and a new pod goes to the cool node"):
+        with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
             check_placement(installation)
     with subtests.test("the commands and the page agree"):
         check_agreement(installation, way, leaving)
@@ -197,8 +209,8 @@ def check_placement(installation):
 
     rows = {row["node"]: row for row in explained["placement"]["nodes"]}
     assert {node for node, row in rows.items() if row["verdict"] == "refused"} == set(HOT)
-    assert min(rows[node]["score"] for node in COOL) > rows[WARM]["score"]
-    assert pod["spec"]["nodeName"] in COOL
+    assert {rows[node]["score"] for node in (WARM, *COOL)} == {4}
+    assert pod["spec"]["nodeName"] == WARM  # it has the fewest requests
 
 
 def check_agreement(installation, way, leaving):

@@ -85,8 +85,8 @@ class HostedCluster:
         self.plane.start_scheduler("kube-scheduler", configuration or configs.without_extender())
 
     @contextlib.contextmanager
-    def shop(self, scheduler=None):
-        """Put the `WORKLOADS` on their nodes, as if two days ago, and then start the cluster's scheduler.
+    def shop(self, scheduler=None, workloads=WORKLOADS):
+        """Put the `workloads` on their nodes, as if two days ago, and then start the cluster's scheduler.
 
         The shop's pod templates name the `scheduler`, if one is given.
         """
@@ -94,7 +94,7 @@ class HostedCluster:
         self.kubelets.usage.forget(keep="monitoring")
         self.kubelets.sandboxes.clear()
         self.kubelets.grace_seconds = None
-        self._place(WORKLOADS)
+        self._place(workloads)
         self.start_scheduler()
         try:
             yield
