@@ -135,7 +135,7 @@ class ExtenderHandler:
                 self._state.reservations.claim(view.reserved.own, pod, on_detour=skips)
             if decision.exempt is None and (decision.passed or skips) and self._replaces_last(pod):
                 self._state.replicas.found_place(pod, preempts=False, now=self._state.clock.now())
-        if decision.passed and decision.exempt is None:
+        if decision.passed and decision.exempt is None and view.ratings.ranking is not None:
             self._state.siblings.passed_filter(pod, now=self._state.clock.monotonic())
         if decision.emptied:
             self._hold(pod, view, asleep=True)

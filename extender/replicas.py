@@ -36,9 +36,9 @@ class ReplicaTracker:
         if before and after and _facts(before) == _facts(after):
             return
         with self._lock:
-            if before is not None and (workload := _workload_of(before)):
+            if before is not None and (workload := _group_of(before)):
                 self._leave(workload, before.uid, now)
-            if after is not None and _is_bound(after) and (workload := _workload_of(after)):
+            if after is not None and _is_bound(after) and (workload := _group_of(after)):
                 self._bound.setdefault(workload, set()).add(after.uid)
 
     def replaces_last(self, pod: Pod, *, evicted: Container[str] = (), now: float) -> bool:
@@ -56,8 +56,8 @@ class ReplicaTracker:
             return averts_outage(pod, replicas, self._cache.nodes, evicted=evicted, now=now)
 
     def bound_replicas(self, pod: Pod) -> list[Pod]:
-        """Return the bound pods of a pod's workload, of all its revisions."""
-        if (workload := _workload_of(pod)) is None:
+        """Return the bound pods of a pod's workload, of all its revisions, or those of its Job."""
+        if (workload := _group_of(pod)) is None:
             return []
         with self._lock:
             residents = self._cache.residents(self._bound.get(workload, ()))
@@ -98,6 +98,13 @@ def _is_bound(pod: Pod) -> bool:
 def _facts(pod: Pod) -> tuple[object, ...]:
     """Return what decides a pod's place in the index. Most changes leave it alone."""
     return _is_bound(pod), pod.owner, pod.labels
+
+
+def _group_of(pod: Pod) -> _Workload | None:
+    """Return the key under which a pod is indexed. A DaemonSet's pods have no choice of node, so they are left out."""
+    if pod.owner is None or traits_of(pod.owner).per_node:
+        return None
+    return _workload_of(pod) or (pod.namespace, pod.owner.kind, pod.owner.name)
 
 
 def _workload_of(pod: Pod) -> _Workload | None:

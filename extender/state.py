@@ -337,6 +337,8 @@ class CompiledPolicy:
 
     def decode_scored_pod(self, raw: Mapping[str, Any]) -> Pod:
         """Decode the pod of a prioritize call. Scores must respect its preferences, which the cache does not keep."""
+        if not self.policy.ranks_by_risk:
+            return self.decode_pod(raw)
         if not self.policy.consolidates:
             return decode_lean_pod_with_constraints(raw)
         pod = self.decode_pod(raw)

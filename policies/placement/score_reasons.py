@@ -6,7 +6,7 @@ from typing import Final
 from policies.placement.filter import PlacementView
 from policies.placement.siblings import spread_among
 from policies.scoring.node_scores import HIGHEST_SCORE
-from policies.scoring.risk_scores import Danger
+from policies.scoring.risk_scores import Danger, scores_by_risk
 from policies.values.pods import Pod
 
 _DANGERS: Final = {
@@ -25,7 +25,7 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
     rows = ranking.rows_of(names)
     risks = ranking.risks(pod, rows)
     spread = spread_among(pod, view.siblings_of(pod), ranking, rows)
-    scores = ranking.scores(pod, rows, find_spread=lambda: spread, filtered_out=bool(view.ratings.below))
+    scores = scores_by_risk(risks, lambda: spread, filtered_out=bool(view.ratings.below))
     best = scores.argmax()
 
     def reason_at(at: int) -> str:

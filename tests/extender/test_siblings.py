@@ -52,6 +52,16 @@ def test_bound_sibling_counts_on_its_node(memory):
     assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=["n1"], unseen=0)
 
 
+def test_bound_pod_of_a_job_counts_on_its_node():
+    memory = ReplicaState.under(compiled())
+    owner = Owner("Job", "report")
+    change(memory, None, make_pod("report-a", node="n1", owner=owner))
+
+    siblings = memory.siblings.siblings_of(make_pod("report-b", node=None, owner=owner), now=1.0)
+
+    assert siblings == Siblings(nodes=["n1"], unseen=0)
+
+
 def test_deleted_sibling_stops_counting(memory):
     change(memory, FIRST, None)
 
