@@ -37,6 +37,7 @@ from policies.scoring.risk_scores import (
     Scores,
     Spread,
     scores_by_risk,
+    sure_overload,
     time_above,
 )
 from policies.scoring.service_costs import ServiceCosts
@@ -110,6 +111,7 @@ class RiskRanking:
         self._contention_costs = np.zeros(count + 1)
         self._congested: Flags = np.zeros(count + 1, np.bool_)
         self._chances = self._model.weights(_SCENARIOS)
+        self._sure_overload = sure_overload(self._model, _SCENARIOS)
         self._peak_room = np.zeros((len(ranked), count + 1), np.float32)  # what packing may add, in units of use
         self._packed_use: dict[str, tuple[Pod, NDArray[np.float32]]] = {}
         self._cpu = next((one for one in self._resources if one.name == CPU), None)
@@ -191,14 +193,16 @@ class RiskRanking:
                 continue
             node_load = resource.load.take(rows[doubtful], axis=0)
             pod_load = pod_use / capacity[doubtful, None]
-            overloaded_time = time_above(node_load + pod_load, limit, self._chances)
             # The pod itself suffers for that long. The slope below would miss it if the pod is large.
-            cost[doubtful] += overloaded_time
+            cost[doubtful] += time_above(node_load + pod_load, limit, self._chances)
             # Most pods use far less than they request, so a request alone must not cost a workload its spread.
             if not self._estimator.has_history(workload, resource.name):
-                overloaded_time = time_above(node_load + _SURE_SHARE * pod_load, limit, self._chances)
-            kind = Danger.OUT_OF_MEMORY if resource.name == MEMORY else Danger.EXPECTED_OVERLOAD
-            danger[doubtful] = np.maximum(danger[doubtful], kind.where(overloaded_time >= UNSAFE_TIME))
+                pod_load = _SURE_SHARE * pod_load
+            # Running out of memory kills pods, so memory gets no benefit of the doubt.
+            is_memory = resource.name == MEMORY
+            unsafe_time = time_above(node_load + pod_load, limit if is_memory else self._sure_overload, self._chances)
+            kind = Danger.OUT_OF_MEMORY if is_memory else Danger.EXPECTED_OVERLOAD
+            danger[doubtful] = np.maximum(danger[doubtful], kind.where(unsafe_time >= UNSAFE_TIME))
         if near_limit.any():
             overload = self._added_overload(use, rows)
             cost += near_limit * overload * (max(self._pods_per_node, 1.0) / self._model.penalty)

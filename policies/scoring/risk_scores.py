@@ -17,6 +17,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from policies.scoring.node_scores import HIGHEST_SCORE
+from policies.scoring.overload import RiskModel
 from policies.scoring.resource_scores import Flags
 from policies.values.signals import Floats
 
@@ -100,9 +101,20 @@ class Spread:
         )
 
 
-def time_above(load: NDArray[np.floating], limit: float, weights: NDArray[np.floating]) -> Floats:
+def time_above(load: NDArray[np.floating], limit: float | Floats, weights: NDArray[np.floating]) -> Floats:
     """Return for each row of scenarios the share of time in which the load is above a limit."""
     return np.asarray((load > limit) @ weights)
+
+
+def sure_overload(model: RiskModel, scenarios: int) -> Floats:
+    """Return for each scenario the load above which a node is overloaded beyond doubt.
+
+    A forecast just above the limit is often wrong, for example after a scale-up, when each replica has less to do.
+    That must not cost a workload its spread. The present is measured, so it gets the smaller margin.
+    """
+    limits = np.full(scenarios, model.limit + 2 * model.error)
+    limits[0] = model.limit + model.error
+    return limits
 
 
 def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filtered_out: bool = False) -> Scores:

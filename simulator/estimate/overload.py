@@ -10,7 +10,16 @@ from policies.scoring.expected_use import deviations, expected_use, history_time
 from policies.scoring.node_scores import EXTENDER_POINTS
 from policies.scoring.overload import NodeLoads, RiskModel
 from policies.scoring.resource_scores import Flags, below
-from policies.scoring.risk_scores import NEAR_LIMIT, UNSAFE_TIME, Danger, NodeRisks, Spread, scores_by_risk, time_above
+from policies.scoring.risk_scores import (
+    NEAR_LIMIT,
+    UNSAFE_TIME,
+    Danger,
+    NodeRisks,
+    Spread,
+    scores_by_risk,
+    sure_overload,
+    time_above,
+)
 from policies.values.signals import Floats
 from simulator.estimate.buoyancy import ExtenderStrategy
 from simulator.estimate.cluster import ModelCluster
@@ -87,10 +96,12 @@ class OverloadStrategy(ExtenderStrategy):
         highest_load = nodes.load.max(axis=1) + use.max() / nodes.capacity
         near_limit = highest_load > self.model.limit - NEAR_LIMIT
         load = nodes.load + use / nodes.capacity[:, None]
-        overloaded_time = time_above(load, self.model.limit, self.model.weights(len(use)))
+        chances = self.model.weights(len(use))
+        overloaded_time = time_above(load, self.model.limit, chances)
+        unsafe_time = time_above(load, sure_overload(self.model, len(use)), chances)
         cost = overloaded_time + near_limit * added * pods_per_node / self.model.penalty
         danger = np.maximum(
-            Danger.EXPECTED_OVERLOAD.where(overloaded_time >= UNSAFE_TIME),
+            Danger.EXPECTED_OVERLOAD.where(unsafe_time >= UNSAFE_TIME),
             Danger.PRESENT_OVERLOAD.where(self._congested(cluster)),
         )
         return NodeRisks(cost=cost[candidates], danger=danger[candidates])

@@ -6,7 +6,17 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from policies.scoring.node_scores import EXTENDER_POINTS
-from policies.scoring.risk_scores import NO_ZONE, UNSAFE_TIME, Danger, NodeRisks, Spread, scores_by_risk, time_above
+from policies.scoring.overload import RiskModel
+from policies.scoring.risk_scores import (
+    NO_ZONE,
+    UNSAFE_TIME,
+    Danger,
+    NodeRisks,
+    Spread,
+    scores_by_risk,
+    sure_overload,
+    time_above,
+)
 
 UNSAFE = Danger.EXPECTED_OVERLOAD
 
@@ -128,6 +138,18 @@ def test_node_is_unsafe_if_it_is_above_the_limit_now_or_at_two_moments(above, ex
     weights = np.array([0.1, *[0.05] * 18])
 
     assert (time_above(load, 0.9, weights).item() >= UNSAFE_TIME) is expected
+
+
+@pytest.mark.parametrize(
+    ("present", "past", "is_unsafe"), [(0.92, 0.5, False), (0.94, 0.5, True), (0.5, 0.95, False), (0.5, 0.97, True)]
+)
+def test_cpu_use_makes_a_node_unsafe_only_beyond_its_error(present, past, is_unsafe):
+    model = RiskModel()
+    load = np.array([[present, *[past] * 18]])
+
+    unsafe_time = time_above(load, sure_overload(model, 19), model.weights(19)).item()
+
+    assert (unsafe_time >= UNSAFE_TIME) is is_unsafe
 
 
 NODES = st.lists(
