@@ -100,6 +100,13 @@ def test_a_move_may_not_give_up_a_zone_while_another_zone_has_a_safe_node():
     assert verdicts(placed_on("node-4"), moved_off("node-2", has_risk=True)) == [False]
 
 
+def test_a_node_that_has_just_joined_is_a_choice_for_a_new_pod_but_not_for_a_move():
+    placement = replace(placed_on("node-4", at_risk={"node-2"}), unmeasured=frozenset({"node-3"}))
+
+    assert verdicts(placement) == [False]
+    assert verdicts(placement, moved_off("node-2", has_risk=True)) == [True]
+
+
 def test_a_figure_within_the_range_of_stock_passes():
     stock_runs = [NO_COST, NO_COST | {Figure.NODE_HOURS: 3.0}]
 
@@ -124,6 +131,8 @@ def test_a_figure_beyond_that_range_passes_only_in_a_busy_cluster_with_a_risk(sc
     [
         (CALM, moved_off("node-1", has_risk=True), True),
         (CALM, moved_off("node-1", rule="evenOut", has_risk=False), False),
+        (CALM, moved_off("node-1", rule="objectives", has_risk=False), True),
+        (CALM, moved_off("node-1", rule="objectives", has_risk=True), False),
         (BUSY, moved_off("node-1", has_risk=False), True),
         (BUSY, moved_off("node-1", has_risk=True), False),
     ],
@@ -189,14 +198,8 @@ def test_nothing_is_found_if_bayplan_acts_in_another_namespace(monkeypatch):
         assert placement.stock_scores[placement.node] == max(placement.stock_scores.values())
 
 
-DELAYED_DRAIN = pytest.mark.xfail(
-    raises=AssertionError,
-    reason="Bayplan delays the autoscaler's drain, which costs node-hours and changes where later pods go",
-)
-
-
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [pytest.param(2, marks=DELAYED_DRAIN), 3, 4, 5, 6, 7, 8])
+@pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 7, 8, 17, 21])  # in the last two, an HPA has added replicas
 def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
     assert judge_seed(seed).findings == []
 

@@ -22,6 +22,8 @@ from sources.kube.custom_resources import decode_record
 
 _REVISION: Final = "pod-template-hash"
 _RULES_WITHOUT_LOAD: Final = frozenset({"evenOut", plans.RULE})
+_OBJECTIVES_RULE: Final = "objectives"
+_MEASURED_AFTER: Final = 120.0  # seconds after a node joins; a rate covers a minute and arrives late
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -29,7 +31,8 @@ class Placement:
     """A pod that was bound to `node`, and the cluster at that moment.
 
     `siblings` has the node of every other pod of its ReplicaSet. `stock_scores` has kube-scheduler's own score for each
-    node where the pod fits. `at_risk` has the nodes that would be at risk with the pod.
+    node where the pod fits. `at_risk` has the nodes that would be at risk with the pod. `unmeasured` has those that
+    have only just joined, to which no pod may be moved yet.
     """
 
     second: float
@@ -39,6 +42,7 @@ class Placement:
     siblings: tuple[str, ...]
     stock_scores: Mapping[str, int]
     at_risk: frozenset[str]
+    unmeasured: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -53,9 +57,14 @@ class Move:
     has_risk: bool
 
     @property
+    def is_for_objective(self) -> bool:
+        """Whether the move was for a service that missed its objective."""
+        return self.rule == _OBJECTIVES_RULE
+
+    @property
     def is_for_load(self) -> bool:
-        """Whether the move was for load or an objective, rather than for spread or a Pending pod."""
-        return self.rule not in _RULES_WITHOUT_LOAD
+        """Whether the move was for a node's load, rather than for an objective, for spread or for a Pending pod."""
+        return self.rule not in _RULES_WITHOUT_LOAD and not self.is_for_objective
 
 
 class DecisionRecorder:
@@ -71,9 +80,11 @@ class DecisionRecorder:
         self._cache = Cache.empty()
         self._records: dict[str, Raw] = {}  # by UID, as is the next
         self._record_began: dict[str, tuple[float, frozenset[str]]] = {}  # when, and the nodes at risk then
+        self._joined_at: dict[str, float] = {}  # by node
         with server.writing() as writer:
             for change in existing_objects(writer):
                 self.react(change, writer)
+        self._joined_at.clear()  # the first nodes have a day of samples
         server.join(self)
 
     def react(self, change: StoreChange, writer: Writer) -> None:
@@ -84,6 +95,8 @@ class DecisionRecorder:
             self._record_began.setdefault(uid, (self._second(), self._risks.at_risk_now()))
         elif change.kind is not PODS:
             list(self._cache.take(change))
+            if change.kind.plural == "nodes" and change.type == "ADDED":
+                self._joined_at[change.now["metadata"]["name"]] = self._second()
         elif change.type == "DELETED" or has_ended(change.now):
             self._cache.unbind(uid)
         elif node := change.now["spec"].get("nodeName"):
@@ -125,8 +138,13 @@ class DecisionRecorder:
             siblings=_sibling_nodes(pending_pod, writer),
             stock_scores=self._stock_scores(pending_pod),
             at_risk=self._risks.at_risk_with(workload, pod=name),
+            unmeasured=self._unmeasured_nodes(),
         )
         self.placements.append(placement)
+
+    def _unmeasured_nodes(self) -> frozenset[str]:
+        measured_if_before = self._second() - _MEASURED_AFTER
+        return frozenset(node for node, second in self._joined_at.items() if second > measured_if_before)
 
     def _stock_scores(self, pending_pod: Raw) -> dict[str, int]:
         info = read_pod(pending_pod)

@@ -37,17 +37,24 @@ def judge_scene(scene: Scene) -> Judgement:
     """Play and judge a scene."""
     bayplan = play_bayplan(scene)
     stock_runs = [play_stock(scene, variant=0)]
+    # Bayplan delays a drain until the replacements are Ready. The node then runs longer, and later pods find other
+    # nodes than in any run without Bayplan. So the final figures are compared in a run without those delays.
+    undelayed = bayplan
+    if scene.has_drain_webhook and _figures_out_of_range(scene, bayplan, stock_runs):
+        undelayed = play_bayplan(replace(scene, has_drain_webhook=False))
     # Further variants can only widen the range, so they are played only while Bayplan is outside it.
-    while len(stock_runs) < _STOCK_VARIANTS and _figures_out_of_range(scene, bayplan, stock_runs):
+    while len(stock_runs) < _STOCK_VARIANTS and _figures_out_of_range(scene, undelayed, stock_runs):
         stock_runs.append(play_stock(scene, variant=len(stock_runs)))
-    return judge(scene, bayplan, stock_runs)
+    return judge(scene, bayplan, stock_runs, undelayed=undelayed)
 
 
-def judge(scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures]) -> Judgement:
-    """Judge runs that have been played."""
+def judge(
+    scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures], *, undelayed: BayplanRun | None = None
+) -> Judgement:
+    """Judge each decision of a run, and its final figures, or those of the same run with `undelayed` drains."""
     losses = [*find_losses(bayplan.placements, bayplan.moves)]
     findings = [
-        *_figures_out_of_range(scene, bayplan, stock_runs),
+        *_figures_out_of_range(scene, undelayed or bayplan, stock_runs),
         *_needless_moves(scene, bayplan),
         *(loss.text for loss in losses if not loss.is_justified),
     ]
@@ -73,7 +80,7 @@ def _needless_moves(scene: Scene, bayplan: BayplanRun) -> list[str]:
     findings = []
     for move in bayplan.moves:
         text = f"at {move.second:.0f} s, {move.rule} moved {move.pod} off {move.source}"
-        if move.is_for_load and not move.has_risk:
+        if (move.is_for_load or move.is_for_objective) and not move.has_risk:
             findings.append(f"{text}, which is not at risk")
         elif move.is_for_load and scene.is_calm:
             findings.append(f"{text}, which is at risk although the cluster peaks at {scene.peak:.0%}")

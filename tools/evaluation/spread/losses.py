@@ -61,7 +61,9 @@ def _losses_of_new_pod(placement: Placement) -> Iterator[Loss]:
 
 def _losses_of_move(placement: Placement, move: Move) -> Iterator[Loss]:
     """Compare a replacement's node with the one where its predecessor would have stayed without Bayplan."""
-    avoidable = _given_up(placement, instead_of=_best_safe_nodes(placement, without=move.source))
+    avoidable = _given_up(
+        placement, instead_of=_best_safe_nodes(placement, without={move.source, *placement.unmeasured})
+    )
     for what in _given_up(placement, instead_of=[move.source]):
         text = f"{_describe(placement, what)}; {move.rule} moved it off {move.source}"
         if not move.has_risk:
@@ -79,9 +81,9 @@ def _best_nodes(placement: Placement, *, among: Collection[str]) -> list[str]:
     return sorted(node for node in among if scores[node] == highest)
 
 
-def _best_safe_nodes(placement: Placement, *, without: str = "") -> list[str]:
+def _best_safe_nodes(placement: Placement, *, without: Collection[str] = ()) -> list[str]:
     """Return what kube-scheduler would choose among the safe nodes and the pod's own."""
-    safe_nodes = placement.stock_scores.keys() - placement.at_risk - {without}
+    safe_nodes = placement.stock_scores.keys() - placement.at_risk - {*without}
     return _best_nodes(placement, among=safe_nodes | {placement.node})
 
 

@@ -43,7 +43,8 @@ def _count_rows(group: Sequence[Judgement]) -> list[str]:
     counts = {
         "pods placed": sum(len(judgement.bayplan.placements) for judgement in group),
         "moves for load": sum(move.is_for_load for move in moves),
-        "other moves": sum(not move.is_for_load for move in moves),
+        "moves for an objective": sum(move.is_for_objective for move in moves),
+        "other moves": sum(not (move.is_for_load or move.is_for_objective) for move in moves),
         "losses for a node at risk": sum(loss.is_justified for loss in losses),
         "losses without that reason": sum(not loss.is_justified for loss in losses),
         "seeds with findings": sum(bool(judgement.findings) for judgement in group),
