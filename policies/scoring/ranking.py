@@ -78,6 +78,7 @@ class _Resource:
     index: int
     columns: slice
     capacity: Floats
+    share_per_unit: Floats  # the inverse of the capacity
     least_use: float
     load: Floats
     peak: Floats
@@ -184,29 +185,41 @@ class RiskRanking:
         near_limit = np.zeros(len(rows), np.bool_)
         for resource in self._resources:
             pod_use = use[resource.columns]
-            capacity = resource.capacity.take(rows)
-            highest_load = resource.peak.take(rows) + pod_use.max() / capacity
+            highest_loads = resource.peak + pod_use.max() * resource.share_per_unit
+            if not (highest_loads > limit - NEAR_LIMIT).any():
+                continue
+            highest_load = highest_loads.take(rows)
             near_limit |= highest_load > limit - NEAR_LIMIT
             # Only these nodes can pass the limit. Whether they do depends on when the pod and the node peak.
-            doubtful = np.flatnonzero(highest_load > limit)
-            if not len(doubtful):
-                continue
-            node_load = resource.load.take(rows[doubtful], axis=0)
-            pod_load = pod_use / capacity[doubtful, None]
-            # The pod itself suffers for that long. The slope below would miss it if the pod is large.
-            cost[doubtful] += time_above(node_load + pod_load, limit, self._chances)
-            # Most pods use far less than they request, so a request alone must not cost a workload its spread.
-            if not self._estimator.has_history(workload, resource.name):
-                pod_load = _SURE_SHARE * pod_load
-            # Running out of memory kills pods, so memory gets no benefit of the doubt.
-            is_memory = resource.name == MEMORY
-            unsafe_time = time_above(node_load + pod_load, limit if is_memory else self._sure_overload, self._chances)
-            kind = Danger.OUT_OF_MEMORY if is_memory else Danger.EXPECTED_OVERLOAD
-            danger[doubtful] = np.maximum(danger[doubtful], kind.where(unsafe_time >= UNSAFE_TIME))
+            doubtful = (highest_load > limit).nonzero()[0]
+            if len(doubtful):
+                risks = self._risks_of_passing_limit(workload, resource, pod_use, rows.take(doubtful))
+                cost[doubtful] += risks.cost
+                danger[doubtful] = np.maximum(danger.take(doubtful), risks.danger)
         if near_limit.any():
             overload = self._added_overload(use, rows)
-            cost += near_limit * overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
+            overload *= near_limit
+            cost += overload * (max(self._pods_per_node, 1.0) / self._model.penalty)
         return NodeRisks(cost=cost, danger=danger)
+
+    def _risks_of_passing_limit(
+        self, workload: str, resource: _Resource, pod_use: NDArray[np.float32], rows: NDArray[np.intp]
+    ) -> NodeRisks:
+        """Weigh every scenario of one resource on some nodes."""
+        pod_load = resource.share_per_unit.take(rows)[:, None] @ pod_use[None]
+        load = resource.load.take(rows, axis=0)
+        load += pod_load
+        # The pod itself suffers for that long. The slope in `_added_overload` would miss it if the pod is large.
+        overloaded_time = time_above(load, self._model.limit, self._chances)
+
+        # Most pods use far less than they request, so a request alone must not cost a workload its spread.
+        if not self._estimator.has_history(workload, resource.name):
+            load -= (1 - _SURE_SHARE) * pod_load
+        # Running out of memory kills pods, so memory gets no benefit of the doubt.
+        is_memory = resource.name == MEMORY
+        unsafe_time = time_above(load, self._model.limit if is_memory else self._sure_overload, self._chances)
+        kind = Danger.OUT_OF_MEMORY if is_memory else Danger.EXPECTED_OVERLOAD
+        return NodeRisks(cost=overloaded_time, danger=kind.where(unsafe_time >= UNSAFE_TIME))
 
     def _added_overload(self, use: NDArray[np.float32], rows: NDArray[np.intp]) -> NDArray[np.float32]:
         weights = self._weights
@@ -307,6 +320,7 @@ class RiskRanking:
                         index=index,
                         columns=columns,
                         capacity=capacity,
+                        share_per_unit=1 / capacity,
                         least_use=least,
                         load=load,
                         peak=peak,

@@ -27,9 +27,8 @@ Counts: TypeAlias = NDArray[np.intp]
 NO_ZONE: Final = 0
 NEAR_LIMIT: Final = 0.1  # of a node; a peak this close to the overload threshold is a risk
 UNSAFE_TIME: Final = 0.099  # share of time above a limit: the present alone, or any two moments of the last day
-_UNSAFE_SCORE: Final = 0
 _LOWEST_SAFE_SCORE: Final = 1  # 120 points behind the best, which outweighs any difference in requests
-_COST_STEPS: Final = np.array([0.01, 0.1, 0.4])  # a node loses a point for each that it costs more than the best
+_COST_STEPS: Final = (0.01, 0.1, 0.4)  # a node loses a point for each that it costs more than the best
 
 
 class Danger(IntEnum):
@@ -43,7 +42,7 @@ class Danger(IntEnum):
 
     def where(self, nodes: Flags) -> NDArray[np.int8]:
         """Return this danger for the marked nodes, and `NONE` for the others."""
-        return np.asarray(nodes * np.int8(self), np.int8)
+        return np.asarray(nodes.view(np.int8) * np.int8(self))
 
 
 class NodeRisks(NamedTuple):
@@ -103,7 +102,7 @@ class Spread:
 
 def time_above(load: NDArray[np.floating], limit: float | Floats, weights: NDArray[np.floating]) -> Floats:
     """Return for each row of scenarios the share of time in which the load is above a limit."""
-    return np.asarray((load > limit) @ weights)
+    return np.asarray((load > limit).astype(weights.dtype) @ weights)
 
 
 def sure_overload(model: RiskModel, scenarios: int) -> Floats:
@@ -133,23 +132,29 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     wanted = _most_preferred(spread, among=usable)
 
     # A difference in cost could outweigh a preference with a low weight.
-    prefers_some_nodes = spread.has_pod_preferences or np.ptp(spread.node_preference[usable]) > 0
+    prefers_some_nodes = spread.has_pod_preferences or _differ(spread.node_preference, among=usable)
     # In a burst, only kube-scheduler knows which nodes keep the spread.
     if not prefers_some_nodes and not spread.unseen:
         scores = _scores_by_cost(risks.cost, spread, among=wanted)
     if rules_out_nodes and not spread.seeks_other_pods:
         piled = _single_points_of_failure(spread, among=wanted)
         if piled.any():
-            scores[piled | ~wanted] = _LOWEST_SAFE_SCORE
-    scores[~usable] = _UNSAFE_SCORE
-    return scores
+            keeps_score = wanted & ~piled
+            scores = np.maximum(scores * keeps_score, _LOWEST_SAFE_SCORE)
+    return np.asarray(scores * usable)  # an unsafe node gets 0
+
+
+def _differ(weights: Counts, *, among: Flags) -> bool:
+    return bool(np.count_nonzero(weights)) and bool(np.ptp(weights.compress(among)))
 
 
 def _most_preferred(spread: Spread, *, among: Flags) -> Flags:
     """Return the nodes that suit the pod best, by their soft taints and then by its preferred node affinity."""
     untainted = among & ~spread.avoided
     nodes = untainted if untainted.any() else among
-    return np.asarray(nodes & (spread.node_preference == spread.node_preference[nodes].max()))
+    if not np.count_nonzero(spread.node_preference):
+        return nodes
+    return np.asarray(nodes & (spread.node_preference == spread.node_preference.compress(nodes).max()))
 
 
 def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
@@ -157,12 +162,16 @@ def _scores_by_cost(cost: Floats, spread: Spread, *, among: Flags) -> Scores:
 
     All other nodes score like the worst of those. So kube-scheduler's choice changes only to one of the best.
     """
-    choices = _best_spread(spread, among=among)
-    lowest_cost = cost[choices].min()
-    scores = np.full(len(cost), HIGHEST_SCORE, np.int8)
+    # With thousands of nodes, indexes are several times quicker than a mask.
+    choices = _best_spread(spread, among=among).nonzero()[0]
+    choice_costs = cost.take(choices)
+    lowest_cost = choice_costs.min()
+    choice_scores = np.full(len(choices), HIGHEST_SCORE, np.int8)
     for step in _COST_STEPS:
-        scores -= cost > lowest_cost + step
-    return np.where(choices, scores, scores[choices].min())
+        choice_scores -= (choice_costs > lowest_cost + step).view(np.int8)
+    scores = np.full(len(cost), choice_scores.min(), np.int8)
+    scores[choices] = choice_scores
+    return scores
 
 
 def _best_spread(spread: Spread, *, among: Flags) -> Flags:
@@ -172,7 +181,7 @@ def _best_spread(spread: Spread, *, among: Flags) -> Flags:
     node_weight = math.log(len(among) + 2)
     zone_weight = math.log(np.count_nonzero(np.bincount(spread.zone)) + 2)
     crowding = node_weight * spread.on_node + zone_weight * spread.in_zone
-    return np.asarray(among & (crowding == crowding[among].min()))
+    return np.asarray(among & (crowding == crowding.compress(among).min()))
 
 
 def _single_points_of_failure(spread: Spread, *, among: Flags) -> Flags:

@@ -86,12 +86,12 @@ class ServiceCosts:
         highest_load = self._peak.take(rows) + self._per_core.take(rows) * use.max()
         unsafe = self.shuns(workload, rows)
         own_limit = observed_limit(self._known.services.get(workload))
-        doubtful = np.flatnonzero(highest_load > own_limit)
+        doubtful = (highest_load > own_limit).nonzero()[0]
         if len(doubtful):
             unsafe[doubtful] |= time_above(self.load(rows[doubtful], use), own_limit, self._chances) >= UNSAFE_TIME
 
         risky_load = np.maximum(self.limits(workload, rows) - 2 * self._model.error, SHARED_UP_TO)
-        near_limit = np.flatnonzero(unsafe | (highest_load > risky_load))
+        near_limit = (unsafe | (highest_load > risky_load)).nonzero()[0]
         cost = np.zeros(len(rows))
         if len(near_limit):
             cost[near_limit] = self._shortlisted_costs(workload, rows[near_limit], use)
@@ -136,7 +136,7 @@ class ServiceCosts:
 
     def shuns(self, workload: str, rows: NDArray[np.intp]) -> Flags:
         """Return which of the nodes a workload avoids, because it has an objective and they are suspect."""
-        return self._suspect.take(rows) & self._known.avoids_suspects(workload)
+        return self._suspect.take(rows) if self._known.avoids_suspects(workload) else np.zeros(len(rows), np.bool_)
 
     def _cost(self, rows: NDArray[np.intp], load: NDArray[np.float32]) -> NDArray[np.float32]:
         at = ((load - SHARED_UP_TO) / _STEP).clip(0, len(_USES) - 2)
