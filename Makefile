@@ -25,7 +25,7 @@ BIN := .venv/bin
 INSTALLED := .venv/.installed
 DEMO := build/demo
 PACKAGES := bayplan descheduler extender policies simulator sources webhook
-CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching)
+CHECKED := $(PACKAGES) $(addprefix tools/,bench controlplane demo evaluation launching make_targets.py)
 PYTEST_UNIT = $(BIN)/pytest -n auto --dist worksteal $(addprefix --ignore=tests/,e2e evaluation kernels nodes)
 # pytest, with one retry for tests in which only a wait timed out.
 PYTEST_RETRYING = $(BIN)/python -m tests.retrying
@@ -36,12 +36,15 @@ DEBIAN := prometheus:prometheus promtool:prometheus prometheus-node-exporter:pro
 # Some environments forbid it. Without kept bytecode each start of a service compiles 800 modules: 4 s instead of 1.7.
 unexport PYTHONDONTWRITEBYTECODE
 
+TARGETS := $(PYTHON) tools/make_targets.py
+# Runs the target that SUITE or STEP names, from the groups that have this command in their title.
+run-named = target=$$($(TARGETS) $@ $(1)) && $(MAKE) --no-print-directory $$target
+
 .PHONY: help
 help:
-	@awk -F ':.*## ' '/^##@ / { printf "%s%s\n", groups++ ? "\n" : "", substr($$0, 5) } \
-		/^[a-z0-9-]+:.*## / { printf "  %-22s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@$(TARGETS) help
 
-##@ Every day
+##@ Usage: make TARGET
 
 .PHONY: demo
 demo: $(DEMO)/.installed ## run the demo on a simulated cluster (about a minute, no root)
@@ -65,9 +68,44 @@ docs: $(INSTALLED) ## regenerate the reference pages and the copies in deploy/ (
 	deploy/refresh-policies
 	deploy/refresh-chart
 
+.PHONY: site
+site: $(UV) ## build the manual's site into build/site; a broken link or an unlisted page fails
+	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(PYTHON)
+	rm -rf build/site
+	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
+
+.PHONY: test-long
+test-long: ## SUITE=NAME: run a longer test that needs no cluster; without SUITE, list them
+	@+$(call run-named,$(SUITE))
+
 .PHONY: e2e
-e2e: ## run the end-to-end tests on a real control plane (KUBERNETES=1.32 to 1.37)
-	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped
+e2e: ## run the end-to-end tests on a real control plane, or another SUITE=NAME (needs root)
+ifeq ($(SUITE),)
+	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped e2e-older
+else
+	@+$(call run-named,$(SUITE))
+endif
+
+.PHONY: measure
+measure: ## SUITE=NAME: measure the manual's figures or take its pictures; without SUITE, list them
+	@+$(call run-named,$(SUITE))
+
+.PHONY: push
+push: ## build both images and push them to REGISTRY=HOST/PATH (PLATFORMS=linux/amd64,linux/arm64)
+	deploy/images/push '$(REGISTRY)' $(ARGS)
+
+.PHONY: release
+release: ## STEP=NAME: build or check a part of a release; without STEP, list them
+	@+$(call run-named,$(STEP))
+
+.PHONY: clean
+clean: ## remove the virtual environment and build output (keeps the cached control plane)
+	rm -rf .venv build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
+	find . -name __pycache__ -type d -prune -exec rm -rf {} +
+
+.PHONY: help-all
+help-all: ## list every suite, step and other target
+	@$(TARGETS) help-all
 
 ##@ Parts of `make test`
 
@@ -88,12 +126,12 @@ types: $(INSTALLED) ## type-check the source with mypy (strict)
 unit: $(INSTALLED) ## run the quick unit tests
 	$(PYTEST_UNIT) -m 'not slow and not promtool' --durations=5 $(ARGS)
 
-##@ Longer tests without a cluster
+##@ make test-long SUITE=NAME
 
 .PHONY: test-slow
 test-slow: $(INSTALLED) ## run the other unit tests: long simulated runs, and those that need promtool
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=promtool:prometheus
-	$(PYTEST_UNIT) -m 'slow or promtool' --timeout=600 $(ARGS)
+	$(PYTEST_UNIT) -m 'slow or promtool' --timeout=600 --durations=20 $(ARGS)
 
 .PHONY: test-deep
 test-deep: $(INSTALLED) ## run the property tests with many more examples and fresh seeds (1 hour)
@@ -157,39 +195,40 @@ coverage: $(INSTALLED) ## run the unit tests and enforce the branch coverage thr
 	$(BIN)/coverage json -q -o build/coverage.json
 	$(BIN)/python -m tests.coverage_floors build/coverage.json
 
-##@ On a real control plane
-
-.PHONY: demo-cluster
-demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
-	$(BIN)/python -m demo
+##@ make e2e SUITE=NAME, on a real control plane (KUBERNETES=1.32 to 1.37)
 
 AS_SHIPPED := $(addprefix tests/e2e/test_,as_shipped.py assess_commands.py)
 # Fewer garbage collections in the control plane and Prometheus, for twice their memory.
-e2e-features e2e-as-shipped e2e-installations: export GOGC = 300
+e2e-features e2e-as-shipped e2e-older e2e-installations: export GOGC = 300
 
 .PHONY: e2e-features
-e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run `make e2e` without the installations as shipped (WORKERS=3)
+e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the tests of each feature, three at a time (WORKERS=3)
 	@# Several at a time, except those marked `alone` (tests/e2e/schedule.py).
-	$(PYTEST_RETRYING) -m e2e -n $(or $(WORKERS),3) --dist loadgroup --no-loadscope-reorder $(AS_SHIPPED:%=--ignore=%) tests/e2e
+	$(PYTEST_RETRYING) -m e2e -n $(or $(WORKERS),3) --dist loadgroup --no-loadscope-reorder --durations=30 $(AS_SHIPPED:%=--ignore=%) tests/e2e
 
 .PHONY: e2e-as-shipped
-e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run only those installations, one at a time
+e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## install as the README says, in the layouts webhook and control-plane-host
 	$(PYTEST_RETRYING) -m e2e $(AS_SHIPPED)
 
 INSTALLATIONS := $(addprefix tests/e2e/test_,versions.py deploy.py as_shipped.py assess_commands.py drains_as_shipped.py webhook_layout_changes.py rollback.py readme_walk.py)
 VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS; print(*VERSIONS)')
 
+.PHONY: e2e-older
+e2e-older: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run one installation that an earlier release taught, chosen by the commit (COMMIT=HASH)
+	E2E_CHOOSE_BY=$(or $(COMMIT),$$(git rev-parse HEAD)) $(PYTEST_RETRYING) -m 'e2e and older_installation' $(INSTALLATIONS)
+
 .PHONY: e2e-installations
 e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run every installation on one version (KUBERNETES=1.32, IP_FAMILY=IPv6, ONLY=WORD)
-	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' $(INSTALLATIONS)
+	$(PYTEST_RETRYING) -m 'e2e or long_installation or older_installation' -k '$(ONLY)' $(INSTALLATIONS)
 
 .PHONY: e2e-jobs
 e2e-jobs: $(INSTALLED) $(HELM) debian-packages build-control-plane ## follow the pages of docs/jobs, alone and in turn (16 min); filter with ONLY=WORD
 	$(PYTEST_RETRYING) -m 'e2e or long_installation' -k '$(ONLY)' tests/e2e/test_jobs.py
 
 .PHONY: e2e-oldest
-e2e-oldest: ## run CI's installation on Kubernetes 1.32: the layout webhook, on IPv6 only
-	@$(MAKE) --no-print-directory e2e-installations KUBERNETES=1.32 IP_FAMILY=IPv6 ONLY='test_versions or test_works_as_shipped[Webhook]'
+e2e-oldest: ## install as the README says on Kubernetes 1.32: the layout webhook, on IPv6 only
+	@$(MAKE) --no-print-directory e2e-installations KUBERNETES=1.32 IP_FAMILY=IPv6 \
+		INSTALLATIONS='tests/e2e/test_versions.py "tests/e2e/test_as_shipped.py::test_works_as_shipped[QuickStart]"'
 
 .PHONY: e2e-versions
 e2e-versions: $(INSTALLED) ## run every installation on all six versions (VERSIONS='1.32 1.35', ONLY=WORD)
@@ -229,30 +268,7 @@ e2e-rollouts: $(INSTALLED) debian-packages build-control-plane ## run the tests 
 	$(BIN)/python -m controlplane.rollouts
 	$(BIN)/pytest -m 'e2e and rollouts' tests/e2e
 
-##@ On real nodes
-
-.PHONY: e2e-nodes-short
-e2e-nodes-short: build-nodes ## run CI's tests on real nodes: one move relieves CPU contention, another lets a pod grow (3 min)
-	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py
-
-.PHONY: e2e-nodes
-e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
-	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
-
-.PHONY: e2e-kernels
-e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel, on an idle machine (hours); filter with ONLY=WORD
-	$(BIN)/pytest -rfEP -m kernels -k '$(ONLY)' tests/kernels
-
-##@ Figures and pictures
-
-.PHONY: bench
-bench: $(INSTALLED) chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
-	$(BIN)/python -m bench $(ROW)
-
-.PHONY: evaluate
-evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time, then their tests (ARGS=--help)
-	$(BIN)/python -m evaluation $(ARGS)
-	$(if $(ARGS),,$(BIN)/pytest -n auto --dist worksteal tests/evaluation)
+##@ make e2e SUITE=NAME, to measure on a real control plane
 
 .PHONY: e2e-savings
 e2e-savings: $(INSTALLED) debian-packages build-control-plane ## measure how Karpenter consolidates 50 nodes, alone and with Bayplan (about an hour); filter with ONLY=WORD
@@ -271,26 +287,41 @@ e2e-churn: $(INSTALLED) debian-packages build-control-plane ## measure how many 
 e2e-landings: $(INSTALLED) debian-packages build-control-plane ## measure where steered replacements land among 50 and 500 nodes; filter with ONLY=WORD
 	$(BIN)/pytest -rfEP -m 'e2e and landings' -k '$(ONLY)' tests/e2e/test_landings.py
 
+##@ make e2e SUITE=NAME, on real nodes
+
+.PHONY: e2e-nodes-short
+e2e-nodes-short: build-nodes ## run CI's tests on real nodes: one move relieves CPU contention, another lets a pod grow (3 min)
+	$(PYTEST_RETRYING) -m nodes tests/nodes/test_contention.py::test_cpu_contention_is_relieved_by_one_move tests/nodes/test_resize.py
+
+.PHONY: e2e-nodes
+e2e-nodes: build-nodes ## run the tests on real kubelets and containers (needs root); filter with ONLY=WORD
+	$(BIN)/pytest -m nodes -k '$(ONLY)' tests/nodes
+
+.PHONY: e2e-kernels
+e2e-kernels: build-virtual-nodes ## run the tests on nodes with their own kernel, on an idle machine (hours); filter with ONLY=WORD
+	$(BIN)/pytest -rfEP -m kernels -k '$(ONLY)' tests/kernels
+
+##@ make measure SUITE=NAME
+
+.PHONY: bench
+bench: $(INSTALLED) chromium build-control-plane ## measure the outdated rows of docs/benchmarks.md; select with ROW=filter, ROW=placements (solver), ROW=simulated or ROW=repair
+	$(BIN)/python -m bench $(ROW)
+
+.PHONY: evaluate
+evaluate: $(INSTALLED) ## run the unfinished experiments of docs/evaluation.md, 30 minutes at a time, then their tests (ARGS=--help)
+	$(BIN)/python -m evaluation $(ARGS)
+	$(if $(ARGS),,$(BIN)/pytest -n auto --dist worksteal tests/evaluation)
+
 .PHONY: screenshots
 screenshots: $(INSTALLED) chromium demo ## regenerate the pictures in docs/; ONLY=demo for the demo's
 	$(BIN)/python -m demo.screenshots $(ONLY)
 
-##@ Releasing
-
-.PHONY: site
-site: $(UV) ## build the manual's site into build/site; a broken link or an unlisted page fails
-	UV_PYTHON_DOWNLOADS=never UV_PROJECT_ENVIRONMENT=build/sphinx $(UV) sync --quiet --frozen --only-group site --python $(PYTHON)
-	rm -rf build/site
-	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
+##@ make release STEP=NAME
 
 .PHONY: images
 images: ## build both images into build/images, without a container engine or registry (needs root)
 	@$(MAKE) --no-print-directory debian-packages DEBIAN="buildah:buildah mmdebstrap:mmdebstrap"
 	deploy/images/build
-
-.PHONY: push
-push: ## build both images and push them to REGISTRY=HOST/PATH (PLATFORMS=linux/amd64,linux/arm64)
-	deploy/images/push '$(REGISTRY)' $(ARGS)
 
 .PHONY: rehearse
 rehearse: $(SCANNERS)/syft ## build a release's images, SBOMs and chart for REGISTRY=HOST/PATH into build/release; publishes nothing
@@ -329,7 +360,13 @@ lint-workflows: $(UV) $(ACTIONLINT) ## check the GitHub workflows and the releas
 	$(dir $(ACTIONLINT))shellcheck .ci/check-dist deploy/images/{assemble,install,prune,push}
 	$(TOOL) zizmor@$(ZIZMOR_VERSION) --offline --quiet --strict-collection .github
 
-##@ Setting up (the other targets do it for you) and cleaning
+##@ Another demo
+
+.PHONY: demo-cluster
+demo-cluster: $(INSTALLED) debian-packages build-control-plane ## run the demo on a real control plane (2 min once built)
+	$(BIN)/python -m demo
+
+##@ Setting up (the other targets do it for you)
 
 .PHONY: build-control-plane
 build-control-plane: $(INSTALLED) ## build and cache etcd, Kubernetes and KWOK (about 10 minutes)
@@ -361,11 +398,6 @@ debian-packages: ## install the Debian packages that the demo and the tests need
 .PHONY: chromium
 chromium: ## install Debian's Chromium, to test and benchmark the page
 	@$(MAKE) --no-print-directory debian-packages DEBIAN=chromium:chromium
-
-.PHONY: clean
-clean: ## remove the virtual environment and build output (keeps the cached control plane)
-	rm -rf .venv build .coverage .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
-	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 # From conda-forge; without micromamba built from source, which needs Go.
 $(HELM):

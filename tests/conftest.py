@@ -36,7 +36,7 @@ def _root_logger_as_found():
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Forbid unit tests to skip in CI."""
+    """Forbid tests to skip in CI."""
     if os.environ.get("CI") == "true":
         config.pluginmanager.import_plugin("tests.skips")
 

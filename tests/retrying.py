@@ -96,7 +96,7 @@ def _run(arguments, path):
 
 
 def _print_section(title, tests):
-    """Print a section that `.ci/run` repeats in its summary."""
+    """Print a section. `.ci/run` repeats that of the retries in its summary."""
     if tests:
         lines = (f"=== {title}", *(f"{test}: {text}" for test, text in tests.items()), "===")
         print(*lines, sep="\n", flush=True)  # noqa: T201

@@ -127,7 +127,7 @@ def test_status_and_number_of_runs(runs, status):
 
 
 @pytest.mark.slow
-def test_skipped_unit_test_fails_in_ci(tmp_path):
+def test_skipped_test_fails_in_ci(tmp_path):
     (tmp_path / "test_module.py").write_text("import pytest\npytest.importorskip('not_installed')")
     suite = """import pytest
 @pytest.mark.skipif(True, reason="no promtool")
@@ -140,4 +140,4 @@ def test_end_to_end(): pytest.skip("no root")
 
     assert "may not skip under CI=true. Skipped: no promtool" in result.stdout
     assert "may not skip under CI=true. Skipped: could not import 'not_installed'" in result.stdout
-    assert " 1 skipped" in result.stdout
+    assert "may not skip under CI=true. Skipped: no root" in result.stdout

@@ -54,6 +54,9 @@ jobs:
   assemble:
     uses: ./.github/workflows/assemble.yaml  # zizmor: ignore[self-repository] actionlint refuses the newer form
 
+  installations:
+    uses: ./.github/workflows/installations.yaml  # zizmor: ignore[self-repository] actionlint refuses the newer form
+
   scan:
     needs: assemble
     runs-on: ubuntu-24.04
@@ -69,7 +72,7 @@ jobs:
 
   push:
     if: github.event_name == 'push'
-    needs: [test, dist, scan]
+    needs: [test, installations, dist, scan]
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

@@ -17,6 +17,16 @@ def test_pull_requests_build_as_the_release_does():
     assert WORKFLOWS["ci"]["jobs"]["assemble"] == JOBS["assemble"]
 
 
+def test_every_installation_runs_each_night_and_for_a_release():
+    installations = WORKFLOWS["installations"]
+    (schedule,) = installations[True]["schedule"]
+    runs = installations["jobs"]["install"]["strategy"]["matrix"]["include"]
+
+    assert schedule["cron"].endswith(" * * *")
+    assert {run["suite"] for run in runs} == {"installations", "jobs"}
+    assert JOBS["installations"]["uses"].endswith("/installations.yaml")
+
+
 def test_only_a_pushed_tag_publishes_and_only_after_the_scan():
     writing = {name for name, job in JOBS.items() if "write" in job.get("permissions", {}).values()}
     triggers = WORKFLOWS["release"][True]  # YAML reads `on` so
@@ -25,5 +35,5 @@ def test_only_a_pushed_tag_publishes_and_only_after_the_scan():
     assert all(one["permissions"] == {"contents": "read"} for one in WORKFLOWS.values())
     assert {name: job["if"] for name, job in JOBS.items() if "if" in job} == {"push": "github.event_name == 'push'"}
     for name in writing:
-        assert {"test", "scan", "push"} <= with_predecessors(name)
+        assert {"test", "installations", "scan", "push"} <= with_predecessors(name)
         assert "actions/checkout" not in str(JOBS[name])

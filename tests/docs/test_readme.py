@@ -1,7 +1,6 @@
 """README.md has the repository's real versions, commands and settings, and the figures of the pages that it links."""
 
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -65,15 +64,6 @@ def test_every_make_target_that_a_page_names_exists() -> None:
     named = {name for page in pages for name in re.findall(r"(?:`|^ {4})make ([a-z0-9-]+)", page, flags=re.MULTILINE)}
 
     assert {"demo-cluster", "test", "e2e"} <= named <= targets
-
-
-def test_make_shows_five_everyday_targets_first_and_the_others_in_groups():
-    printed = subprocess.check_output(["/usr/bin/env", "make", "--no-print-directory"], cwd=ROOT, text=True)
-
-    first, *others = (re.findall(r"(?m)^  (\S+)", group) for group in printed.split("\n\n"))
-
-    assert first == ["demo", "test", "format", "docs", "e2e"]
-    assert 0 < max(map(len, others)) <= 15
 
 
 def test_commands_and_kinds_exist():

@@ -1,35 +1,26 @@
-"""Which end-to-end tests run, and when: what would harm users most comes first, and none starts once time is up.
+"""Which end-to-end tests run, and in what order.
 
 Two markers say what a test needs of the others. `alone`: it measures a pace, or takes the whole machine; it runs after
-the others and beside none. `together`: the tests of this file look at one set-up; one worker runs them, and once the
-first of them has begun none is left out.
+the others and beside none. `together`: the tests of this file look at one set-up, so one worker runs them.
 """
 
 import fcntl
-import os
-import time
 from collections import Counter
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
-# Whoever is not named comes after these, in the order of the alphabet.
+# These take longest. If one began last, the other workers would be idle until it ends. The rest follow by name.
 FIRST = (
-    "test_evictions",
-    "test_plan_example",
-    "test_rails",
-    "test_plan_trouble",
-    "test_plan_deaths",
+    "test_jobs",
+    "test_surge",
+    "test_drains",
+    "test_surge_controllers",
     "test_deploy",
-    "test_failing_signals",
-    "test_extender_faults",
-    "test_plan_fleet",
-    "test_preempting",
-    "test_plan_preemption",
-    "test_soft_slo",
-    "test_placing",
-    "test_steering",
+    "test_webhook_steering",
+    "test_drains_as_shipped",
+    "test_webhook_layout_changes",
+    "test_rights_table",
 )
 MARKERS = (
     "alone: measures a pace or takes the whole machine; no other end-to-end test runs meanwhile",
@@ -43,6 +34,7 @@ MARKERS = (
     "node_upgrade: replaces 20 nodes, and runs only if asked for (make e2e-node-upgrade)",
     "landings: moves many pods among up to 500 nodes, and runs only if asked for (make e2e-landings, e2e-churn)",
     "long_installation: takes minutes, and runs only if asked for (make e2e-installations, make e2e-jobs)",
+    "older_installation: installs as an earlier release taught; make e2e-older runs one, make e2e-installations all",
 )
 ON_REQUEST = (
     "autoscaler",
@@ -53,19 +45,14 @@ ON_REQUEST = (
     "node_upgrade",
     "landings",
     "long_installation",
+    "older_installation",
 )
-# The moment (Unix seconds) after which no test may start; without it all run.
-VARIABLE = "E2E_START_UNTIL"
-_NO_TIME = "left out: its time to start was over"
 
 
 class Schedule:
     """A plugin of pytest, in each worker and in the process that collects their reports."""
 
     def __init__(self) -> None:
-        self._until = float(os.environ.get(VARIABLE) or "inf")
-        self._begun: set[Path] = set()
-        self._left_out: list[str] = []
         self._seconds: Counter[str] = Counter()
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
@@ -76,39 +63,23 @@ class Schedule:
             fcntl.flock(everybodys, turn)
             return (yield)
 
-    @pytest.hookimpl(tryfirst=True)
-    def pytest_runtest_setup(self, item: pytest.Item) -> None:
-        """Leave a test out, before anything is set up for it, if it comes too late."""
-        together = item.get_closest_marker("together") is not None
-        if time.time() > self._until and not (together and item.path in self._begun):
-            pytest.skip(_NO_TIME)
-        self._begun.add(item.path)
-
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Note who was left out, and for how long each file has kept a worker busy."""
+        """Note for how long each file has kept a worker busy."""
         if not isinstance(report, pytest.SubtestReport):  # its time is also part of its test's
             self._seconds[report.nodeid.partition("::")[0]] += report.duration
-        if report.skipped and _NO_TIME in str(report.longrepr):
-            self._left_out.append(report.nodeid)
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> Iterator[None]:
-        """Say at the very end what nobody may miss."""
+        """Print those times at the very end."""
         yield
         if self._seconds:
             terminalreporter.section("seconds by file")
         for file, seconds in self._seconds.most_common():
             terminalreporter.line(f"{seconds:6.0f} {file}")
-        if self._left_out:
-            late = time.strftime("%H:%M:%S", time.localtime(self._until))
-            title = f"LEFT OUT, NOT TESTED: {len(self._left_out)} tests, as none may start after {late}"
-            terminalreporter.section(title, red=True, bold=True)
-            for name in self._left_out:
-                terminalreporter.line(name, red=True)
 
 
 def in_order(items: list[pytest.Item]) -> list[pytest.Item]:
-    """Return the tests in the order of what they are worth, those that run alone at the end, each with its worker."""
+    """Return the tests with the longest first and those that run alone at the end, each with its worker."""
     for item in items:
         if item.get_closest_marker("alone"):
             item.add_marker(pytest.mark.xdist_group("alone"))

@@ -12,7 +12,6 @@ import time
 import pytest
 import yaml
 
-from controlplane import objects
 from controlplane.observer import Observer
 from controlplane.waiting import wait_until
 from tests.e2e.drain_trials import gaps_in
@@ -81,9 +80,7 @@ def add_tainted_node(cluster, name, labels, taint):
 def add_static_scheduler(cluster):
     """Add a control-plane host with kube-scheduler's mirror pod, as kubeadm leaves it."""
     add_tainted_node(cluster, CONTROL, {_CONTROL_ROLE: ""}, {"key": _CONTROL_ROLE, "effect": "NoSchedule"})
-    marks = {"kubernetes.io/config.mirror": "1", "kubernetes.io/config.source": "file"}
-    shape = objects.PodShape(annotations=marks, spec={"nodeName": CONTROL})
-    cluster.api.create(f"/api/v1/namespaces/{SYSTEM}/pods", objects.pod(f"kube-scheduler-{CONTROL}", shape))
+    cluster.add_mirror_pod_of_scheduler()
 
 
 def add_workloads(cluster):

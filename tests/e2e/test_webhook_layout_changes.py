@@ -45,6 +45,7 @@ def test_hooks_lift_the_gates_of_a_dead_installation(installation):
             installation.checkout.run(change)
 
 
+@pytest.mark.older_installation
 @pytest.mark.needs(ENROLMENT)
 def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
     cluster, run = installation.cluster, installation.checkout.run

@@ -84,6 +84,12 @@ class HostedCluster:
         """Start the cluster's own kube-scheduler anew."""
         self.plane.start_scheduler("kube-scheduler", configuration or configs.without_extender())
 
+    def add_mirror_pod_of_scheduler(self):
+        """Add kube-scheduler's mirror pod on the control-plane host, as kubeadm leaves it."""
+        marks = {"kubernetes.io/config.mirror": "1", "kubernetes.io/config.source": "file"}
+        shape = objects.PodShape(annotations=marks, spec={"nodeName": CONTROL})
+        self.api.create("/api/v1/namespaces/kube-system/pods", objects.pod(f"kube-scheduler-{CONTROL}", shape))
+
     @contextlib.contextmanager
     def shop(self, scheduler=None, workloads=WORKLOADS):
         """Put the `workloads` on their nodes, as if two days ago, and then start the cluster's scheduler.

@@ -5,6 +5,7 @@ In the latter, the page is switched on besides. A new layout is one more class h
 
 # ruff: noqa: D102  # `Way` says what the methods do
 import pytest
+import yaml
 
 from tests import older_commands
 from tests.e2e.versions import ENROLMENT
@@ -19,7 +20,7 @@ class Way:
     """One way in. `source` is that of its signals, or None if it measures nothing and has no extender."""
 
     source = "prometheus"
-    marks = ()
+    marks = (pytest.mark.older_installation,)
     doctor_options = ()
     holds_drains = False
     named_scheduler = None  # what the shop's workloads must ask for, where no label can enrol them
@@ -50,7 +51,6 @@ class SecondScheduler(Way):
 
     source = "kubelet"
     named_scheduler = _BY_NAME
-    marks = (pytest.mark.long_installation,)
 
     def install(self):
         self.checkout.run(older_commands.SECOND_SCHEDULER + _PAGE)
@@ -133,7 +133,6 @@ class Webhook(Way):
     """The cluster's scheduler is left as it is, and a webhook steers replacements."""
 
     source = "kubelet"
-    marks = (pytest.mark.long_installation,)  # CI runs it on the oldest version
 
     def install(self):
         self.checkout.run(older_commands.WEBHOOK + _PAGE, guide.command("5.", "rollout status"))
@@ -159,6 +158,25 @@ class QuickStart(Webhook):
         self.checkout.run(guide.quick_start()[2])
 
 
+class QuickStartWithExtender(Way):
+    """The README's three commands where kube-scheduler is a static pod, and its lines for that scheduler."""
+
+    marks = ()
+    holds_drains = True
+    enforce = QuickStart.enforce
+
+    def install(self):
+        self.cluster.add_mirror_pod_of_scheduler()
+        self.checkout.run(*guide.quick_start()[:2])
+        assert yaml.safe_load(self.checkout.run("cat values.yaml"))["layout"] == "control-plane-host"
+
+    def take_shop(self):
+        configuration = self.checkout.folder / "scheduler.yaml"
+        configuration.write_text(guide.readme_yaml("KubeSchedulerConfiguration"))
+        self.cluster.start_scheduler(configuration)
+        self.doctor_options = (f"--scheduler-config={configuration}",)
+
+
 class WebhookByKustomize(Webhook):
     """The older overlay, with the changes that its page names for this layout."""
 
@@ -178,6 +196,7 @@ class WebhookByKustomize(Webhook):
 
 WAYS = (
     QuickStart,
+    QuickStartWithExtender,
     SecondScheduler,
     MetricsServer,
     PrometheusByHelm,

@@ -1,0 +1,79 @@
+"""`make` lists twelve targets, four of which take the name of another. The released targets keep their names."""
+
+import re
+import subprocess
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from tests.e2e.older_installations import choose
+
+ROOT = Path(__file__).parents[1]
+LISTED = "demo test format docs site test-long e2e measure push release clean help-all"
+RELEASED = """
+demo test format docs e2e lint imports types unit test-slow test-deep test-crashes test-gains test-differential
+test-soak test-mutants record-behaviour test-versions fuzz coverage demo-cluster e2e-features e2e-as-shipped
+e2e-installations e2e-jobs e2e-oldest e2e-versions e2e-surge e2e-drain-faults e2e-autoscaler e2e-karpenter
+e2e-evictors e2e-rollouts e2e-nodes-short e2e-nodes e2e-kernels bench evaluate e2e-savings e2e-node-upgrade e2e-churn
+e2e-landings screenshots site images push rehearse scan chart dist audit lint-workflows build-control-plane
+build-nodes build-virtual-nodes debian-packages chromium clean
+"""
+
+
+def make(*arguments):
+    """Run make, free from the variables of the make that runs the tests."""
+    unset = [f"--unset={name}" for name in ("MAKEFLAGS", "SUITE", "STEP")]
+    command = ["/usr/bin/env", *unset, "make", "--no-print-directory", *arguments]
+    return subprocess.run(command, cwd=ROOT, text=True, capture_output=True, check=False)
+
+
+def names_in(printed):
+    return re.findall(r"(?m)^  (\S+)", printed)
+
+
+def test_make_lists_twelve_targets():
+    assert names_in(make().stdout) == LISTED.split()
+
+
+def test_every_released_target_is_still_there_and_in_the_long_list():
+    targets = re.findall(r"(?m)^([a-z0-9-]+):.*## ", (ROOT / "Makefile").read_text())
+
+    assert {*RELEASED.split()} <= {*targets}
+    assert len(names_in(make("help-all").stdout)) == len(targets)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "target"),
+    [
+        ("test-long SUITE=slow", "test-slow"),
+        ("test-long SUITE=test-slow", "test-slow"),
+        ("test-long SUITE=fuzz", "fuzz"),
+        ("test-long SUITE=versions", "test-versions"),
+        ("e2e SUITE=versions", "e2e-versions"),
+        ("e2e SUITE=nodes-short", "e2e-nodes-short"),
+        ("measure SUITE=bench", "bench"),
+        ("release STEP=chart", "chart"),
+    ],
+)
+def test_a_name_runs_its_target(arguments, target):
+    assert make("MAKE=echo", *arguments.split()).stdout.split() == ["--no-print-directory", target]
+
+
+@pytest.mark.parametrize(
+    ("arguments", "problem"), [("measure", "a name is missing"), ("measure SUITE=slow", "there is no 'slow'")]
+)
+def test_a_wrong_name_fails_with_the_choices(arguments, problem):
+    result = make(*arguments.split())
+
+    assert result.returncode != 0
+    assert problem in result.stderr
+    assert names_in(result.stderr) == ["bench", "evaluate", "screenshots"]
+
+
+def test_each_older_installation_gets_the_same_share_of_commits():
+    names = ["helm", "kustomize", "webhook"]
+
+    chosen = Counter(choose(names, f"{commit:040x}") for commit in range(300))
+
+    assert chosen == dict.fromkeys(names, 100)
