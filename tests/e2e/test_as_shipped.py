@@ -28,7 +28,7 @@ from tests.e2e.hosting.cluster import (
 )
 from tests.e2e.hosting.installation import Installation
 from tests.e2e.hosting.usage import uses
-from tests.e2e.hosting.ways import WAYS, QuickStart, SecondScheduler, Webhook
+from tests.e2e.hosting.ways import WAYS, QuickStart, QuickStartWithExtender, SecondScheduler, Webhook
 from tests.e2e.versions import PRESSURE
 from tests.nodes.guide import REMOVE, Checkout, command
 
@@ -95,6 +95,9 @@ def test_works_as_shipped(way, subtests):
     if isinstance(way, Webhook):
         with subtests.test("a pod that is no replacement is not changed"):
             steered.check_left_alone(cluster, "new")
+    elif isinstance(way, QuickStartWithExtender):
+        with subtests.test("while the shop is only observed, kube-scheduler places its pods alone"):
+            assert node_of_large_pod(cluster, "observed") not in COOL
     elif way.source:
         with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
             check_placement(installation)
@@ -105,6 +108,9 @@ def test_works_as_shipped(way, subtests):
     carry_out_moves(installation, leaving)
     with subtests.test("only the pods in the way have moved, and only in the shop"):
         check_moves(installation, leaving)
+    if isinstance(way, QuickStartWithExtender):
+        with subtests.test("now the extender keeps a new pod off the nodes that it would overload"):
+            assert node_of_large_pod(cluster, "protected") in COOL
     with subtests.test(
         "doctor finds nothing, but notes unverified kubelets, an open webhook and what the version lacks"
     ):
@@ -120,7 +126,7 @@ def test_works_as_shipped(way, subtests):
             check_allow_from(installation)
         with subtests.test("with all of Bayplan dead, pods are created and placed as before"):
             steered.check_without_bayplan(cluster)
-    if isinstance(way, QuickStart | SecondScheduler):  # it has a loop, whose Lease outlives it
+    if isinstance(way, QuickStart | QuickStartWithExtender | SecondScheduler):  # it has a loop, whose Lease outlives it
         way.checkout.run(command(REMOVE, "helm uninstall"))
         assert "not installed" in installation.run("status").output
 
@@ -211,6 +217,15 @@ def check_placement(installation):
     assert {node for node, row in rows.items() if row["verdict"] == "refused"} == set(HOT)
     assert {rows[node]["score"] for node in (WARM, *COOL)} == {4}
     assert pod["spec"]["nodeName"] == WARM  # it has the fewest requests
+
+
+def node_of_large_pod(cluster, name):
+    """Return where a pod goes that would overload any node but the cool ones, which have the most requests."""
+    path = f"/api/v1/namespaces/{SHOP}/pods"
+    cluster.api.create(path, objects.pod(name, objects.PodShape(cpu="5500m", memory="20Gi")))
+    node = wait_until(lambda: cluster.api.get(f"{path}/{name}")["spec"].get("nodeName"), f"{name} to be placed")
+    cluster.api.delete(f"{path}/{name}", gracePeriodSeconds="0")
+    return node
 
 
 def check_agreement(installation, way, leaving):
