@@ -132,7 +132,8 @@ class Reader:
         assert self._get("pods", "-n", SHOP) == pods
 
     def _apply(self, *commands):
-        self.checkout.run(*commands, guide.command("5.", "rollout status"))
+        self._installation.upgrade(*commands)
+        self.checkout.run(guide.command("5.", "rollout status"))
         self._installation.wait_for_policy()
 
     def _observe(self):
@@ -162,7 +163,8 @@ class Reader:
 
     def _change(self, sample):
         with ThreadPoolExecutor(1) as pool:
-            running = pool.submit(self.checkout.run, sample.command)
+            run = self._installation.upgrade if sample.command.startswith("helm upgrade") else self.checkout.run
+            running = pool.submit(run, sample.command)
             if sample.command.startswith("kubectl drain"):
                 self._installation.wait(lambda: self._hurry.age() or running.done(), "the drain")
         assert sample.matches(running.result()), sample

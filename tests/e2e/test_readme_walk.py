@@ -106,7 +106,7 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
         reader.check_doctor()
 
     with subtests.test("the third command lets it act"):
-        assert f"Bayplan acts in {SHOP}," in reader.run(ENFORCE)
+        assert f"Bayplan acts in {SHOP}," in reader.installation.upgrade(ENFORCE)
         reader.look(STATUS, "State: acting", within=TO_ACT)
     reader.run(in_readme("annotate"))
     with subtests.test("a Pending pod gets a node"):

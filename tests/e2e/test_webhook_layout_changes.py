@@ -71,7 +71,7 @@ def test_base_becomes_webhook_with_every_feature_and_base_again(installation):
     cluster.plane.kubectl("-n", SHOP, "delete", "deployment", "waiting")
     installation.wait_ready()
     before, leaving = Shop(cluster), {CPU_HOT: pod_on(cluster, CPU_HOT)}
-    run(older_commands.ENFORCE)
+    installation.upgrade(older_commands.ENFORCE)
     carry_out_moves(installation, leaving)
     before.check_steered("encoder", gated=True)
     assert [one for one in installation.ask("doctor")[1]["findings"] if one["severity"] != "note"] == []

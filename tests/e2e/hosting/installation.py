@@ -42,6 +42,14 @@ class Installation:
         assert result.stdout, result.output
         return result.exit_code, json.loads(result.stdout)
 
+    def upgrade(self, *commands):
+        """Run commands that change the policy and the rights, and deliver the policy only after the rights.
+
+        Helm writes the policy first. A descheduler that read it before it may surge would evict another pod instead.
+        """
+        with self.cluster.kubelets.between_syncs():
+            return self.checkout.run(*commands)
+
     def page(self):
         """Return what `bayplan page` would draw."""
         port = self.cluster.plane.run.port("page")
