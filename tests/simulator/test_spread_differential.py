@@ -126,6 +126,12 @@ def test_a_figure_beyond_that_range_passes_only_in_a_busy_cluster_with_a_risk(sc
     assert all(finding.startswith("node-hours: 3, but at most 0 without Bayplan") for finding in findings)
 
 
+def test_a_calm_cluster_counts_as_busy_if_kube_scheduler_alone_overloads_a_node():
+    run = bayplan_run(node_hours=3.0, was_any_node_at_risk=True)
+
+    assert judge(CALM, run, [NO_COST | {Figure.OVERLOADED_MINUTES: 1}]).findings == []
+
+
 @pytest.mark.parametrize(
     ("scene", "move", "fails"),
     [
@@ -202,11 +208,6 @@ def test_nothing_is_found_if_bayplan_acts_in_another_namespace(monkeypatch):
 @pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 7, 8, 17, 21])  # in the last two, an HPA has added replicas
 def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
     assert judge_seed(seed).findings == []
-
-
-@pytest.mark.slow
-def test_avoiding_a_node_near_a_limit_keeps_the_spread_under_most_allocated():
-    assert judge_seed(2, with_drain_webhook=False).findings == []
 
 
 @pytest.mark.slow

@@ -18,13 +18,19 @@ class Figure(StrEnum):
     PREFERENCES_MISSED = "pods off their preferred nodes"
     PENDING = "Pending pods"
     NODE_HOURS = "node-hours"
+    OVERLOADED_MINUTES = "node-minutes above 90% CPU"
 
 
 Figures = Mapping[Figure, float]
 
 
 def measure(
-    scene: Scene, nodes_by_workload: Mapping[str, Sequence[str]], *, pending: int, node_hours: float
+    scene: Scene,
+    nodes_by_workload: Mapping[str, Sequence[str]],
+    *,
+    pending: int,
+    node_hours: float,
+    overloaded_minutes: float = 0.0,
 ) -> Figures:
     """Return a run's figures, given the node of each workload's pods."""
     node_shares = []
@@ -44,6 +50,7 @@ def measure(
         Figure.PREFERENCES_MISSED: preferences_missed,
         Figure.PENDING: pending,
         Figure.NODE_HOURS: node_hours,
+        Figure.OVERLOADED_MINUTES: overloaded_minutes,
     }
 
 

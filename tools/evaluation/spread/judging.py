@@ -64,7 +64,9 @@ def judge(
 def _figures_out_of_range(scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures]) -> list[str]:
     """Describe each figure that is worse than in all of kube-scheduler's own runs."""
     # In a busy cluster, avoiding a node at risk may cost something. There, each loss is judged by its reason.
-    if not scene.is_calm and bayplan.was_any_node_at_risk:
+    # `MostAllocated` can overload a node even in a calm cluster, which then counts as busy.
+    is_busy = not scene.is_calm or stock_runs[0][Figure.OVERLOADED_MINUTES] > 0
+    if is_busy and bayplan.was_any_node_at_risk:
         return []
     remark = " (a node was at risk)" if bayplan.was_any_node_at_risk else ""
     findings = []

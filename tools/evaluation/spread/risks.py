@@ -33,7 +33,8 @@ class Risks:
             cores = max(cores, workload.request)
 
         nodes = set()
-        for loads in (*self._recent_loads, self._loads(self._residents(without=pod))):
+        other_pods = _residents(self._server, self._demand, without=pod)
+        for loads in (*self._recent_loads, _loads(other_pods, self._demand)):
             for node, load in loads.items():
                 if _is_too_busy(load + cores / NODE_CORES, has_objective=workload.has_objective):
                     nodes.add(node)
@@ -45,8 +46,8 @@ class Risks:
         return frozenset().union(*self._recently_troubled)
 
     def _sample(self) -> None:
-        residents = self._residents()
-        loads = self._loads(residents)
+        residents = _residents(self._server, self._demand)
+        loads = _loads(residents, self._demand)
         troubled = set()
         for node, workloads in residents.items():
             has_objective = any(workload.has_objective for workload in workloads)
@@ -58,22 +59,30 @@ class Risks:
         self.was_any_node_at_risk |= bool(troubled)
         self._server.clock.call_after(_SAMPLE_SECONDS, self._sample)
 
-    def _residents(self, *, without: str = "") -> dict[str, list[Workload]]:
-        """Return the workload of each pod, by node. A terminating pod counts, because it still uses CPU."""
-        residents = defaultdict(list)
-        for pod in self._server.peek("pods"):
-            workload = self._demand.workloads.get(pod["metadata"].get("labels", {}).get("app", ""))
-            node = pod["spec"].get("nodeName")
-            if workload and node and pod["metadata"]["name"] != without:
-                residents[node].append(workload)
-        return residents
 
-    def _loads(self, residents: dict[str, list[Workload]]) -> dict[str, float]:
-        usage = self._demand.peak_usage
-        return {
-            node: sum(usage[workload.name] for workload in workloads) / NODE_CORES
-            for node, workloads in residents.items()
-        }
+def count_overloaded_nodes(server: ApiServer, demand: DailyDemand) -> int:
+    """Return how many nodes are truly overloaded now, without any margin."""
+    share = demand.share_of_peak(server.clock.now())
+    peak_loads = _loads(_residents(server, demand), demand)
+    return sum(share * load > _OVERLOAD for load in peak_loads.values())
+
+
+def _residents(server: ApiServer, demand: DailyDemand, *, without: str = "") -> dict[str, list[Workload]]:
+    """Return the workload of each pod, by node. A terminating pod counts, because it still uses CPU."""
+    residents = defaultdict(list)
+    for pod in server.peek("pods"):
+        workload = demand.workloads.get(pod["metadata"].get("labels", {}).get("app", ""))
+        node = pod["spec"].get("nodeName")
+        if workload and node and pod["metadata"]["name"] != without:
+            residents[node].append(workload)
+    return residents
+
+
+def _loads(residents: dict[str, list[Workload]], demand: DailyDemand) -> dict[str, float]:
+    return {
+        node: sum(demand.peak_usage[workload.name] for workload in workloads) / NODE_CORES
+        for node, workloads in residents.items()
+    }
 
 
 def _is_too_busy(load: float, *, has_objective: bool) -> bool:

@@ -11,7 +11,7 @@ from evaluation.spread import manifests
 from evaluation.spread.decisions import DecisionRecorder, Move, Placement
 from evaluation.spread.demand import DAY, DailyDemand
 from evaluation.spread.figures import Figures, measure
-from evaluation.spread.risks import Risks
+from evaluation.spread.risks import Risks, count_overloaded_nodes
 from evaluation.spread.scenes import Scene, node_name
 from evaluation.spread.users import Users
 from policies.scoring.expected_use import HISTORY_STEP
@@ -119,6 +119,7 @@ def _play(cluster: SimulatedCluster, scene: Scene, demand: DailyDemand) -> Figur
     server.join(pace)
 
     node_seconds = 0
+    overloaded_minutes = 0
     for second in range(60 * scene.minutes):
         # The services rest between steps, which saves time. New pods must not wait for that, or the runs would differ.
         has_pending_pods = any("nodeName" not in pod["spec"] for pod in server.peek("pods"))
@@ -126,11 +127,13 @@ def _play(cluster: SimulatedCluster, scene: Scene, demand: DailyDemand) -> Figur
             cluster.step()
         cluster.clock.advance(1)
         node_seconds += sum(1 for _ in server.peek("nodes"))
+        if second % 60 == 0:
+            overloaded_minutes += count_overloaded_nodes(server, demand)
         server.calls.clear()  # nothing reads this log, which would fill the memory
-    return _final_figures(cluster, scene, node_hours=node_seconds / _HOUR)
+    return _final_figures(cluster, scene, node_hours=node_seconds / _HOUR, overloaded_minutes=overloaded_minutes)
 
 
-def _final_figures(cluster: SimulatedCluster, scene: Scene, *, node_hours: float) -> Figures:
+def _final_figures(cluster: SimulatedCluster, scene: Scene, *, node_hours: float, overloaded_minutes: int) -> Figures:
     nodes_by_workload = defaultdict(list)
     pending = 0
     for pod in cluster.server.all("pods", manifests.NAMESPACE):
@@ -142,4 +145,6 @@ def _final_figures(cluster: SimulatedCluster, scene: Scene, *, node_hours: float
             nodes_by_workload[metadata["labels"]["app"]].append(node)
         else:
             pending += 1
-    return measure(scene, nodes_by_workload, pending=pending, node_hours=node_hours)
+    return measure(
+        scene, nodes_by_workload, pending=pending, node_hours=node_hours, overloaded_minutes=overloaded_minutes
+    )
