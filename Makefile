@@ -166,7 +166,7 @@ test-mutants: $(INSTALLED) ## mutate the code that permits evictions and holds; 
 		-m 'not hypothesis' $(ARGS)
 
 .PHONY: record-behaviour
-record-behaviour: $(INSTALLED) ## record what the services do in 200 simulated runs, for `diff -r` (TO=FOLDER; ARGS=--help)
+record-behaviour: $(INSTALLED) ## record what the services do in 260 simulated runs, for `diff -r` (TO=FOLDER; ARGS=--help)
 	$(BIN)/python -m evaluation.behaviour $(or $(TO),build/behaviour) $(ARGS)
 
 .PHONY: test-versions

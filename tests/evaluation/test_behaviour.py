@@ -3,7 +3,8 @@
 import pytest
 
 from evaluation.behaviour.recording import record
-from evaluation.behaviour.scenes import drain, scene_of
+from evaluation.behaviour.scenes import drain
+from evaluation.behaviour.seeds import scene_of
 
 
 @pytest.mark.slow

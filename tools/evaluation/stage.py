@@ -16,6 +16,7 @@ from simulator.kube.faults import RecordedCall, Serve
 from simulator.kube.objects import Raw, kind_named, merged, timestamp
 from simulator.loads import DemandModel, Machine, Profile
 from simulator.memory import MemoryGrowth, MemoryModel, MemoryProfile
+from simulator.scheduling.scheduler import KubeScheduler
 from simulator.services import SimulatedDescheduler, SolvePace, policy_file
 from sources.kube.api import ApiResponse, Unreachable
 
@@ -191,6 +192,14 @@ class Stage:
         if extender:
             self.cluster.install_extender(self.policy)
         self.start_descheduler()
+
+    def offer_all_nodes(self) -> None:
+        """Restart kube-scheduler with `percentageOfNodesToScore: 100`, so that the extender is offered every node."""
+        cluster = self.cluster
+        if cluster.webhooks is None:
+            raise ValueError("expected an extender, got none; call install() first")
+        self.server.leave(cluster.kube_scheduler)
+        cluster.kube_scheduler = KubeScheduler(self.server, extenders=(cluster.webhooks,), seed=cluster.seed)
 
     def start_descheduler(self) -> None:
         """Start a descheduler under a user name of its own."""

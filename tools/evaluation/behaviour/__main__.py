@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from evaluation.behaviour.recording import record
-from evaluation.behaviour.scenes import scene_of
+from evaluation.behaviour.seeds import USUAL_SEEDS, scene_of
 
 
 def _seeds(text: str) -> range:
@@ -20,19 +20,21 @@ def main(arguments: Sequence[str] | None = None) -> int:
     """Record the seeds, and print in how many runs each thing occurred."""
     parser = argparse.ArgumentParser(prog="python -m evaluation.behaviour", description=__doc__)
     parser.add_argument("folder", type=Path, help="where to write the recordings")
-    about = "SEED or FIRST:END[:STEP]; 0:200:5 is a sample of every scene (default: 0:200)"
-    parser.add_argument("--seeds", type=_seeds, default=range(200), help=about)
+    end = USUAL_SEEDS.stop
+    about = f"each a SEED or FIRST:END[:STEP]; 0:{end}:5 is a sample of every scene (default: 0:{end})"
+    parser.add_argument("--seeds", type=_seeds, nargs="+", default=[USUAL_SEEDS], help=about)
     given = parser.parse_args(arguments)
     logging.disable(logging.WARNING)
     given.folder.mkdir(parents=True, exist_ok=True)
     counts: Counter[str] = Counter()
-    for seed in given.seeds:
+    seeds = sorted(set().union(*given.seeds))
+    for seed in seeds:
         recording = record(seed)
         (given.folder / f"{seed:03}-{scene_of(seed).__name__}.txt").write_text("\n".join([*recording.lines, ""]))
         counts.update(recording.occurred)
     for name, count in sorted(counts.items()):
         print(f"{count:4} {name}")
-    print(f"recorded {len(given.seeds)} runs in {given.folder}")
+    print(f"recorded {len(seeds)} runs in {given.folder}")
     return 0
 
 

@@ -1,22 +1,25 @@
 """One run as text: API writes, refusals and solver problems as they occur, then the records, plans and holds."""
 
+import base64
 import dataclasses
 import json
 import math
 import random
 import re
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from typing import Any, Final
 from unittest import mock
 
-from evaluation.behaviour.scenes import scene_of
+from evaluation.behaviour.seeds import SHIPPED_SEEDS, scene_of
 from evaluation.crashes.drains import DRAIN
 from evaluation.stage import Stage, app_of
 from simulator.kube.faults import RecordedCall, Serve
 from simulator.kube.objects import Raw
 from simulator.kube.store import StoreChange
+from simulator.scheduling.extenders import WsgiExtender
 from simulator.services import PacedSolver
+from simulator.webhooks import SimulatedWebhook
 from sources.kube.api import ApiResponse
 
 # What real time, an unrelated write or a new setting would change.
@@ -57,7 +60,7 @@ class Recording:
         stage.server.faults.add(self, user=DRAIN, times=math.inf)
 
     def meet(self, call: RecordedCall, serve: Serve, **_: Any) -> ApiResponse:  # noqa: ANN401  # the fault protocol
-        """Note a drain's request, and the webhook's refusal."""
+        """Note a call of a drainer, the extender or a webhook, and its failure."""
         return self._note_call(call, serve)
 
     def react(self, change: StoreChange, writer: object) -> None:  # noqa: ARG002  # the controller protocol
@@ -82,6 +85,46 @@ class Recording:
         with mock.patch.multiple(
             PacedSolver, solve=heard(PacedSolver.solve), consolidate=heard(PacedSolver.consolidate)
         ):
+            yield
+
+    @contextmanager
+    def hearing_extender(self) -> Iterator[None]:
+        """Note the extender's writes and its answers. A binding alone would hide the scores of the other nodes."""
+        self._stage.server.faults.add(self, user="extender-*", times=math.inf)
+
+        def heard(verb: str) -> Callable[[WsgiExtender, bytes], bytes]:
+            call = getattr(WsgiExtender, verb)
+
+            def answer(extender: WsgiExtender, body: bytes) -> bytes:
+                reply: bytes = call(extender, body)
+                pod_name = json.loads(body)["Pod"]["metadata"]["name"]
+                self._note(f"{verb} {pod_name} {_text(json.loads(reply))}")
+                self.occurred.add(f"extender: {verb}")
+                return reply
+
+            return answer
+
+        with mock.patch.multiple(
+            WsgiExtender, filter=heard("filter"), prioritize=heard("prioritize"), preempt=heard("preempt")
+        ):
+            yield
+
+    @contextmanager
+    def hearing_webhooks(self) -> Iterator[None]:
+        """Note the admission webhooks' writes, and what they change in new pods."""
+        for user in ("steering-*", "webhook-*"):
+            self._stage.server.faults.add(self, user=user, times=math.inf)
+        review = SimulatedWebhook.review
+
+        def heard(webhook: SimulatedWebhook, request: Raw) -> Raw:
+            response = review(webhook, request)
+            if "patch" in response and request["kind"]["kind"] == "Pod":
+                patch = json.loads(base64.b64decode(response["patch"]))
+                self._note(f"steered {request['name']} {_text(patch)}")
+                self.occurred.add("webhook: steered")
+            return response
+
+        with mock.patch.object(SimulatedWebhook, "review", heard):
             yield
 
     def note_stored(self) -> None:
@@ -144,7 +187,11 @@ def record(seed: int) -> Recording:
     """Play the scene of a seed, and return its recording."""
     with closing(Stage(seed)) as stage:
         recording = Recording(stage)
-        with recording.hearing_solvers():
+        with ExitStack() as listeners:
+            listeners.enter_context(recording.hearing_solvers())
+            if seed >= SHIPPED_SEEDS.start:  # the older scenes' recordings stay comparable with earlier ones
+                listeners.enter_context(recording.hearing_extender())
+                listeners.enter_context(recording.hearing_webhooks())
             scene_of(seed)(stage, random.Random(seed))  # noqa: S311  # repeatable by design
         recording.note_stored()
     return recording

@@ -1,4 +1,4 @@
-"""Small random clusters, each built so that one feature has work to do within minutes."""
+"""Small random clusters under the older preset `recommended`. In each, one feature has work to do within minutes."""
 
 import random
 from collections.abc import Callable, Sequence
@@ -43,7 +43,8 @@ def _sometimes(dice: random.Random, share: float, change: Raw) -> Raw:
     return change if dice.random() < share else {}
 
 
-def _add_nodes(stage: Stage, dice: random.Random, count: int) -> list[str]:
+def add_nodes(stage: Stage, dice: random.Random, count: int) -> list[str]:
+    """Add nodes named n1, n2 and so on in three zones, and return their names."""
     for at in range(count):
         labels = {ZONE: "abc"[at % 3], "disk": dice.choice(("ssd", "hdd"))}
         stage.server.put(make_node(f"n{at + 1}", labels))
@@ -65,11 +66,12 @@ def _play(stage: Stage, dice: random.Random, seconds: int, *changes: Raw, extend
         stage.run(2)
     if len(records) > 0 and dice.choice((False, True)):
         stage.run(dice.choice((0, 0, 3, 8)))
-        _disturb(stage, dice, records[0]["spec"], extender=extender)
+        disturb(stage, dice, records[0]["spec"], extender=extender)
     stage.run(ends - stage.clock.monotonic())
 
 
-def _disturb(stage: Stage, dice: random.Random, move: Raw, *, extender: bool) -> None:
+def disturb(stage: Stage, dice: random.Random, move: Raw, *, extender: bool) -> None:
+    """Let one thing go wrong for a move, which is given as its record's `spec`."""
     app, target = move["pod"]["name"].split("-")[0], move.get("destination") or move["node"]
     match dice.choice(("rollout", "scaling", "image", "taint", "descheduler", "extender", "scrapes", "budget")):
         case "rollout":
@@ -160,7 +162,7 @@ def _autoscale(stage: Stage) -> None:
 
 def misplaced(stage: Stage, dice: random.Random) -> None:
     """Every rule is on, with or without limits and the extender."""
-    _scatter(stage, dice, _add_nodes(stage, dice, dice.randint(3, 6)), apps=6, busy=dice.choice((0.5, 1.5)))
+    _scatter(stage, dice, add_nodes(stage, dice, dice.randint(3, 6)), apps=6, busy=dice.choice((0.5, 1.5)))
     _spoil_nodes(stage, dice)
     repairs = _sometimes(dice, 0.3, merged(_PLANS, {"plan": {"violations": True}}))
     unlimited = _sometimes(dice, 0.7, _UNLIMITED)
@@ -169,7 +171,7 @@ def misplaced(stage: Stage, dice: random.Random) -> None:
 
 def preferences(stage: Stage, dice: random.Random) -> None:
     """Only optional rules have work."""
-    nodes = _add_nodes(stage, dice, dice.randint(4, 5))
+    nodes = add_nodes(stage, dice, dice.randint(4, 5))
     _scatter(stage, dice, nodes[:-1], apps=6)
     stage.taint(dice.choice(nodes), "spot", "PreferNoSchedule")
     hard = ("nodeAffinity", "podAntiAffinity", "podAffinity", "topologySpread")
@@ -179,7 +181,7 @@ def preferences(stage: Stage, dice: random.Random) -> None:
 
 def load(stage: Stage, dice: random.Random) -> None:
     """A node is overloaded, and another may have no signals."""
-    nodes = _add_nodes(stage, dice, dice.randint(3, 6))
+    nodes = add_nodes(stage, dice, dice.randint(3, 6))
     _overload(stage, dice, nodes)
     if dice.randrange(4) == 0:
         stage.cluster.lose_scrapes(nodes[-1], 1000)
@@ -189,7 +191,7 @@ def load(stage: Stage, dice: random.Random) -> None:
 
 def memory(stage: Stage, dice: random.Random) -> None:
     """A node's memory fills."""
-    nodes = _add_nodes(stage, dice, dice.randint(3, 4))
+    nodes = add_nodes(stage, dice, dice.randint(3, 4))
     stage.deploy("cache", nodes[:1], cores=1, gib=dice.uniform(20, 21), pinned=True)
     stage.deploy("api", nodes[: dice.choice((1, 3))], cores=1, gib=6, starts_in=dice.choice((5, 40)))
     stage.deploy("web", nodes[:2], cores=1, gib=3)
@@ -202,7 +204,7 @@ def memory(stage: Stage, dice: random.Random) -> None:
 
 def swap(stage: Stage, dice: random.Random) -> None:
     """A busy pod fits on the other node only in exchange for a small one."""
-    _add_nodes(stage, dice, 2)
+    add_nodes(stage, dice, 2)
     stage.deploy("hog", ["n1"], cores=4, uses=dice.uniform(5.6, 5.9), pinned=True)
     stage.deploy("base", ["n2"], cores=4, uses=dice.uniform(3.8, 4.1), pinned=True)
     stage.deploy("big", ["n1"], cores=1, uses=3)
@@ -212,7 +214,7 @@ def swap(stage: Stage, dice: random.Random) -> None:
 
 def _fragment(stage: Stage, dice: random.Random) -> None:
     """Leave about three cores free on every node."""
-    nodes = _add_nodes(stage, dice, dice.randint(3, 4))
+    nodes = add_nodes(stage, dice, dice.randint(3, 4))
     stage.deploy("base", nodes, cores=2, pinned=True)
     stage.deploy("api", nodes, cores=1.5, kind=dice.choice(("Deployment", "Deployment", "StatefulSet")))
     for name in nodes:
@@ -232,7 +234,7 @@ def pending(stage: Stage, dice: random.Random) -> None:
 
 def relief(stage: Stage, dice: random.Random) -> None:
     """An overloaded or tainted node's pod fits elsewhere only after an idle pod has made room."""
-    nodes = _add_nodes(stage, dice, dice.randint(3, 4))
+    nodes = add_nodes(stage, dice, dice.randint(3, 4))
     stage.deploy("hog", ["n1"], cores=4, uses=dice.uniform(5.5, 6.2), pinned=True)
     stage.deploy("big", ["n1"], cores=3, uses=3)
     stage.deploy("base", nodes[1:], cores=4, uses=0.5, pinned=True)
@@ -255,7 +257,7 @@ def kept_room(stage: Stage, dice: random.Random) -> None:
 
 def consolidation(stage: Stage, dice: random.Random) -> None:
     """Constrained workloads need fewer nodes, and an autoscaler may remove the others."""
-    _scatter(stage, dice, _add_nodes(stage, dice, 5), apps=5)
+    _scatter(stage, dice, add_nodes(stage, dice, 5), apps=5)
     if dice.randrange(3):
         _autoscale(stage)
     rules = _sometimes(dice, 0.3, {"rules": FURTHER_RULES | {"lowNodeUtilization": {"enabled": False}}})
@@ -264,7 +266,7 @@ def consolidation(stage: Stage, dice: random.Random) -> None:
 
 def ailing(stage: Stage, dice: random.Random) -> None:
     """Pods crash, fail and grow old, and one misses its objective on a busy node."""
-    nodes = _add_nodes(stage, dice, 4)
+    nodes = add_nodes(stage, dice, 4)
     _scatter(stage, dice, nodes[1:], apps=3)
     stage.deploy("hog", nodes[:1], cores=1, uses=6.2, pinned=True)
     stage.deploy("front", nodes[:3])
@@ -284,7 +286,7 @@ def ailing(stage: Stage, dice: random.Random) -> None:
 
 def drain(stage: Stage, dice: random.Random) -> None:
     """A drain is held, cancelled or timed out. Its node may be overloaded too, and the descheduler may die."""
-    nodes = _add_nodes(stage, dice, dice.randint(3, 4))
+    nodes = add_nodes(stage, dice, dice.randint(3, 4))
     _overload(stage, dice, nodes)
     _scatter(stage, dice, nodes, apps=3)
     if dice.randrange(3):
@@ -298,12 +300,12 @@ def drain(stage: Stage, dice: random.Random) -> None:
     drainer.drain(nodes[0], timeout=dice.choice((10, 80, 80)), by_hand=dice.randrange(3) > 0)
     stage.run(dice.choice((2, 8)))
     if dice.randrange(2):
-        _disturb(stage, dice, {"pod": {"name": "web"}, "node": nodes[1]}, extender=True)
+        disturb(stage, dice, {"pod": {"name": "web"}, "node": nodes[1]}, extender=True)
     stage.run(110)
 
 
 def _everything(stage: Stage, dice: random.Random, mode: str) -> None:
-    nodes = _add_nodes(stage, dice, 5)
+    nodes = add_nodes(stage, dice, 5)
     _overload(stage, dice, nodes[:3])
     _scatter(stage, dice, nodes[1:], apps=4)
     if dice.randrange(2):
@@ -330,7 +332,7 @@ def observing(stage: Stage, dice: random.Random) -> None:
 
 
 # Their number is no multiple of five, so that every fifth seed samples them all.
-_SCENES: Final[Sequence[Scene]] = (
+SCENES: Final[Sequence[Scene]] = (
     misplaced,
     preferences,
     load,
@@ -348,8 +350,3 @@ _SCENES: Final[Sequence[Scene]] = (
     drain,
     drain,
 )
-
-
-def scene_of(seed: int) -> Scene:
-    """Return the scene that a seed plays."""
-    return _SCENES[seed % len(_SCENES)]
