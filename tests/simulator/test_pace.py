@@ -3,14 +3,16 @@
 import pytest
 
 from policies.values.surges import DETACHED
-from simulator.cluster import budget
+from simulator.cluster import budget, node
 from simulator.kube.objects import merged
 from simulator.kube.writes import is_ready
-from sources.kube.custom_resources import decode_plan
+from simulator.services import OWN
+from sources.kube.custom_resources import decode_plan, decode_slot
 from tests.simulator.recommended import PINNED, RecommendedShop, pod_spec
 from tests.simulator.test_large_pods import said
 
 pytestmark = pytest.mark.slow
+ALL_FIVE_STAY_READY = {"minAvailable": 5, "selector": {"matchLabels": {"app": "web"}}}
 
 
 def crowd(shop, *, strategy=None, limit=None, **spec):
@@ -198,3 +200,27 @@ def test_the_room_of_a_pod_that_is_ending_is_counted_once(replicas, evicted):
         shop.wait(90)
 
         assert (None in shop.places("large"), shop.evicted()) == (False, evicted), reasons(shop)
+
+
+def test_three_of_five_replicas_surge_two_at_a_time_for_a_pod_that_fills_their_node():
+    with RecommendedShop(nodes=1, cores=10) as shop:
+        shop.server.put(node("n2", cores=9), node("n3", cores=9))
+        # The default maxSurge is 25% of 5, rounded up.
+        shop.deploy("web", "n1", "n1", "n1", "n2", "n3", uses=0.2, spec=pod_spec(requests={"cpu": "3"}))
+        shop.server.put(budget("web", namespace="shop") | {"spec": ALL_FIVE_STAY_READY})
+        shop.enforce(preset="recommended-v2")
+        shop.deploy("large", None, uses=0.2, requests=9.6)
+
+        detached_counts, ready_counts = set(), set()
+        for _ in range(180):
+            shop.run(1)
+            detached_counts.add(detached(shop))
+            ready_counts.add(sum(map(is_ready, shop.pods("web"))))
+
+        assert [phase for phase, _ in reasons(shop)] == ["Completed"]
+        assert shop.places("large") == {"n1": 1}
+        assert [record.surge.phase for record in shop.records()] == ["Done"] * 3
+        assert shop.evicted() == ["web"] * 3
+        assert (max(detached_counts), min(ready_counts), detached(shop)) == (2, 5, 0)
+        assert decode_slot(shop.server.find("planslots", "active", OWN)).plan is None
+        assert shop.cluster.extender.service.memory.plans.active_plan.obeyed is None
