@@ -1,70 +1,91 @@
-"""Who goes from a hot node and who does not, and what is said of it, in one run of the pair."""
+"""Rails that go by what a real controller has written, and how their refusals reach the API server.
 
-from collections.abc import Callable
+The other rails, and loads that change, are in tests/descheduler/cycle/test_hot_nodes.py and test_soft_limits.py.
+"""
 
-import pytest
+from controlplane import objects
+from controlplane.waiting import wait_until
+from tests.e2e.placing import resource
 
-from controlplane.cluster import ControlPlane
-from controlplane.exporter import Exporter
-from controlplane.programs.prometheus import PrometheusProcess
-from tests.e2e import hot_nodes
-from tests.e2e.hot_nodes import AFTER, GOING, PROTECTED, TAKERS, Minute
-
-WINDOW = 4.0  # seconds, of the rates of `CPU`
-
-# Alone, because a late scrape makes a calm node look hot.
-pytestmark = [pytest.mark.alone, pytest.mark.together, pytest.mark.timeout(240)]
+# The workloads of the hot node, each with the rail that protects its pods.
+PROTECTED = {"empty-budget": "pdb", "two-budgets": "pdb", "job": "job", "rolling": "rollout"}
+# Every replica of this workload misses its objective, so no move would help.
+SLOW = "slow"
+NOT_PLACEMENT = "not-a-placement-problem"
 
 
-@pytest.fixture(scope="module")
-def minute(module_plane: ControlPlane, exporter: Exporter, prometheus: PrometheusProcess) -> Minute:
-    """What one run left behind, for all tests of this file."""
-    return hot_nodes.run(module_plane, exporter, prometheus)
+def policy(placing):
+    """Return an enforcing policy on gauges, which a late scrape does not distort as it does a rate."""
+    cpu = resource("cpu", additive=True, pod="pod_cpu", podAge="time() - timestamp(pod_cpu)", podPer="allocatable")
+    objective = {
+        "name": "latency",
+        "selector": {"matchLabels": {"app": SLOW}},
+        "indicator": "app_latency_seconds",
+        "age": "time() - timestamp(app_latency_seconds)",
+        "atMost": "200ms",
+        "window": "2s",
+    }
+    return placing.policy(signals={"resources": {"cpu": cpu}, "staleAfter": "30s"}, descheduleAfter="2s") | {
+        "scope": {"namespaces": {"include": [placing.scene.namespace]}, "schedulerNames": ["default-scheduler"]},
+        "steering": {"requireExtender": False},
+        "slos": [objective],
+        "eviction": {"mode": "enforce", "minPodAge": "0s", "readyFor": "1s"},
+    }
 
 
-@pytest.mark.parametrize(("case", "rail"), PROTECTED.items())
-def test_a_protected_pod_stays_and_the_refusal_names_its_rail_everywhere(minute: Minute, case: str, rail: str) -> None:
-    pod = minute.pods[case]
+def start_workloads(scene):
+    """Start the workloads on the only node. Return one pod of each protected workload, by app."""
+    for app in ("empty-budget", "two-budgets", "rolling", SLOW):
+        scene.deployment(app, 3)
+    scene.create(objects.job("job", 1, scene.here(None)))
+    scene.wait_ready("job", 1)
+    pods = {app: scene.pods(app)[0]["metadata"]["name"] for app in PROTECTED}
 
-    assert pod not in minute.evicted
-    assert f"/{pod} refused by {rail}: " in minute.log
-    assert [message for message in minute.told[pod] if message.startswith(f"not evicted ({rail}): ")]
-    assert minute.refused[rail] >= 1
-    assert minute.decided[pod] == rail
+    scene.create(objects.pdb("empty-budget", app="empty-budget", minAvailable=3))
+    for name in ("one-budget", "another-budget"):
+        scene.create(objects.pdb(name, app="two-budgets", minAvailable=1))
+    budgets = f"/apis/policy/v1/namespaces/{scene.namespace}/poddisruptionbudgets"
+    wait_until(lambda: all(one["status"]["currentHealthy"] for one in scene.api.items(budgets)), "the PDBs' status")
 
-
-def test_only_those_go_whom_nothing_protects(minute: Minute) -> None:
-    spent = {minute.pods["spent-1"], minute.pods["spent-2"]} - {minute.pods["spent"]}
-
-    assert sorted(minute.evicted) == sorted({*spent, *(minute.pods[app] for app in GOING)}), minute.decisions()
-
-
-def test_the_biggest_takers_go_one_a_cycle_until_the_node_floats(minute: Minute) -> None:
-    takers = [minute.pods[app] for app in TAKERS]
-    node = minute.nodes["float"]
-
-    assert [pod for pod in minute.evicted if pod in takers] == [minute.pods[app] for app in GOING], minute.decisions()
-    cycles = [cycle.count(f" evicted from {node} to ") for cycle in minute.log.split(" cycle: ")]
-    assert sorted(cycles, reverse=True)[:3] == [1, 1, 0]
-    assert minute.use[node] < 0.7
+    # The new pod never gets Ready, so the rollout lasts.
+    template = {"metadata": {"annotations": objects.UNREADY}}
+    scene.api.patch(f"/apis/apps/v1/namespaces/{scene.namespace}/deployments/rolling", {"spec": {"template": template}})
+    wait_until(lambda: not scene.is_at_rest("rolling"), "the rollout")
+    return pods
 
 
-def test_a_node_that_is_hot_for_a_moment_loses_nobody(
-    minute: Minute, record_property: Callable[[str, object], None]
-) -> None:
-    pod, node = minute.pods["brief"], minute.nodes["brief"]
+def test_a_protected_pod_stays_and_the_refusal_names_its_rail_everywhere(scene, placing):
+    (hot,) = scene.nodes(1)
+    pods = start_workloads(scene)
+    (idle,) = scene.nodes(1)
+    gauge = placing.figures.figures.gauge
+    for name in pods.values():
+        gauge("pod_cpu", 2.0, {"namespace": scene.namespace, "pod": name})
+    for pod in scene.pods(SLOW):
+        gauge("app_latency_seconds", 0.24, {"namespace": scene.namespace, "pod": pod["metadata"]["name"]})
+    placing.measure(hot, cpu=1.2)
+    placing.measure(idle, cpu=0.1)
 
-    record_property("seconds oversubscribed", minute.hot[node])
-    assert 0 < minute.hot[node] < AFTER
-    assert f"/{pod} refused" not in minute.log
-    assert pod not in {*minute.told, *minute.evicted}
+    expected_rails = {f"{scene.namespace}/{pods[app]}": rail for app, rail in PROTECTED.items()}
+    expected_rails[f"Deployment {scene.namespace}/{SLOW}"] = NOT_PLACEMENT
+    expected_events = {(pods[app], f"not evicted ({rail})") for app, rail in PROTECTED.items()}
+    expected_events.add((SLOW, f"no pod evicted ({NOT_PLACEMENT})"))
 
+    def reported_rails():
+        decisions = placing.services.report().get("lastRun", {}).get("decisions", [])
+        return {line.get("pod") or line.get("workload"): line.get("rail") for line in decisions}
 
-def test_a_node_with_pressure_but_low_use_is_left_alone(minute: Minute) -> None:
-    pod, node = minute.pods["calm"], minute.nodes["calm"]
+    def events():
+        refusals = scene.events("EvictionRefused")
+        return {(one["involvedObject"]["name"], one["message"].partition(": ")[0]) for one in refusals}
 
-    # a scrape that came late may show in a rate for as long as its window
-    assert minute.hot.get(node, 0.0) <= WINDOW < AFTER
-    assert minute.use[node] == pytest.approx(0.3, abs=0.1)
-    assert f"/{pod} refused" not in minute.log
-    assert pod not in {*minute.told, *minute.evicted}
+    with placing.services.descheduler(policy(placing)) as service:
+        wait_until(lambda: reported_rails().items() >= expected_rails.items(), "the report", seen=reported_rails)
+        wait_until(lambda: events() >= expected_events, "the Events", seen=events)
+
+        log = service.program.tail(100_000)
+        for app, rail in PROTECTED.items():
+            assert f"/{pods[app]} refused by {rail}: " in log
+            assert service.metric("bayplan_descheduler_refusals_total", rail=rail, rule="buoyancy") >= 1
+
+    assert scene.evictions() == []
