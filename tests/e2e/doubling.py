@@ -7,11 +7,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from controlplane.objects import Object
 from controlplane.waiting import wait_until
 from launching.services import ServiceProcess
 from tests.e2e.planning import Lot, Planning, small
-from tests.e2e.scenes import is_ready, node_of, summary
+from tests.e2e.scenes import is_ready, summary
 from tests.e2e.services import Extender
 
 _LABEL = "pair"
@@ -46,7 +45,6 @@ class Stage:
 
     policy: dict[str, Any]
     pairs: list[Pair]
-    extender: Extender
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -65,7 +63,7 @@ def set_up(plans: Planning, *, count: int = 2, grace: int = 1, **plan: Any) -> S
     pairs = settle(plans, count=count, grace=grace)
     plans.serve(extender)
     late(plans, pairs)
-    return Stage(policy=policy, pairs=pairs, extender=extender)
+    return Stage(policy=policy, pairs=pairs)
 
 
 def run(plans: Planning, *, moment: str = "", grace: int = 1, **plan: Any) -> Running:  # further fields of `plan`
@@ -114,11 +112,6 @@ def late(plans: Planning, pairs: Sequence[Pair], **spec: Any) -> None:  # fields
     for pair in pairs:
         plans.workload(pair.late, 1, "700m", **pair.where, **spec)
     wait_until(lambda: all(plans.unschedulable(pair.late) for pair in pairs), "the late pods to be refused")
-
-
-def victim(plans: Planning, pair: Pair) -> Object:
-    """Return the pod that the plan moves."""
-    return next(pod for pod in plans.scene.pods(pair.moved) if node_of(pod) == pair.full)
 
 
 def as_planned(plans: Planning, pairs: Sequence[Pair]) -> None:
