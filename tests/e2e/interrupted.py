@@ -1,10 +1,10 @@
 """`bayplan descheduler` that stops at a chosen moment of its work: `python -m tests.e2e.interrupted`.
 
 The first argument says when: `stop-before` or `stop-after` its first eviction, its second (`stop-before:2`), or the
-write that gives a plan a phase (`stop-before:Evicting`), the patch that detaches a pod (`stop-after:detach`) or closes
-a node (`stop-after:close`), or the third write to a pod, record or hold (`stop-after:write-3`). `lose-after` loses the
-answer instead of stopping, and commas separate several moments. The rest is the command line. The signal is real: the
-kernel stops the process in the middle of its work.
+write that gives a plan a phase (`stop-before:Evicting`), the patch that detaches a pod (`stop-after:detach`), or the
+third write to a pod, record or hold (`stop-after:write-3`). `lose-after` loses the answer instead of stopping, and
+commas separate several moments. The rest is the command line. The signal is real: the kernel stops the process in the
+middle of its work.
 """
 
 import functools
@@ -64,8 +64,6 @@ class _Moment:
                 return path.endswith("/eviction")
             case "detach":
                 return writes and method == "PATCH" and "/pods/" in path
-            case "close":
-                return writes and method == "PATCH" and "/nodes/" in path
             case "write":
                 return writes and ("/pods/" in path or "/evictionrecords" in path or "/evictionholds" in path)
         return self._writes_phase(path, options.get("body"))

@@ -44,18 +44,17 @@ def test_a_node_is_emptied_without_a_gap_and_opened_for_a_pod_that_waits(plans):
 
 
 @pytest.mark.usefixtures("consolidation_rights")
-@pytest.mark.parametrize("step", ["close", "detach", "eviction", "emptied"])
-def test_a_successor_opens_the_node_of_a_killed_descheduler(plans, step):
-    moment = "" if step == "emptied" else f"stop-after:{step}"
-    pool, spare, first = start(plans, consolidation_policy(plans), moment=moment)
-    pool.wait(lambda: stopped(first.program.pid) or "NodeEmptied" in pool.events(spare), f"the step {step}")
+def test_a_successor_opens_the_node_of_a_killed_descheduler(plans):
+    """A pod is detached by then. tests/simulator/test_handover_deaths.py kills it after the other steps."""
+    pool, spare, first = start(plans, consolidation_policy(plans), moment="stop-after:detach")
+    pool.wait(lambda: stopped(first.program.pid), "a pod to be detached")
     first.program.kill()
     assert pool.is_closed(spare)
-    assert ("web-0" in pool.apps_on(spare)) == (step != "emptied")
+    assert "web-0" in pool.apps_on(spare)
 
     plans.api.delete(LEASE)  # instead of waiting 15 s for it to expire
-    # The quiet time keeps the successor from closing the node again. One without consolidation opens it too.
-    plans.plan_for(plans.policy() if step == "emptied" else consolidation_policy(plans, quietFor="1h"))
+    # The quiet time keeps the successor from closing the node again.
+    plans.plan_for(consolidation_policy(plans, quietFor="1h"))
 
     pool.wait(lambda: not pool.is_closed(spare), "the node to be opened")
     assert pool.marks(spare).keys() == {"opened-at", "opened-because"}
