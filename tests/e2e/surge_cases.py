@@ -341,26 +341,14 @@ def _quota(case):
     case.wait(lambda: case.api.get(path)["status"].get("used"), "the quota's status")
 
 
-def _annotated(annotations):
-    return lambda case: case.deploy(spec={"template": {"metadata": {"annotations": annotations}}})
-
-
+# What the workload's own manifests rule out is in tests/descheduler/moves/test_no_surge.py.
 REFUSALS = {
-    "stateful_set": (lambda case: case.deploy(make=objects.stateful_set), "is not a Deployment"),
-    "recreate": (lambda case: case.deploy(spec={"strategy": {"type": "Recreate"}}), "Recreate"),
-    "no_surge": (
-        lambda case: case.deploy(spec={"strategy": {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}}),
-        "maxSurge",
-    ),
-    "paused": (lambda case: case.deploy().edit(paused=True), "paused"),
     "rolling_out": (lambda case: case.deploy().edit(template={"metadata": {"labels": {"release": "2"}}}), "rollout"),
     "claim": (_claim, "cannot be used on two nodes"),
-    "no_probe": (lambda case: case.deploy(container={"readinessProbe": None}), "readiness"),
     "service": (
         lambda case: case.create("v1", "Service", {"selector": _by_hash(case), "clusterIP": "None"}),
         "Service",
     ),
-    "budget": (lambda case: case.budget(selector={"matchLabels": _by_hash(case)}, maxUnavailable=1), HASH),
     "network_policy": (
         lambda case: case.create(
             "networking.k8s.io/v1", "NetworkPolicy", {"podSelector": {"matchLabels": _by_hash(case)}}
@@ -368,8 +356,6 @@ REFUSALS = {
         "NetworkPolicy",
     ),
     "quota": (_quota, "uota"),
-    "pod_group": (_annotated({"scheduling.k8s.io/group-name": "gang"}), "gang"),
-    "opted_out": (_annotated({"bayplan.dev/surge": "false"}), "bayplan.dev/surge"),
 }
 
 
