@@ -35,7 +35,9 @@ def test_a_foreseen_gap_lets_the_neighbours_go_at_once_and_tells_them_why(new_si
     site.run(15)
     assert (drain.took, site.hold().outcome) == (0, "stranded")
     assert f"default/db {WHY}" in site.hold().message
+    assert site.hold().stranded.endswith("default/db")
     assert f"another workload of the node {WHY}" in told(site)["Drained"]
+    assert "/db" not in str(told(site))
 
 
 def test_it_is_foreseen_after_the_pod_has_left(new_site):

@@ -8,13 +8,16 @@ import pytest
 from controlplane.objects import NodeShape, PodShape, starts_after
 from controlplane.waiting import wait_until
 from launching.cluster_objects import REPORT
+from launching.webhook import HOLDS
 from sources.kube.totals import decode_daily_totals
 from tests.bayplan.test_explain import explain
 from tests.e2e.drain_cases import DrainCase
 from tests.e2e.draining import drain_policy, draining
+from tests.e2e.scenes import is_ready
 from tests.e2e.services import Services
 
 pytestmark = pytest.mark.together
+SILENCE = 45  # seconds without a retry, after which kubectl is taken to have stopped
 ADD_ONS = """
 preset: recommended-v2
 signals: {source: none}
@@ -85,12 +88,12 @@ def test_a_namespaces_own_users_learn_why_their_pod_moved(case):
         assert "mode is not known" in explain("pod", f"{namespace}/{new}", user, "--policy=standalone")
 
 
-@pytest.mark.parametrize("foreseen", [True, False])
-def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case, foreseen):
+def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case):
+    """Bayplan cannot foresee this gap. tests/drains/test_stranded.py has those that it can."""
     scene, card = case.scene, {"example.com/card": "1"}  # only the scheduler counts those
     scene.plane.kubectl("cordon", case.source)
-    (case.source,) = scene.nodes(1, NodeShape(cpu="16", extended=card))
-    asks = {"containers": [{"name": "db", "image": "db", "resources": {"limits": {"cpu": "12"} if foreseen else card}}]}
+    (case.source,) = scene.nodes(1, NodeShape(extended=card))
+    asks = {"containers": [{"name": "db", "image": "db", "resources": {"limits": card}}]}
     scene.deployment("db", 1, PodShape(annotations={"bayplan.dev/surge": "false"}, spec=asks))
     scene.deployment("web", 1)
     running.use(drain_policy(ready_for="60s"))  # longer than the drain may take
@@ -105,7 +108,7 @@ def test_no_pod_is_held_beside_a_workload_that_needs_the_node_back(running, case
     wait_until(lambda: "Drained" in events(), "the Event")
     (hold,) = (one for one in running.holds() if one["spec"]["node"] == case.source)
     assert hold["spec"]["stranded"].endswith(f"{scene.namespace}/db")
-    assert ("another workload of the node fits on no other node" if foreseen else "DrainHeld") in events()
+    assert "DrainHeld" in events()
     assert "/db" not in events()
 
 
@@ -119,13 +122,24 @@ def test_a_dry_run_and_a_veto_start_nothing(running, case):
     assert (set(case.pods()), statuses(running, case)) == (before, [])
 
 
-@pytest.mark.usefixtures("running")
-def test_a_cancelled_drain_leaves_the_same_pods(case):
+def back_date_requests(running, case, *, seconds):
+    """Let the holds of a case say that their caller last asked so much earlier."""
+    for hold in running.holds():
+        spec = hold["spec"]
+        if spec["node"] == case.source:
+            earlier = {field: spec[field] - seconds for field in ("requestedAt", "retriedAt") if spec.get(field)}
+            case.scene.api.patch(f"{HOLDS}/{hold['metadata']['name']}", {"spec": earlier})
+
+
+def test_a_cancelled_drain_leaves_the_same_pods(running, case):
     before = case.add("plain").add("several", 3, minAvailable=3).wait_at_rest(4)
 
     assert case.drain(timeout=1) is None
 
     wait_until(lambda: len(case.detached()) == 4, "the surges")
+    # Among Ready pods, it is hardest to make the ReplicaSets delete the right ones.
+    wait_until(lambda: sum(map(is_ready, case.pods().values())) == 8, "the replacements to be Ready")
+    back_date_requests(running, case, seconds=SILENCE)
     assert case.wait_at_rest(4) == before
     assert not case.gaps()
 
