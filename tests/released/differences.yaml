@@ -155,31 +155,6 @@
   new: nothing
   why: The field stays, but the list is empty here. The drained pod's sibling serves, so it is not held.
 
-- item: chart > values > layout > required
-  old: nothing
-  new: 'true'
-  why: A blank one installed the descheduler without the rest of any layout.
-
-- item: chart > values > image* > required
-  old: nothing
-  new: 'true'
-  why: It has a default, and a blank one already failed in the templates.
-
-- item: chart > values > descheduler > required
-  old: nothing
-  new: 'true'
-  why: It has a default, and a blank one already failed in the templates.
-
-- item: chart > values > networkPolicy > required
-  old: nothing
-  new: 'true'
-  why: It has a default, and a blank one already failed in the templates.
-
-- item: chart > values > monitoring* > required
-  old: nothing
-  new: 'true'
-  why: It has a default, and a blank one already failed in the templates.
-
 - item: importable > sources.kube.credentials > KubeConfiguration
   old: host=, api_key=, api_key_prefix=, username=, password=, access_token=, server_index=, server_variabl...
   new: '*args'

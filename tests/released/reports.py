@@ -74,6 +74,21 @@ plan solve partial.yaml -o json
 replay partial.yaml --policy policy.yaml
 policy preset --describe
 """
+# What 4ea31606 added, on an installation that acts in one namespace, protects services and keeps daily totals.
+RUNS_WITH_TOTALS = """
+report -o json
+report --since all -o json
+report --html report.html
+report --since soon
+report --kubeconfig nowhere.yaml
+status --namespace bayplan-system -o json
+explain workload shop/front -o json
+explain workload shop/front --snapshot snapshot-4ea31606.json --policy policy-4ea31606.yaml -o json
+assess snapshot-4ea31606.json -o json
+policy check policy-4ea31606.yaml -o json
+simulate scenario-4ea31606.yaml --policy recommended-v2 -o json
+"""
+TOTALS_AT = 1_800_001_500  # when cluster-4ea31606.yaml was saved, in Unix seconds
 HELD_AT = 1_800_003_620  # when the holds were saved, in Unix seconds
 UNIX_TIME = re.compile(r"\b1800\d{6}\.0\b")
 KEYED_BY_DATA = {"missing", "refusalsByRail", "evidence", "maskedNames"}
@@ -89,7 +104,10 @@ def reports():
         # A heartbeat would lapse during the runs, sooner or later.
         lasting = (raw for raw in _objects("marks-7c76374b.yaml") if raw["kind"] != "Lease")
         cluster.server.put(*lasting, *_installation("policy-7c76374b.yaml"))
-        return found | _reports(RUNS_WITH_HOLDS)
+        found |= _reports(RUNS_WITH_HOLDS)
+        with running.as_saved(cluster, "cluster-4ea31606.yaml", at=TOTALS_AT):
+            cluster.server.put(*_installation("policy-4ea31606.yaml"))
+            return found | _reports(RUNS_WITH_TOTALS)
 
 
 def _objects(file):

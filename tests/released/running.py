@@ -11,7 +11,9 @@ import threading
 import time
 import urllib.error
 import urllib.request
+from email.utils import formatdate
 from http import HTTPStatus
+from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from unittest import mock
 
@@ -97,10 +99,22 @@ def surroundings(folder):
     for file in INPUTS.iterdir():
         shutil.copy(file, folder)
     with serve(Cluster()) as cluster, contextlib.chdir(folder):
-        for name in ("policy.yaml", "policy-7c76374b.yaml", "kubeconfig.yaml"):
+        for name in ("policy.yaml", "policy-7c76374b.yaml", "policy-4ea31606.yaml", "kubeconfig.yaml"):
             path = Path(name)
             path.write_text(path.read_text().replace("http://127.0.0.1:PORT", cluster.url))
         yield cluster
+
+
+@contextlib.contextmanager
+def as_saved(cluster, file, *, at):
+    """Let the cluster hold only the objects of an input, and let it say that the time is `at`.
+
+    Tolerances and daily totals keep their times compressed, so these cannot be moved to the present.
+    """
+    cluster.server = ApiServer(ManualClock(at))
+    cluster.server.put(*yaml.load_all((INPUTS / file).read_text(), yaml.CSafeLoader))
+    with mock.patch.object(BaseHTTPRequestHandler, "date_time_string", return_value=formatdate(at, usegmt=True)):
+        yield
 
 
 def run(command, handlers=None):

@@ -1,14 +1,18 @@
-"""An upgrade in the middle of a steered move or a held drain understands the marks that the release left."""
+"""An upgrade understands the marks that a release left in a steered move or a held drain, and what its users wrote."""
 
 from types import SimpleNamespace
 
 from policies.drains.holds import is_detached_for_drain
+from policies.model.loading import load
+from policies.scoring.goals import find_goals
 from simulator.clock import ManualClock
 from simulator.kube.objects import merged, seconds
 from simulator.kube.server import ApiServer
 from simulator.services import OWN
 from sources.kube.leases import replicas_without_reservation
 from sources.kube.listing import PODS
+from sources.snapshots.reading import read_snapshot
+from tests.released.running import INPUTS
 from tests.released.stored import objects_in
 from webhook.steering.claims import Claims
 
@@ -20,6 +24,25 @@ def server_with(lease):
     server = ApiServer(ManualClock(NOW))
     server.put(lease)
     return server
+
+
+def policy_of_4ea31606():
+    return load((INPUTS / "policy-4ea31606.yaml").read_text().replace("PORT", "9090"), file="policy.yaml").policy
+
+
+def test_a_released_list_enforce_acts_only_where_it_did():
+    policy = policy_of_4ea31606()
+
+    assert (policy.acts_in("shop"), policy.acts_in("blog")) == (True, False)
+
+
+def test_released_objectives_by_annotation_and_by_policy_mean_the_same():
+    cluster = read_snapshot(INPUTS / "snapshot-4ea31606.json").cluster
+
+    goals = find_goals(cluster, policy_of_4ea31606())
+
+    found = {name: (one.goal.percentile, one.goal.at_most, one.problem) for name, one in goals.items()}
+    assert found == {"shop/front": (99, 0.25, ""), "shop/search": (95, 1.0, "")}
 
 
 def test_a_held_pod_is_known_to_be_detached_for_its_drain():

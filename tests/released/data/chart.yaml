@@ -2,8 +2,9 @@ values:
   layout:
     type: enum
     choices: [base, control-plane-host, service, descheduler, webhook]
-  image: {type: object}
-  image.registry: {type: string}
+    required: true
+  image: {type: object, required: true}
+  image.registry: {type: string, required: true}
   image.tag: {type: string}
   image.pullSecrets: {type: array}
   image.pullSecrets[]: {type: string}
@@ -50,10 +51,10 @@ values:
   extender.nodeSelector.*: {type: string}
   extender.tolerations: {type: array}
   extender.tolerations[]: {type: object}
-  descheduler: {type: object}
+  descheduler: {type: object, required: true}
   descheduler.kind:
     type: enum
-    choices: [CronJob, Deployment]
+    choices: [CronJob, Deployment, '']
   descheduler.schedule: {type: string}
   descheduler.replicas: {type: integer}
   descheduler.resources: {type: object}
@@ -73,7 +74,7 @@ values:
   page.enabled: {type: boolean}
   fixedUser: {type: boolean}
   criticalPodsQuota: {type: boolean}
-  networkPolicy: {type: object}
+  networkPolicy: {type: object, required: true}
   networkPolicy.enabled: {type: boolean}
   networkPolicy.extraEgressPorts: {type: array}
   networkPolicy.extraEgressPorts[]: {type: object}
@@ -81,16 +82,16 @@ values:
   networkPolicy.extraEgressPorts[].protocol:
     type: enum
     choices: [TCP, UDP]
-  monitoring: {type: object}
-  monitoring.podMonitor: {type: object}
+  monitoring: {type: object, required: true}
+  monitoring.podMonitor: {type: object, required: true}
   monitoring.podMonitor.enabled: {type: boolean}
   monitoring.podMonitor.labels: {type: object}
   monitoring.podMonitor.labels.*: {type: string}
-  monitoring.prometheusRule: {type: object}
+  monitoring.prometheusRule: {type: object, required: true}
   monitoring.prometheusRule.enabled: {type: boolean}
   monitoring.prometheusRule.labels: {type: object}
   monitoring.prometheusRule.labels.*: {type: string}
-  monitoring.dashboard: {type: object}
+  monitoring.dashboard: {type: object, required: true}
   monitoring.dashboard.enabled: {type: boolean}
   monitoring.dashboard.labels: {type: object}
   monitoring.dashboard.labels.*: {type: string}
@@ -579,7 +580,7 @@ values:
     type: *id012
   surge.fence:
     type: enum
-    choices: [basic, extended]
+    choices: [basic, extended, '']
   drains: {type: object}
   drains.replicas: {type: integer}
   drains.resources: {type: object}
@@ -620,7 +621,9 @@ values:
   steering.allowFrom: {type: array}
   steering.allowFrom[]: {type: object}
   steering.gates: {type: boolean}
-  valuesVersion: {type: any}
+  valuesVersion:
+    type: any
+    choices: [2, 3]
   policy.signals.prometheus.basicAuth.username:
     type: [string, 'null']
   policy.signals.prometheus.basicAuth.passwordFile:
@@ -2709,6 +2712,327 @@ values:
   policy.drains.patientCallers[]: {type: string}
   policy.drains.maxSurges:
     type: [integer, 'null']
+  image.digests: {type: object}
+  image.digests.extender: {type: string}
+  image.digests.descheduler: {type: string}
+  image.digests.scheduler: {type: string}
+  image.digests.keeper: {type: string}
+  image.architecture:
+    type: enum
+    choices: ['', amd64, arm64]
+  enforce:
+    type: [array, object, string, integer, 'null']
+  enforce.add: {type: array}
+  enforce.add[]:
+    type: [string, integer]
+  enforce.replace: {type: array}
+  enforce.replace[]:
+    type: [string, integer]
+  enforce[]:
+    type: [string, integer]
+  descheduler.activeDeadlineSeconds: {type: integer}
+  drains.issuerRef: {type: object}
+  drains.issuerRef.name: {type: string}
+  drains.issuerRef.kind: {type: string}
+  drains.issuerRef.group: {type: string}
+  drains.clientCA: {type: string}
+  drains.enforce:
+    type: [array, object, string, integer, 'null']
+  drains.enforce.add: {type: array}
+  drains.enforce.add[]:
+    type: [string, integer]
+  drains.enforce.replace: {type: array}
+  drains.enforce.replace[]:
+    type: [string, integer]
+  drains.enforce[]:
+    type: [string, integer]
+  steering.issuerRef: {type: object}
+  steering.issuerRef.name: {type: string}
+  steering.issuerRef.kind: {type: string}
+  steering.issuerRef.group: {type: string}
+  steering.clientCA: {type: string}
+  hooks: {type: object}
+  hooks.checkPolicy:
+    type: enum
+    choices: [auto, true, false]
+  hooks.cleanUp: {type: boolean}
+  policy.enforce:
+    type: [array, object, string, integer, 'null']
+  policy.enforce.add: {type: array}
+  policy.enforce.add[]:
+    type: [string, integer]
+  policy.enforce.replace: {type: array}
+  policy.enforce.replace[]:
+    type: [string, integer]
+  policy.enforce[]:
+    type: [string, integer]
+  policy.adaptToSingleRuns:
+    type: [boolean, 'null']
+  policy.signals.calmStep:
+    type: [string, integer, 'null']
+  policy.objectives: {type: object}
+  policy.objectives.namespaces:
+    type: [array, 'null']
+  policy.objectives.namespaces[]: {type: string}
+  policy.objectives.latency:
+    type: [object, 'null']
+  policy.objectives.latency.*:
+    type: [string, 'null']
+  policy.objectives.histograms:
+    type: [object, 'null']
+  policy.objectives.histograms.*: {type: object}
+  policy.objectives.histograms.*.metric:
+    type: [string, 'null']
+  policy.objectives.histograms.*.unit:
+    type: enum
+    choices: [s, ms, us, null]
+  policy.objectives.histograms.*.matchers:
+    type: [string, 'null']
+  policy.rules.objectives: {type: object}
+  policy.rules.objectives.type:
+    type: enum
+    choices: [objectives, null]
+  policy.rules.objectives.enabled:
+    type: [boolean, 'null']
+  policy.rules.objectives.scope: {type: object}
+  policy.rules.objectives.scope.namespaces: {type: object}
+  policy.rules.objectives.scope.namespaces.include:
+    type: &id040 [array, 'null']
+  policy.rules.objectives.scope.namespaces.include[]: {type: string}
+  policy.rules.objectives.scope.namespaces.exclude:
+    type: &id041 [array, 'null']
+  policy.rules.objectives.scope.namespaces.exclude[]: {type: string}
+  policy.rules.objectives.scope.namespaceSelector: {type: object}
+  policy.rules.objectives.scope.namespaceSelector.matchLabels:
+    type: &id034 [object, 'null']
+  policy.rules.objectives.scope.namespaceSelector.matchLabels.*:
+    type: &id035 [string, 'null']
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions:
+    type: &id036 [array, 'null']
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions[]: {type: object}
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions[].key:
+    type: &id037 [string, 'null']
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions[].operator:
+    type: enum
+    choices: &id038 [In, NotIn, Exists, DoesNotExist, null]
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions[].values:
+    type: &id039 [array, 'null']
+  policy.rules.objectives.scope.namespaceSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.objectives.scope.podSelector: {type: object}
+  policy.rules.objectives.scope.podSelector.matchLabels:
+    type: *id034
+  policy.rules.objectives.scope.podSelector.matchLabels.*:
+    type: *id035
+  policy.rules.objectives.scope.podSelector.matchExpressions:
+    type: *id036
+  policy.rules.objectives.scope.podSelector.matchExpressions[]: {type: object}
+  policy.rules.objectives.scope.podSelector.matchExpressions[].key:
+    type: *id037
+  policy.rules.objectives.scope.podSelector.matchExpressions[].operator:
+    type: enum
+    choices: *id038
+  policy.rules.objectives.scope.podSelector.matchExpressions[].values:
+    type: *id039
+  policy.rules.objectives.scope.podSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.objectives.scope.nodeSelector: {type: object}
+  policy.rules.objectives.scope.nodeSelector.matchLabels:
+    type: *id034
+  policy.rules.objectives.scope.nodeSelector.matchLabels.*:
+    type: *id035
+  policy.rules.objectives.scope.nodeSelector.matchExpressions:
+    type: *id036
+  policy.rules.objectives.scope.nodeSelector.matchExpressions[]: {type: object}
+  policy.rules.objectives.scope.nodeSelector.matchExpressions[].key:
+    type: *id037
+  policy.rules.objectives.scope.nodeSelector.matchExpressions[].operator:
+    type: enum
+    choices: *id038
+  policy.rules.objectives.scope.nodeSelector.matchExpressions[].values:
+    type: *id039
+  policy.rules.objectives.scope.nodeSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.objectives.scope.ownerKinds: {type: object}
+  policy.rules.objectives.scope.ownerKinds.include:
+    type: &id042 [array, 'null']
+  policy.rules.objectives.scope.ownerKinds.include[]: {type: string}
+  policy.rules.objectives.scope.ownerKinds.exclude:
+    type: &id043 [array, 'null']
+  policy.rules.objectives.scope.ownerKinds.exclude[]: {type: string}
+  policy.rules.objectives.scope.priorityBelow: {type: any}
+  policy.rules.objectives.scope.minReplicas:
+    type: &id044 [integer, 'null']
+  policy.rules.objectives.scope.minPodAge:
+    type: &id045 [string, integer, 'null']
+  policy.rules.objectives.scope.onlyWithPdb:
+    type: &id046 [boolean, 'null']
+  policy.rules.objectives.limits:
+    type: [array, 'null']
+  policy.rules.objectives.limits[]: {type: object}
+  policy.rules.objectives.limits[].scope:
+    type: enum
+    choices: &id047 [workload, namespace, node, cluster, null]
+  policy.rules.objectives.limits[].max:
+    type: &id048 [integer, 'null']
+  policy.rules.objectives.limits[].window:
+    type: &id049 [string, integer, 'null']
+  policy.rules.objectives.limits[].orShare:
+    type: &id050 [string, number, 'null']
+  policy.rules.objectives.windows:
+    type: [array, 'null']
+  policy.rules.objectives.windows[]: {type: object}
+  policy.rules.objectives.windows[].days:
+    type: &id051 [array, 'null']
+  policy.rules.objectives.windows[].days[]: {type: any}
+  policy.rules.objectives.windows[].start:
+    type: &id052 [string, 'null']
+  policy.rules.objectives.windows[].end:
+    type: &id053 [string, 'null']
+  policy.rules.objectives.windows[].timeZone:
+    type: &id054 [string, 'null']
+  policy.rules.objectives.withoutDestination:
+    type: [boolean, 'null']
+  policy.rules.objectives.price:
+    type: [string, number, 'null']
+  policy.rules.evenOut: {type: object}
+  policy.rules.evenOut.type:
+    type: enum
+    choices: [evenOut, null]
+  policy.rules.evenOut.enabled:
+    type: [boolean, 'null']
+  policy.rules.evenOut.scope: {type: object}
+  policy.rules.evenOut.scope.namespaces: {type: object}
+  policy.rules.evenOut.scope.namespaces.include:
+    type: *id040
+  policy.rules.evenOut.scope.namespaces.include[]: {type: string}
+  policy.rules.evenOut.scope.namespaces.exclude:
+    type: *id041
+  policy.rules.evenOut.scope.namespaces.exclude[]: {type: string}
+  policy.rules.evenOut.scope.namespaceSelector: {type: object}
+  policy.rules.evenOut.scope.namespaceSelector.matchLabels:
+    type: *id034
+  policy.rules.evenOut.scope.namespaceSelector.matchLabels.*:
+    type: *id035
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions:
+    type: *id036
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions[]: {type: object}
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions[].key:
+    type: *id037
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions[].operator:
+    type: enum
+    choices: *id038
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions[].values:
+    type: *id039
+  policy.rules.evenOut.scope.namespaceSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.evenOut.scope.podSelector: {type: object}
+  policy.rules.evenOut.scope.podSelector.matchLabels:
+    type: *id034
+  policy.rules.evenOut.scope.podSelector.matchLabels.*:
+    type: *id035
+  policy.rules.evenOut.scope.podSelector.matchExpressions:
+    type: *id036
+  policy.rules.evenOut.scope.podSelector.matchExpressions[]: {type: object}
+  policy.rules.evenOut.scope.podSelector.matchExpressions[].key:
+    type: *id037
+  policy.rules.evenOut.scope.podSelector.matchExpressions[].operator:
+    type: enum
+    choices: *id038
+  policy.rules.evenOut.scope.podSelector.matchExpressions[].values:
+    type: *id039
+  policy.rules.evenOut.scope.podSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.evenOut.scope.nodeSelector: {type: object}
+  policy.rules.evenOut.scope.nodeSelector.matchLabels:
+    type: *id034
+  policy.rules.evenOut.scope.nodeSelector.matchLabels.*:
+    type: *id035
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions:
+    type: *id036
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions[]: {type: object}
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions[].key:
+    type: *id037
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions[].operator:
+    type: enum
+    choices: *id038
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions[].values:
+    type: *id039
+  policy.rules.evenOut.scope.nodeSelector.matchExpressions[].values[]: {type: string}
+  policy.rules.evenOut.scope.ownerKinds: {type: object}
+  policy.rules.evenOut.scope.ownerKinds.include:
+    type: *id042
+  policy.rules.evenOut.scope.ownerKinds.include[]: {type: string}
+  policy.rules.evenOut.scope.ownerKinds.exclude:
+    type: *id043
+  policy.rules.evenOut.scope.ownerKinds.exclude[]: {type: string}
+  policy.rules.evenOut.scope.priorityBelow: {type: any}
+  policy.rules.evenOut.scope.minReplicas:
+    type: *id044
+  policy.rules.evenOut.scope.minPodAge:
+    type: *id045
+  policy.rules.evenOut.scope.onlyWithPdb:
+    type: *id046
+  policy.rules.evenOut.limits:
+    type: [array, 'null']
+  policy.rules.evenOut.limits[]: {type: object}
+  policy.rules.evenOut.limits[].scope:
+    type: enum
+    choices: *id047
+  policy.rules.evenOut.limits[].max:
+    type: *id048
+  policy.rules.evenOut.limits[].window:
+    type: *id049
+  policy.rules.evenOut.limits[].orShare:
+    type: *id050
+  policy.rules.evenOut.windows:
+    type: [array, 'null']
+  policy.rules.evenOut.windows[]: {type: object}
+  policy.rules.evenOut.windows[].days:
+    type: *id051
+  policy.rules.evenOut.windows[].days[]: {type: any}
+  policy.rules.evenOut.windows[].start:
+    type: *id052
+  policy.rules.evenOut.windows[].end:
+    type: *id053
+  policy.rules.evenOut.windows[].timeZone:
+    type: *id054
+  policy.rules.evenOut.withoutDestination:
+    type: [boolean, 'null']
+  policy.eviction.likeRollingUpdate:
+    type: [boolean, 'null']
+  policy.steering.sampleNodes:
+    type: [boolean, 'null']
+  policy.plan.alsoFor:
+    type: [array, 'null']
+  policy.plan.alsoFor[]: {type: any}
+  policy.plan.waitForSlowPods:
+    type: [string, integer, 'null']
+  policy.plan.waitForJobs:
+    type: [string, integer, 'null']
+  policy.plan.waitForAutoscaler:
+    type: [string, integer, 'null']
+  policy.plan.keeper:
+    type: [boolean, 'null']
+  policy.plan.consolidation.maxDaemonShare:
+    type: [string, number, 'null']
+  policy.drains.enforce:
+    type: [array, object, string, integer, 'null']
+  policy.drains.enforce.add: {type: array}
+  policy.drains.enforce.add[]:
+    type: [string, integer]
+  policy.drains.enforce.replace: {type: array}
+  policy.drains.enforce.replace[]:
+    type: [string, integer]
+  policy.drains.enforce[]:
+    type: [string, integer]
+  policy.drains.heldCallers:
+    type: [array, 'null']
+  policy.drains.heldCallers[]: {type: string}
+  policy.drains.exemptCallers:
+    type: [array, 'null']
+  policy.drains.exemptCallers[]: {type: string}
+  policy.drains.fullCapacity:
+    type: [boolean, 'null']
+  policy.drains.waitForNodes:
+    type: [boolean, 'null']
+  policy.drains.quiet:
+    type: [boolean, 'null']
 defaults: {layout: '"base"', image.registry: '""', image.tag: '""', image.pullSecrets: '[]', preset: '"kubelet-psi"', policyText: '""', policy: '{}', scheduler.repository: '"registry.k8s.io/kube-scheduler"',
   scheduler.tag: '""', scheduler.resources: '{}', extender.replicas: '2', extender.clusterIP: '"10.96.99.99"', extender.resources: '{}', extender.nodeSelector: '{}',
   extender.tolerations: '[]', descheduler.kind: '"CronJob"', descheduler.schedule: '"*/2 * * * *"', descheduler.replicas: '2', descheduler.resources: '{}', descheduler.nodeSelector: '{}',
@@ -2720,6 +3044,9 @@ defaults: {layout: '"base"', image.registry: '""', image.tag: '""', image.pullSe
   drains.certManager: 'false', drains.port: '10250', drains.hostNetwork: 'false', drains.allowFrom: '[]', drains.replicas: '2', drains.resources: '{}', drains.nodeSelector: '{}',
   drains.tolerations: '[]', drains.affinity: '{}', drains.priorityClassName: '""', steering.gates: 'false', steering.certManager: 'false', steering.port: '10250',
   steering.hostNetwork: 'false', steering.allowFrom: '[]', steering.replicas: '2', steering.resources: '{}', steering.nodeSelector: '{}', steering.tolerations: '[]',
-  steering.affinity: '{}', steering.priorityClassName: '""', valuesVersion: '2'}
+  steering.affinity: '{}', steering.priorityClassName: '""', valuesVersion: '2', enforce: 'null', image.digests.extender: '""', image.digests.descheduler: '""', image.digests.scheduler: '""',
+  image.digests.keeper: '""', image.architecture: '""', descheduler.activeDeadlineSeconds: '300', hooks.checkPolicy: '"auto"', hooks.cleanUp: 'true', drains.enforce: 'null',
+  drains.issuerRef: '{}', drains.clientCA: '""', steering.issuerRef: '{}', steering.clientCA: '""'}
 components: [descheduler-deployment, page, plan-nominate, scalable-owners, consolidation, enrolment, kubelet-stats, open-diagnostics, surge, drains, drains-cert-manager,
-  page-deployment, steering-alerts, steering-cert-manager, steering-gates, surge-extended]
+  page-deployment, steering-alerts, steering-cert-manager, steering-gates, surge-extended, devices, enforce, observing, plan-autoscalers, plan-keeper, protected-namespaces,
+  recommended-v2, steering-listed]

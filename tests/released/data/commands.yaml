@@ -69,6 +69,9 @@ bayplan extender run:
     choices: [any, loopback]
     default: any
     variables: [BAYPLAN_DIAGNOSTICS_ACCESS]
+  --scheduler-lease:
+    type: text
+    variables: [BAYPLAN_SCHEDULER_LEASE]
 bayplan descheduler: {}
 bayplan descheduler run:
   --kubeconfig:
@@ -133,6 +136,9 @@ bayplan descheduler run:
     choices: [any, loopback]
     default: any
     variables: [BAYPLAN_DIAGNOSTICS_ACCESS]
+  --keeper-image:
+    type: text
+    variables: [BAYPLAN_KEEPER_IMAGE]
 bayplan plan: {}
 bayplan plan solve:
   SNAPSHOT: {type: file}
@@ -174,6 +180,7 @@ bayplan plan solve:
   --context:
     type: text
     variables: [BAYPLAN_CONTEXT]
+  --whole: {type: flag}
 bayplan plan replay:
   PROBLEM: {type: file, required: true}
   --policy:
@@ -273,6 +280,9 @@ bayplan policy check:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --as-services:
+    type: flag
+    variables: [BAYPLAN_AS_SERVICES]
 bayplan policy preset:
   NAME: {type: text}
   --describe: {type: flag}
@@ -315,6 +325,7 @@ bayplan explain:
   --context:
     type: text
     variables: [BAYPLAN_CONTEXT]
+  --whole: {type: flag}
 bayplan page:
   --kubeconfig:
     type: file
@@ -398,12 +409,13 @@ bayplan replay:
     choices: [table, json]
     default: table
   --keep-schedulers: {type: flag}
+  --whole: {type: flag}
 bayplan doctor:
   --scheduler-config: {type: file}
   --prometheus-url: {type: text}
   --skip:
     type: choice
-    choices: [installation, crds, policy, rights, extender, scheduler, latency, clocks, signals, scope, eviction, descheduler, steering, drains]
+    choices: [installation, crds, policy, rights, extender, scheduler, latency, clocks, signals, scope, eviction, descheduler, steering, drains, size, objectives]
     many: true
   --kubeconfig:
     type: file
@@ -483,6 +495,9 @@ bayplan assess:
     type: text
     default: bayplan-system
     variables: [BAYPLAN_NAMESPACE]
+  --write-values: {type: file}
+  --registry: {type: text}
+  --whole: {type: flag}
 bayplan status:
   --kubeconfig:
     type: file
@@ -704,3 +719,28 @@ bayplan webhook steer:
     variables: [BAYPLAN_TLS_CLIENT_CA]
   --certificate-lifetime: {type: integer range, default: '31536000'}
   --linger: {type: integer range, default: '10'}
+bayplan report:
+  --since: {type: text, default: 30d}
+  --html: {type: file}
+  --kubeconfig:
+    type: file
+    variables: [BAYPLAN_KUBECONFIG, KUBECONFIG]
+  --context:
+    type: text
+    variables: [BAYPLAN_CONTEXT]
+  --namespace:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  -n:
+    type: text
+    default: bayplan-system
+    variables: [BAYPLAN_NAMESPACE]
+  --output:
+    type: choice
+    choices: [table, json]
+    default: table
+  -o:
+    type: choice
+    choices: [table, json]
+    default: table

@@ -53,6 +53,7 @@ bayplan.options:
   diagnostics_access_option: diagnostics
   in_writable_folder: _ctx, _param, file
   refuse_overwriting: file, *, inputs
+  check_whole: '*, whole, live'
 bayplan.plan_abort:
   asked: api, namespace, *, name, reason
   request_plan_abort: api, namespace, *, name, reason
@@ -668,9 +669,9 @@ descheduler.verifying:
 extender.admin:
   create_admin_app: readiness, registry, explain, *, nodes=, private_diagnostics=
   AdminServer: app, *, host, port
-  Readiness: '*, rulings, health, conditions, remarks, plan=, resources=, awaits_signals='
+  Readiness: '*, rulings, health, conditions, remarks, plan=, resources=, awaits_signals=, standby='
 extender.app:
-  create_app: judge, meters, *, clock=
+  create_app: judge, meters, *, clock=, on_call=
   answer: verb, call, *, now
   VerbCall: body, judge, meters
   Verb: name, answer, give_up, refuse
@@ -705,7 +706,7 @@ extender.following:
   watched_kinds: namespace
   Follower: '*, memory, clock'
 extender.gauges:
-  Gauges: memory, policy_file, *, clock
+  Gauges: memory, policy_file, *, clock, standby=
 extender.holding:
   Hold: since, until, asleep=, wakes=
   Holding: ''
@@ -719,7 +720,7 @@ extender.memory:
   Memory: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
   ReplicaState: '*, rulings, census, board, plans, nudged, ledger=, reports=, holding=, meters='
   watched_kinds: namespace, pods=
-  WatchDispatcher: '*, memory, clock'
+  WatchDispatcher: '*, memory, clock, election='
 extender.metrics:
   Fault: '*, MALFORMED=, UNREADABLE_POD=, INTERNAL=, TOO_LARGE='
   Meters: ''
@@ -741,12 +742,12 @@ extender.polling:
   NodeSignals: '*args, **kwargs'
   Slacks: '*args, **kwargs'
   Sources: '*, signals, slacks=, close='
-  Poller: memory, sources, *, clock, asks_at=
+  Poller: memory, sources, *, clock, asks_at=, standby=
   Ager: memory, *, clock
   SignalExpirer: memory, *, clock
-  SignalReadRequest: at, addresses=, nodes=
+  SignalReadRequest: at, addresses=, nodes=, kept=
   SubprocessSignalReader: policy, inventory, *, start_worker=
-  SignalSourceConfig: '*, policy, inventory, pods, health, clock, by_workload='
+  SignalSourceConfig: '*, policy, inventory, pods, health, clock, by_workload=, rests='
   signal_source_opener: api
 extender.readiness:
   Readiness: '*, rulings, health, conditions, remarks, plan='
@@ -773,7 +774,8 @@ extender.sampling:
 extender.service:
   Surroundings: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock='
   Service: around
-  ExtenderDependencies: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock=, run_probes=, page=, private_diagnostics='
+  ExtenderDependencies: '*, api, policy_file, open_sources, namespace, identity, close, tls_trouble=, admin_host=, admin_port=, clock=, run_probes=, page=, private_diagnostics=,
+    scheduler_lease='
   ExtenderService: around
 extender.serving:
   Served: '*args, **kwargs'
@@ -944,6 +946,7 @@ policies.feasibility.occupancy:
   node_attach_limit: node, driver, cluster
   node_attach_limits: rows, driver, cluster
   AttachedVolumes: rows, cluster
+  shortlist: term, view
 policies.feasibility.outlook:
   Outlook: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
   look_ahead: situation, standings, troubled
@@ -983,9 +986,9 @@ policies.model.dumping:
 policies.model.eviction:
   Eviction: '*, mode=, paused=, limits=, victimsPerNode=, minReadyReplicas=, minPodAge=, misplacedFor=, readyFor=, consecutive=, coolDown=, restAfter=, onlyIfNodeBelow=,
     maxBreachedShare=, fallBack=, destination=, netGain=, minRelief=, placeholderRoom=, maxUnusableNodes=, maxFailedWorkloads=, evictPodsWithClaims=, protectedStorageClasses=,
-    evictPodsWithHostPaths=, discardEmptyDirs=, moveCost=, statefulSetsForLoad=, deschedulerAnnotations=, surge=, scalableOwners=, protectedNamespaces=, retryFor=,
-    landingTimeout=, maxRecords='
-  Steering: '*, by=, gates=, avoidSource=, reserveDestination=, requireExtender='
+    evictPodsWithHostPaths=, discardEmptyDirs=, likeRollingUpdate=, moveCost=, statefulSetsForLoad=, deschedulerAnnotations=, surge=, scalableOwners=, protectedNamespaces=,
+    retryFor=, landingTimeout=, maxRecords='
+  Steering: '*, by=, gates=, avoidSource=, reserveDestination=, sampleNodes=, requireExtender='
   Limit: '*, scope, max, window, orShare='
   duplicate_limits: limits
   limit_warnings: limits
@@ -995,6 +998,7 @@ policies.model.eviction:
   MoveCost: '*, statefulSet=, claims='
   DeschedulerAnnotations: '*, evictLiftsRails=, noEvictionPolicy='
   Surging: '*, enabled=, withoutProbe=, argoRollouts='
+  tightened: limits
 policies.model.explaining:
   explain: error, *, written
 policies.model.fields:
@@ -1036,13 +1040,15 @@ policies.model.loading:
 policies.model.plan:
   PlanEviction: '*, limits=, victimsPerWorkload=, minReadyReplicas=, minPodAge=, coolDown='
   Plan: '*, trigger=, mode=, relief=, violations=, blocking=, repairs=, blockFor=, interval=, stableFor=, timeLimit=, solver=, command=, order=, evictForCount=, forNegativePriority=,
-    price=, maxDisruptions=, maxGrace=, hold=, maxHeld=, beforePreemption=, realiseWithin=, nominate=, keepRoom=, room=, consolidation=, eviction='
+    alsoFor=, price=, maxDisruptions=, maxGrace=, waitForSlowPods=, waitForJobs=, waitForAutoscaler=, hold=, maxHeld=, beforePreemption=, realiseWithin=, nominate=,
+    keeper=, keepRoom=, room=, consolidation=, eviction='
   RoomToleration: '**data'
   KeepRoom: '**data'
   RoomLimits: '*, quietFor=, maxMoves=, maxMovesPerDay='
-  ConsolidationSettings: '*, mode=, nodeSelector=, requestedBelow=, margin=, peakWindow=, prices=, keepZones=, lastPods=, pack=, quietFor=, maxNodes=, limits=, removeWithin='
+  ConsolidationSettings: '*, mode=, nodeSelector=, requestedBelow=, margin=, peakWindow=, prices=, keepZones=, lastPods=, maxDaemonShare=, pack=, quietFor=, maxNodes=,
+    limits=, removeWithin='
 policies.model.policy:
-  Policy: '*, apiVersion, kind, scope=, scheduler=, signals=, slos=, buoyancy=, rules=, eviction=, steering=, plan=, drains='
+  Policy: '*, apiVersion, kind, enforce=, adaptToSingleRuns=, scope=, scheduler=, signals=, slos=, objectives=, buoyancy=, rules=, eviction=, steering=, plan=, drains='
   scrape_interval: moments
   rate_window: between
   adaptive_queries: policy
@@ -1079,8 +1085,8 @@ policies.model.sections:
   all_warnings: section
 policies.model.signals:
   ResourceSignal: '*, node=, pressure=, gate=, pod=, podPer=, workload=, age=, podAge=, zero=, full=, rateWindow=, additive='
-  Signals: '*, source=, prometheus=, kubelet=, step=, staleAfter=, pinned=, minCoverage=, estimatePressure=, countUnmeasurableNodes=, nodeLabel=, podLabel=, namespaceLabel=,
-    workloadLabel=, resources='
+  Signals: '*, source=, prometheus=, kubelet=, step=, calmStep=, staleAfter=, pinned=, minCoverage=, estimatePressure=, countUnmeasurableNodes=, nodeLabel=, podLabel=,
+    namespaceLabel=, workloadLabel=, resources='
   BasicAuth: '**data'
   Prometheus: '*, url=, selector=, timeout=, bearerTokenFile=, caFile=, insecureSkipVerify=, basicAuth=, cloudAuth=, headers='
   window_text: window
@@ -1196,6 +1202,7 @@ policies.plans.gains:
   victim_is_running: entry, cluster
   check_absent_pods: plan, cluster
   find_loss: plan, cluster, counted
+  job_owes_pods: tally
 policies.plans.holding:
   Crowd: '*, others, most, already='
   is_held: plan, crowd, *, everybody
@@ -1257,7 +1264,7 @@ policies.plans.reservations:
   unbound_pins: plan, pods
   Reservation: '*, whom, count, priority, requests=, host_ports='
   NodeTargets: '*, quotas=, pins=, kinds='
-  UnreservedCapacity: left, host_ports=
+  UnreservedCapacity: left, host_ports=, beside_devices=
   NodeReservations: '*, free=, promises=, nominated='
   scale_requests: requests, count
   targets_by_node: plan
@@ -1265,6 +1272,7 @@ policies.plans.reservations:
   kinds_among: pods, controllers
   PlanKinds: kinds, covering=
   move_sources: plan
+  with_current_devices: plan, pods
 policies.plans.sameness:
   Circumstances: '*, policy_hash=, hot=, fixed=, allowed='
   state_hash: cluster, circumstances
@@ -1418,7 +1426,7 @@ policies.values.pdbs:
 policies.values.plans:
   PlanPhase: '*, COMPUTING=, INSTALLING=, EVICTING=, REALISING=, COMPLETED=, TIMED_OUT=, ABORTED='
   PlanAction: '*, PLACE=, MOVE=, EVICT='
-  PlanEntry: '*, action, namespace, pod, uid, source=, target=, workload=, controller=, requests=, host_ports=, priority=, grace_seconds=, reason=, surge='
+  PlanEntry: '*, action, namespace, pod, uid, source=, target=, workload=, controller=, requests=, host_ports=, priority=, grace_seconds=, reason=, surge=, tie='
   Quota: '*, controller, node, wanted, requests=, host_ports=, priority='
   Headcount: '*, controller, requests, unplaced, replicas=, or_smaller='
   PlanCondition: '*, kind, met, reason=, message=, at='
@@ -1426,6 +1434,7 @@ policies.values.plans:
   Plan: '*, name, uid=, revision=, phase=, reason=, trigger=, hold=, blocking=, block_for=, observing=, entries=, quotas=, headcounts=, ignored_resources=, preempts_up_to=,
     abort=, writer=, policy_hash=, started_at=, finished_at=, vector=, progress=, conditions=, resource_version='
   PlanSlot: '*, plan=, plan_uid=, revision=, holder=, renewal=, resource_version='
+  Tie: '*, DAEMON_SET=, RESIZE='
 policies.values.pods:
   Phase: '*, PENDING=, RUNNING=, SUCCEEDED=, FAILED=, UNKNOWN='
   Owner: kind, name, uid=
@@ -1435,9 +1444,9 @@ policies.values.pods:
   HostPort: port, protocol=, address=
   Constraints: '*, node_selector=, node_terms=, tolerations=, affinity=, anti_affinity=, spread=, host_ports=, node_features=, added_node_terms=, preferences='
   Pod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=, ready_since=,
-    unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=, constraints=,
-    local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=, soft_spread=,
-    detached=, health='
+    unschedulable_since=, unscheduled=, terminating=, grace_ends_at=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=,
+    limits=, constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, state_sign=, disks=, devices=, device_claims=,
+    device_problem=, groups=, request_parts=, as_created=, soft_spread=, detached=, health=, deferred='
   relevant_annotations: annotations
   volume_names: value
   duration: value
@@ -1449,9 +1458,10 @@ policies.values.pods:
   has_lasting_volume: pod
   asks_to_go_last: pod
   ExpectedPod: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
-    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=,
-    constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=,
-    soft_spread=, detached=, health=, replaces'
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, grace_ends_at=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=,
+    requests=, limits=, constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, state_sign=, disks=, devices=, device_claims=,
+    device_problem=, groups=, request_parts=, as_created=, soft_spread=, detached=, health=, deferred=, replaces'
+  DeviceClaim: name, template=, claim=
 policies.values.quantities:
   QuantityError: '*args'
   parse_quantity: text
@@ -1480,6 +1490,7 @@ policies.values.resources:
   NodeSelectorTerm: expressions=, fields=
   ContainerRequests: name, requests, ends=
   RequestParts: '*, containers=, pod_level=, overhead='
+  has_devices: resources
 policies.values.selectors:
   Operator: '*, IN=, NOT_IN=, EXISTS=, DOES_NOT_EXIST=, GREATER=, LESS='
   Requirement: key, operator, values=
@@ -1487,13 +1498,13 @@ policies.values.selectors:
   NodeSelectorTerm: expressions=, fields=
 policies.values.signals:
   Freshness: '*, FRESH=, STALE=, MISSING=, NAN='
-  Grid: '*, objects=, values, states, ages, verified=, row='
-  ResourceReadings: '*, node, pressure=, cache=, pod=, workload=, history=, by_use=, unsupported='
-  SignalHistory: '*, times, step, resources=, slos=, failures=, lost=, rate_windows='
+  Grid: '*, objects=, values, states, ages, verified=, row=, carried='
+  ResourceReadings: '*, node, pressure=, cache=, pod=, workload=, history=, by_use=, unsupported=, replicas='
+  SignalHistory: '*, times, step, resources=, slos=, failures=, lost=, rate_windows=, slo_ranges=, unmeasured='
   Traces: '*, times=, use=, nodes='
   Undecided: '*, resources, slos'
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
-  NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent='
+  NodeStanding: '*, node, confidence, headroom=, slack=, filter_buoyancy=, score_buoyancy=, contested=, refusable=, scores=, assumed=, absent=, pressure='
   UseHistory: '*, times=, row=, values='
 policies.values.standings:
   Confidence: '*, FULL=, PARTIAL=, UNKNOWN='
@@ -1781,7 +1792,7 @@ sources.kube.listing:
   list_raw: api, path, *, limit=, select=
   list_kind: api, kind, *, path=, select=
   list_cluster: api, *, kinds=, server_time=
-  WatchedKind: '*, name, path, decode, key, page=, select=, older=, optional='
+  WatchedKind: '*, name, path, decode, key, page=, select=, older=, optional=, needs='
   by_uid: raw
   by_name: raw
   by_path: raw
@@ -1817,6 +1828,8 @@ sources.kube.refreshing:
   RefreshTarget: '*, pod, workload, destination='
   sibling_selector: stores, pod
   selector_query: selector
+  with_changes: objects, read
+  is_same: before, after
 sources.kube.server_time:
   ServerTime: clock=
   TimedApi: api, server_time
@@ -1830,7 +1843,7 @@ sources.metrics_server:
 sources.policy_file:
   PolicyListener: '*args, **kwargs'
   read_policy: path
-  PolicyFile: path, *, listener=, clock=
+  PolicyFile: path, *, listener=, clock=, once=
   read_yaml_text: path
   log_single_run_warnings: loaded
 sources.prometheus.adapter:
@@ -1878,12 +1891,13 @@ sources.signals.naming:
   WorkloadNames: '*, namespaces, workloads'
   without_port: value
 sources.signals.opening:
-  open_signals: policy, inventory, *, api=, clock=
+  open_signals: policy, inventory, *, api=, clock=, past=
   keeps_reader: old, new
+  open_load: policy, inventory, *, api=, clock=, past=
 sources.signals.probing:
   Probe: '*, name, query, series=, matched=, trouble=, kind=, expected=, fresh=, age=, interval=, window=, warnings=, note='
   probe: policy, source, inventory, *, at
-  Targets: '*, at, inventory, expected=, left_out=, by_node=, sample='
+  Targets: '*, at, inventory, expected=, left_out=, by_node=, sample=, routine='
   Report: '*, policy, probes=, lost=, troubles=, left_out='
   probe_prometheus: policy, source, targets
   probe_metrics_server: policy, api, targets
@@ -1892,7 +1906,7 @@ sources.signals.prometheus_reader:
   QuerySource: '*args, **kwargs'
   PrometheusReader: policy, source, inventory, *, clock=, asker=
   Namings: policy, inventory
-  QueryRound: '*, asked, tables, errors, times'
+  QueryRound: '*, asked, tables, errors, times, carried='
   NameResolvers: policy, inventory, *, nodes=
   clock_skew: dated, *, at, began
 sources.signals.queries:
@@ -1919,15 +1933,19 @@ sources.signals.queries:
   is_misread: error
   is_overloaded: refusal
   suppress_refusal: ''
+  newest_queries: policy, resource
+  pod_pressure_query: policy
 sources.signals.reader:
   SignalReader: '*args, **kwargs'
   OpenReader: '*args, **kwargs'
-  Inventory: '*, nodes=, pods=, history=, traces=, age='
-  HistoryScope: '*, slo_evaluations, undecided'
+  Inventory: '*, nodes=, pods=, history=, traces=, age=, goals=, only_new_pods=, bound='
+  HistoryScope: '*, slo_evaluations, undecided, moving='
   TraceScope: '*, nodes, pods'
   QueryErrorLog: ''
   first_and_count: names
   pod_use_failure: use, failures, resource
+  NewestSampleReader: '*args, **kwargs'
+  PodPressureReader: '*args, **kwargs'
 sources.signals.slack_columns:
   SlackColumns: limit, *, step
 sources.signals.troubles:
@@ -1943,7 +1961,7 @@ sources.snapshots.masking:
   name_masker: salt
   gate_only: unscheduled
 sources.snapshots.reading:
-  read_snapshot: path
+  read_snapshot: path, *, whole=
   parse_snapshot: content, *, file
   SnapshotProblem: file, path, message
   SnapshotErrors: flaws
@@ -1953,16 +1971,16 @@ sources.snapshots.reading:
   DictWithDuplicates: pairs
   parse_snapshot_json: content, file
   too_deep: file
-  snapshot_in: content, path
-  read_kubectl_files: paths, *, read=
+  snapshot_in: content, path, *, whole=
+  read_kubectl_files: paths, *, read=, whole=
 sources.snapshots.snapshot:
-  Snapshot: '*, cluster, records=, standings=, use=, deviations=, lacks=, partial='
+  Snapshot: '*, cluster, records=, standings=, use=, deviations=, lacks=, partial=, doubt=, missing_nodes=, tolerances=, autoscaler_waits='
   Document: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=,
     namespace_labels=, unreadable=, records=, standings=, use='
   document: snapshot
   snapshot_of: saved
   SnapshotDocument: '*, kind, version, now, nodes=, pods=, workloads=, workload_of=, templates=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=,
-    volume_attachments=, dra_resources=, namespace_labels=, enrolled=, groups=, unreadable=, records=, standings=, use=, deviations='
+    volume_attachments=, dra_resources=, namespace_labels=, enrolled=, groups=, unreadable=, records=, standings=, use=, deviations=, tolerances=, autoscaler_waits='
   dump_snapshot: snapshot
   write_snapshot: snapshot, path
   write_private: content, path
@@ -2030,10 +2048,10 @@ bayplan.doctor.findings:
   warning: seen, fix
   unchecked: seen, fix
   CannotCheckError: seen, fix
-  DoctorResult: checks, schedulers=
+  DoctorResult: checks, schedulers=, own_pods=
   note: seen, fix
 bayplan.doctor.installation:
-  MountedFile: '*, config_map, key, text'
+  MountedFile: '*, config_map, key, text, changed_at='
   InstalledContainer: '*, kind, workload, pod_spec, spec'
   InstallationReader: api, namespace, *, get_page, scheduler_config=, prometheus_url=
   check_installed: site
@@ -2049,12 +2067,15 @@ bayplan.doctor.replicas:
   ReplicaStatus: '*, name, readyz=, samples=, failure=, remarks_failure='
   read_replicas: get_page, pods
   read_deschedulers: get_page, pods
+  read_readiness: get_page, pods, path=
 bayplan.doctor.rights:
   NeededRight: verb, resource, namespace=, name=
   extender_rights: policy, own
   descheduler_rights: policy, own, *, once, optional=
   check_rights: site, *, service
   is_allowed: installation, account, right
+  eviction_namespaces: policy
+  surge_namespaces: policy
 bayplan.doctor.scheduler:
   ExtenderEntry: '*, urlPrefix=, filterVerb=, prioritizeVerb=, preemptVerb=, bindVerb=, httpTimeout=, nodeCacheCapable=, ignorable=, managedResources='
   ProfileEntry: '*, schedulerName=, percentageOfNodesToScore=, plugins=, pluginConfig='
@@ -2068,6 +2089,7 @@ bayplan.doctor.scheduler:
   nodes_searched: percentage, nodes
   check_sampling: site
   check_calls: site
+  lacks_entry: installation
 bayplan.doctor.services:
   check_extender: site
   check_extender_policy: site
@@ -2082,6 +2104,7 @@ bayplan.doctor.signals:
   check_prometheus_clock: site
   written_at: lease
   check_node_clocks: site
+  connect_from_here: installation
 bayplan.explain.answers:
   explain_pod: inputs, namespace, name
   explain_node: inputs, name
@@ -2095,6 +2118,7 @@ bayplan.explain.printing:
   render: answer, *, everything
   sparkline: values, *, threshold, bad
   columns: rows
+  service_cells: service
 bayplan.page:
   PageForwarder: client, namespace
   create_forwarding_app: forwarder
@@ -2147,18 +2171,21 @@ descheduler.plans.cluster_view:
   ScalableOwnersReader: sight, scales, policy, enrolment=
 descheduler.plans.constraints:
   Eligibility: sets, of
-  eligibility: layout, demand, *, within=, allowed=
+  eligibility: layout, demand, *, within=, allowed=, placing=
   host_port_constraints: layout
   anti_affinity_constraints: layout
   affinity_constraints: layout
   spreads: layout, *, pods=
   budgets: layout
   most_disruptions: layout
+  schedulable_nodes: layout
+  nodes_that_fit_if_empty: pod, occupancy
+  all_budgets: layout
 descheduler.plans.context:
   PlanMetrics: registry
   ClusterReader: '*args, **kwargs'
   PlanDependencies: '*, api, namespace, sight, store, slot, replicas, keeper, events, reporter, metrics, gate, clock, leads, stopping, policy, pause, measured_nodes=,
-    standings=, rng=, rejection=, stops='
+    standings=, rng=, rejection=, stops=, latest=, keeper_image='
 descheduler.plans.dry_run:
   PricePoint: '*, price, placed=, moved=, evicted=, proof=, seconds='
   RoomDryRun: '*, now, after, computed, moves_left, waits'
@@ -2209,9 +2236,12 @@ descheduler.plans.layout:
   check_shared_volumes: pod, context
   expected_replacements: context
   replacement_amounts: layout
+  grown_resources: layout
 descheduler.plans.measurements:
-  LoadMeasurements: '*, ratios=, replicas=, residents=, standings=, use=, idle='
+  LoadMeasurements: '*, ratios=, replicas=, residents=, standings=, use=, idle=, meter='
   collect_measurements: scene, *, pods, workloads
+  LoadMeter: '*args, **kwargs'
+  LastCycle: '*args, **kwargs'
 descheduler.plans.outcome:
   StopReason: '*, word, reason, passing=, overtaken='
   PlanEnd: '*, phase, word=, reason=, overtaken='
@@ -2220,10 +2250,10 @@ descheduler.plans.outcome:
   overtaken: progress
   PlanStatusWriter: tools, plan
   log_entries: plan
-  start_events: plan, namespace
+  start_events: plan, namespace, *, unlisted=
   report_repair: tools, before, after, *, cause
   end_events: plan, namespace, evicted=
-  no_plan_events: pods, why
+  no_plan_events: pods, why, *, key=
 descheduler.plans.planner:
   PlanRun: inquiry
   Planner: tools, computer, handover=
@@ -2241,8 +2271,9 @@ descheduler.plans.printing:
 descheduler.plans.problem:
   load_amounts: layout, measured
   accepting: layout, measured
-  BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources=, arriving=, preempts_up_to=, surge_only=, misplaced='
-  build: situation, *, measured=, relief=, resting=, placeholders=, misplaced=
+  BuiltProblem: '*, situation, problem, pods, nodes, priorities, fixed=, left_out=, ignored_resources=, arriving=, preempts_up_to=, surge_only=, misplaced=, contested=,
+    limits=, tied=, shortlist=, admission=, outright='
+  build: situation, *, measured=, relief=, resting=, placeholders=, misplaced=, to_judge=
   item_of: pod, layout, *, requests, eligible, priorities
 descheduler.plans.recovery:
   UnwrittenResult: '*, plan, word, counted='
@@ -2251,29 +2282,30 @@ descheduler.plans.replicas:
   ObservedLease: '*, name, version, plan, dropped, watched_since, changed_after, changed_at, left_out=, schedulers='
   Replicas: api, *, namespace, clock, prefix=
 descheduler.plans.requests:
-  PlanRequest: '*, trigger, relief=, otherwise=, measured=, at=, purpose='
+  PlanRequest: '*, trigger, relief=, otherwise=, measured=, at=, purpose=, waiting=, repeated=, observed='
   PlanRequestQueue: _lock=, _waiting=, _asked=, _cancelled=, _computing=, _measured=, _busy=
   StopOnRequest: desk
   relief_request: candidates, measured, *, at, rule=
   pending: pods
   unschedulable_uids: pods
   Triggers: desk, policy, pods, clock, nudged=, _failed=, _failed_again=, _asked_at=, _waiting=, _stable_since=, _searched_at=, _room_asked_at=
+  waiting_in_scope: pods, policy
 descheduler.plans.room:
   build_for_room: situation, room, *, measured, resting
 descheduler.plans.service:
-  PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=, awaits_cycle=
-  PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, open_solver=, on_failed_event=, rejection=,
-    installed=, handover=, stops='
+  PlanLoop: desk, planner, policy, clock, _failures=, _ready_at=, _rests_until=, _overtaken_state=, pods=, awaits_cycle=, pace=, between_attempts=, observed_pace=
+  PlanServiceSettings: '*, api, namespace, holder, policy, leads, sight, pods, registry, clock, stop, seed=, failed_solves=, keeper_image=, open_solver=, on_failed_event=,
+    rejection=, installed=, handover=, stops='
   PlanService: setting, gate
 descheduler.plans.solving:
   SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, for_room=, only_if_quiet=, start='
   ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question='
   PlanSolver: '*, solver, clock, seed='
   problem_to_solve: question
-  PendingExplanation: '*, pods=, moves=, evictions=, barriers='
+  PendingExplanation: '*, pods=, moves=, evictions=, barriers=, cause='
   PlanningResult: '*, outcome, detail=, plan=, computed=, for_nothing=, held_pods=, verdict='
   PlannerState: tools
-  RequestSolver: '*, tools, computer, memory, asked, loaded, ledger, desk'
+  RequestSolver: '*, tools, computer, memory, asked, loaded, ledger, desk, give_way='
   good_until: asked, policy
 descheduler.plans.store:
   PlanStore: api, *, namespace, clock
@@ -2284,6 +2316,7 @@ descheduler.plans.why_not:
   waiting: computed
   explain: computed, computer, stop
   as_fields: verdict
+  left_out_among: pods, computed
 descheduler.probes:
   ProbeCallbacks: '*, metrics, readiness'
   ProbeServer: pages, *, host, port, private_diagnostics=
@@ -2466,6 +2499,7 @@ descheduler.solver.opening:
   options_of: plan, *, seed=, workers=, deterministic=
   in_process: name
   replay: saved, solver, stop
+  why_no_solver: plan
 descheduler.solver.problem:
   Site: '*, name, room, allocatable, accepts='
   Item: '*, key, requests, tier, eligible, node=, owner=, weight=, must_leave=, keep_first='
@@ -2548,7 +2582,7 @@ extender.active_plan:
   OmissionTracker: ''
 extender.decisions:
   NodeScoreSource: '*args, **kwargs'
-  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room=, congests=, reservations=, pins='
+  HandlerState: '*, rulings, nodes, ledger, holding, clock, plans=, nudged=, refused_at=, kept_room=, congests=, replicas=, reservations=, detours=, pins=, node_objects='
   ExtenderHandler: state
   explain: pod, names, *, judge, nodes, objects=
   Gathered: scores, node
@@ -2559,7 +2593,7 @@ extender.holds:
   PlanWaitList: ''
   FirstPreemptCalls: ''
 extender.lease:
-  PlanAcknowledgement: plans, synced, clock, schedulers=, reservations=
+  PlanAcknowledgement: plans, synced, clock, schedulers=, reservations=, enforce=
   Replica: namespace, name
   LeaseAnnotations: '*args, **kwargs'
   ReplicaLease: api, replica, *, clock, word
@@ -2576,7 +2610,7 @@ extender.page.frames:
 extender.page.live:
   loopback_blueprint: ''
   error_response: status, message
-  LivePage: reader, *, title, clock, warnings
+  LivePage: reader, *, title, clock, warnings, on_view=
 extender.page.timeline:
   RefusalLog: ''
   describe_rails: report
@@ -2597,11 +2631,11 @@ extender.signal_reader:
   KnownNodes: ''
   serve: line
   main: ''
-  ReadServer: open_reader
+  ReadServer: open_reader, *, parent=
 extender.state:
   PodAndNodeCache: '*, memory='
   LedgerCache: ''
-  ReportStatus: '*, totals=, last_run=, last_run_at=, no_plan=, state=, cause=, stale_at=, consolidation='
+  ReportStatus: '*, totals=, last_run=, last_run_at=, no_plan=, state=, cause=, cause_kind=, stale_at=, consolidation=, tolerances=, daily_text=, blind_since='
   ReportTotals: ''
   decode_report: raw
   decode_totals: raw
@@ -2613,9 +2647,13 @@ policies.eviction.choosing:
   promising_destinations: candidate, situation, ranked
 policies.eviction.context:
   ClusterIndex: cluster, records
-  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, purpose=, for_rule=, single_limits=, hypothetical=,
-    controls=, measured=, standings=, sightings=, idle=, heating=, expected=, surge_obstacle=, autoscaler_of=, beside_plan=, view=, chosen='
+  EvictionContext: '*, cluster, policy, observing, records=, victims=, proposed=, own_namespace=, section=, per_workload=, purpose=, for_rule=, unheld=, single_limits=,
+    hypothetical=, controls=, measured=, standings=, sightings=, idle=, heating=, expected=, surge_obstacle=, autoscaler_of=, beside_plan=, troubled=, samples=, has_ledger=,
+    autoscaler_waits=, tolerances=, view=, chosen='
   VictimIndex: victims, cluster
+  SurgeLookups: '*args, **kwargs'
+  live_context: cluster, policy, *, own_namespace, observing, controls, records, load, lookups
+  preview_context: cluster, policy, *, observing, own_namespace=, records=, load=, hypothetical=
 policies.eviction.destinations:
   ClusterForecast: '*, situation, standings, troubled, occupancy, unsized=, expecting=, giving='
   forecast_cluster: situation, standings, troubled
@@ -2634,6 +2672,7 @@ policies.eviction.rails.cluster:
   check_policy_rejected: _candidate, context
   check_extender: candidate, context
   is_paused: policy, controls
+  find_lagging_replica: policy, controls, namespace=
 policies.eviction.rails.history:
   check_recorded: candidate, situation
   check_refused_lately: candidate, situation
@@ -2675,6 +2714,7 @@ policies.eviction.rails.limits:
   limits_never_allow: candidate, context
   check_window: candidate, context
   pdb_never_allows: candidate, context
+  check_node_limits: candidate, context
 policies.eviction.rails.order:
   Rail: name, check, prose=, *, hold=, lasts=, reads=, traits=, state=, protects=, remedy=
   first_refusal: candidate, situation
@@ -2693,6 +2733,8 @@ policies.eviction.rails.order:
   state_under: stop
   cluster_halts: context
   check_needs_surge: candidate, context
+  refusal_in_turn: candidate, context, *, resting=
+  longest_grace: context
 policies.eviction.rails.pod:
   check_static: candidate, _situation
   check_daemon_set: candidate, situation
@@ -2707,7 +2749,7 @@ policies.eviction.rails.pod:
   check_pending: candidate, _situation
   check_vetoes: candidate, situation
   veto_since_decision: before, now
-  find_vetoes: candidate, context
+  find_vetoes: candidate, context, *, pod_as=
   check_detached: candidate, _context
 policies.eviction.rails.reference:
   render: ''
@@ -2718,6 +2760,7 @@ policies.eviction.rails.storage:
   check_device_claims: candidate, _situation
   check_stateful_set: candidate, context
   kept_volumes: candidate, context
+  why_devices_uncounted: pod, policy
 policies.eviction.rails.workload:
   check_source_node: candidate, situation
   check_rollout: candidate, situation
@@ -2728,9 +2771,12 @@ policies.eviction.rails.workload:
   check_template: candidate, context
   wait_of: rule, policy
   check_just_misplaced: candidate, context
+  check_gateway: candidate, context
+  why_gateway_misses_one: pod, workload
+  why_gateway_misses_all: pod, workload
 policies.eviction.rules.analysis:
   SignalAnalysis: '*, cluster, policy, inhabitants, saturation, contention, evictions, objectives, pod_scores=, memory=, page_cache=, page_cache_failure=, pod_memory_failure=,
-    past_cpu='
+    past_cpu=, pod_pressure=, tolerances=, examines_misses=, examines_unlisted_misses=, passed_over=, goals=, unmeasured=, memo='
   analyse_signals: cluster, history, *, records, policy, inhabitants=
   undecided: recent, *, cluster, records, policy
   nodes_of_concern: world
@@ -2754,30 +2800,40 @@ policies.eviction.rules.analysis:
   check_memory_known: analysis
   present_saturation: analysis
   short_of_memory: contention, policy, *, after=
+  lasting_misses: analysis
+  examined_objectives: analysis
+  examines_misses_in: analysis, namespace
+  overloaded_nodes: analysis
+  memory_sources: analysis
 policies.eviction.rules.buoyancy:
   propose: world
   propose_for: analysis, wanted, *, cheapest_first
   relieve: analysis, node, resource, *, since, rise
   blind_spot: analysis
+  without_slow_followers: analysis, proposal, resource
 policies.eviction.rules.departures:
   evidence: '*, node, pod, **figures'
   grace_in: recorded
   pod_scores_in: recorded
   requests_of: requests
   requests_in: recorded
-  PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload=, origins='
+  PastEvictions: '*, departures=, left_at=, last_by_node=, last_by_workload=, origins=, terminating='
   read_ledger: records, cluster, *, policy=
   PossibleDepartures: staying=
   possible_departures: cluster, *, since
   DepartedSince: bound, since
   leaving_pods: cluster, nodes
   departed_loads: traces, cluster, *, resource, signal
+  long_ago: cluster, policy
+  has_left: record, cluster
+  patience_for: resource
+  split_by_grace: candidates, resource, *, policy
 policies.eviction.rules.objectives:
   LiveBoundPods: '*, by_node, by_name, workload_of'
   SloSubject: row, pods, workload
   SloReading: '*, pods, average, trouble, breaching'
-  Objective: '*, slo, subjects, verdicts, verified, remembers'
-  evaluate_objectives: history, inhabitants, *, policy, evictions
+  Objective: '*, slo, subjects, verdicts, verified, remembers, goal='
+  evaluate_objectives: history, inhabitants, *, policy, evictions, goals=
   soft_limit: slo, *, consecutive
   evaluations_averaged: policy
   possibly_breaching: slo, history
@@ -2799,7 +2855,7 @@ policies.eviction.what_if:
   EvictionChange: '*, changes, lifts, leaves'
   nearest_changes: case, uid
 policies.feasibility.node_filters:
-  RejectedNodes: reason, rows
+  RejectedNodes: reason, rows, cause=, lacks=
   Predicate: name, closures
   filter_node_usable: _pod, occupancy
   filter_node_affinity: pod, occupancy
@@ -2811,6 +2867,8 @@ policies.feasibility.node_filters:
   filter_extended_resources: pod, occupancy
   filter_host_ports: pod, occupancy
   host_ports_conflict: mine, theirs
+  FilterCause: '*, OTHER=, NO_TOPOLOGY_LABEL=, OWN_ANTI_AFFINITY=, VOLUME_AFFINITY=, CLAIM_UNBOUND=, NO_CLAIM=, NO_VOLUME=, USED_BY_POD=, USED_ON_NODE='
+  matches_node_affinity: constraints, node
 policies.feasibility.pod_filters:
   filter_volumes: pod, occupancy
   filter_csi_drivers: pod, occupancy
@@ -2838,9 +2896,10 @@ policies.model.queries:
   placeholders_in: query
   find_syntax_error: query
 policies.placement.filter:
-  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM=, PLACEHOLDERS=, SURGE=, LEFT_OUT=, DESTINATION=, AWAITING=, CONDITION='
-  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, kept_room=, preemption=, confined_to=, reserved=, gathering=,
-    packing=, congests='
+  Reason: '*, BUOYANCY=, STEERING=, PLANNED=, HELD=, RESERVED=, SHUTS_OUT=, KEPT_ROOM=, PLACEHOLDERS=, SURGE=, LEFT_OUT=, DESTINATION=, AWAITING=, CONDITION=, PLATFORM=,
+    SAMPLE='
+  PlacementView: '*, reach, buoyancy, ratings=, steered=, hold_over=, emptied=, plan=, plan_first=, passing=, replaces_last=, kept_room=, preemption=, confined_to=,
+    reserved=, gathering=, packing=, congests=, nodes='
   CandidateNodes: asked, left, safe
   most_refusals: asked, *, share
   may_empty: '*, share, hold_over'
@@ -2867,6 +2926,7 @@ policies.placement.preempt:
   PreemptDecision: '*, kept=, dropped=, exempt=, veto=, held='
   decide_preempt: pod, options, view
   buoyancy_without: sight, *, include_slack
+  averts_outage: pod, replicas, nodes, *, evicted, now
 policies.placement.prioritize:
   decide_prioritize: pod, names, view
   neutral: scores
@@ -2881,7 +2941,7 @@ policies.placement.verdicts:
   describe_nodes: nodes, ratings, standing, *, pod=
   describe_standings: nodes, standings, *, left_out, below
 policies.plans.barriers:
-  BarrierKind: '*, PDB=, FLOOR=, GRACE=, AGE=, PRICE=, SIZE=, TOGETHER=, CLUSTER=, NAMESPACE=, NODE=, WORKLOAD='
+  BarrierKind: '*, PDB=, JOB=, FLOOR=, GRACE=, AGE=, PRICE=, SIZE=, TOGETHER=, CLUSTER=, NAMESPACE=, NODE=, WORKLOAD='
   Barrier: '*, name, allowed, enough, says='
   lift: situation, bounds
   barriers: situation, entries
@@ -2899,7 +2959,7 @@ policies.plans.lifecycle:
   SolveConditions: '*, policy_hash=, hot=, young=, fixed=, allowed='
   state_hash: cluster, circumstances
   SolvedStates: tries=, _lowest_loads=, _cooler_since=
-  SolveLoad: '*, at, node_scores, measured_pods'
+  SolveLoad: '*, at, node_scores, measured_pods, unknown_uses='
 policies.plans.pod_tracker:
   PlanPodTracker: plan
   same_for_progress: before, after
@@ -2913,7 +2973,7 @@ policies.plans.pod_view:
   pod_plan_view: pod, force, claims, *, nodes, held=
 policies.plans.progress:
   broken_reservation: plan, before, now
-  Progress: '*, counts, standing=, ending=, waiting=, abort=, needless='
+  Progress: '*, counts, standing=, ending=, waiting=, abort=, needless=, awaits_job='
   progress: plan, now, *, before=
   deadline: plan, evicted_at, *, since, realise_within
 policies.plans.room:
@@ -3032,18 +3092,18 @@ policies.scoring.slack:
   samples_kept: window, step
   average_slack: slack, *, wanted, kept
   SoftLimit: '*, objective, more_is_better, window, trigger'
-  IndicatorSamples: '*, values, times, step, since, judged_from'
+  IndicatorSamples: '*, values, times, step, since, judged_from, ranges='
   SoftLimitResults: '*, average, trouble, breaching'
   slacks_of: values, limit
   evaluate_soft_limit: samples, limit
 policies.values.cluster:
   Taint: key, value, effect
   Node: '*, name, uid=, labels=, annotations=, addresses=, taints=, allocatable=, cordoned=, ready=, terminating=, created_at=, ready_since=, declared_features=,
-    conditions='
+    conditions=, reserved='
   why_unusable: node
   ready_for: node, now
   WorkloadRef: kind, namespace, name
-  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations=, strategy=, node_storage='
+  Workload: '*, ref, uid=, wanted=, rollout=, update_revision=, annotations=, strategy=, node_storage=, gateway='
   Pdb: '*, namespace, name, selector, disruptions_allowed, healthy=, desired_healthy=, always_allows_unhealthy=, failure=, never_allows='
   Cluster: '*, now, nodes=, pods=, workloads=, workload_of=, pdbs=, claims=, volumes=, storage_classes=, csi_nodes=, csi_drivers=, volume_attachments=, namespace_labels=,
     groups=, dra_resources=, unreadable=, templates=, enrolled='
@@ -3051,6 +3111,8 @@ policies.values.cluster:
   list_of: workload, controller
   NodeCondition: type, status, since=
   is_closed: node
+  has_latency_annotation: cluster
+  wanted_by_job: ref, cluster
 policies.values.evictions:
   Scope: '*, POD=, WORKLOAD=, NODE=, NAMESPACE=, CLUSTER='
   Refusal: rail, message, scope=, no_surge=
@@ -3061,12 +3123,12 @@ policies.values.evictions:
   Outcome: '*, proposal, victim=, refused='
   RecordState: '*, INTENT=, ACCEPTED=, REFUSED=, DENIED=, UNKNOWN=, OBSERVED='
   Landing: '*, PENDING=, MOVED=, RETURNED=, SCALED_DOWN=, TIMED_OUT='
-  Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after=, benefit='
+  Verification: '*, landing=, replacement=, replacement_uid=, node=, ready_at=, before=, after=, benefit=, left_at='
   EvictionRecord: '*, name, pod_uid, pod, namespace, node, rule, reason, at, ended_at=, state=, workload=, controller=, destination=, alternatives=, writer=, policy_hash=,
     answer=, evidence=, verification=, resource_version=, surge='
   Action: '*, MOVE=, RESTART=, CLEAN_UP='
   Gain: '*args, **kwargs'
-  Overload: '*, resource, additive, score, gap, needed, pressure=, leverage=, pods=, unmeasured='
+  Overload: '*, resource, additive, score, gap, needed, pressure=, leverage=, pods=, unmeasured=, for_objective='
   Verdict: '*, HELPED=, IN_VAIN=, UNKNOWN='
   Benefit: '*, verdict=, removed=, seconds=, at=, final='
   ObstacleKind: '*, UNSUITED=, NO_PROBE=, BUSY=, NO_NODE='
@@ -3080,6 +3142,7 @@ simulator.cluster:
   spread_over_nodes: name, *, strictly=
   SimulatedCluster: seed=, machine=, loads=, start_after=, preemption=, solve_pace=, memory=, packs=
   daemon_set: name, *, namespace, cores
+  as_job: workload, **spec
 simulator.controllers.workloads:
   kind_named: plural, group=
   owned: store, kind, owner
@@ -3171,7 +3234,7 @@ simulator.kube.writes:
   is_ready: pod
   matching_pdbs: writer, pod
 simulator.loads:
-  Profile: '*, cores, cache=, bandwidth=, latency=, sways='
+  Profile: '*, cores, cache=, bandwidth=, latency=, sways=, curve='
   Machine: '*, cores=, cache=, bandwidth='
   NodeDemand: cpu=, cache=, bandwidth=
   DemandModel: profiles=, surges=, idle=
@@ -3224,10 +3287,12 @@ simulator.scenarios.model:
   PodReadiness: '*, probe=, after='
   NodeChange: '**data'
   DrainAction: '**data'
+  ResizeAction: '*, workload, pods=, cpu=, memory='
+  DaemonSetAction: '**data'
 simulator.scenarios.trial:
   ScenarioTrial: scenario, policy, *, seed=, installed=, downtime=
 simulator.scheduling.cache:
-  ClusterEventKind: '*, NODE_ADDED=, NODE_CHANGED=, NODE_REMOVED=, POD_BOUND=, POD_CHANGED=, POD_GONE=, POD_TOUCHED=, ITSELF=, STORAGE='
+  ClusterEventKind: '*, NODE_ADDED=, NODE_CHANGED=, NODE_REMOVED=, POD_BOUND=, POD_CHANGED=, POD_GONE=, POD_TOUCHED=, ITSELF=, STORAGE=, DEVICES='
   Event: '*, what, node=, old_node=, pod=, old_pod=, most='
   SchedulerOccupancy: cluster
   Cache: _standing, raw_nodes=, bound=, _nodes=, _pods=, _others=, _services=, _owners=, _budgets=, _renewed=
@@ -3267,7 +3332,7 @@ simulator.scheduling.queue:
   QueuedPodInfo: info, since, pool=, ticket=, refusals=, errors=, refused_by=, tried_at=, tries=
   Queue: _all=, _heaps=, _asleep=, _tickets=
 simulator.scheduling.scheduler:
-  KubeScheduler: server, *, name=, extenders=, preemption=, seed=, other_names=, packs=
+  KubeScheduler: server, *, name=, extenders=, preemption=, seed=, other_names=, packs=, samples=
   existing_objects: writer
 simulator.scheduling.scores:
   spread_scores: info, standing, chosen, siblings
@@ -3292,13 +3357,15 @@ simulator.story.observations:
   move: record
   GroundTruth: '*, at, waiting, demand, pods, slowest, slow_on, free'
   read_ground_truth: cluster, *, began
+  BusiestNode: name, use, load
 simulator.story.results:
   ScenarioAssertion: sentence, true
   scenario_assertions: alone, ours
   minutes: story, what
   picture: alone, ours
+  overloaded_minutes: story
 simulator.story.run:
-  ScenarioFrame: '*, moment, news, injected='
+  ScenarioFrame: '*, moment, news, injected=, busiest='
   Refused: at, decision
   ScenarioRun: policy, seed=, frames=, refused=, evicted=, moves=, plans=, beginning=, ending=, granted=, open_recorder=, recorder=
 simulator.story.scenario:
@@ -3307,6 +3374,7 @@ simulator.story.scenario:
   latency_surge: pods
   overload_surge: pods
   policy: preset
+  demo_policy: ''
 simulator.traces.files:
   TraceWorkload: '*, name, arrival, departure, replicas=, milliCpu, memoryBytes, priority='
   WorkloadTrace: '*, kind, seconds, nodes, nodeMilliCpu=, nodeMemoryBytes=, workloads'
@@ -3380,6 +3448,7 @@ sources.kube.decode:
   groups_of: spec, *, namespace, labels, annotations, owner
   decode_pod_group: raw
   decode_coscheduled: raw
+  decode_cordoner: raw
 sources.kube.decode_fields:
   MalformedObject: '*args'
   decode_checked: decode, raw
@@ -3413,11 +3482,15 @@ sources.kube.decode_pods:
   has_soft_spread: spec
   decode_lean_pod_with_protections: raw
   decode_health: status, *, ready
+  handed_out: status, side
+  decode_lean_pod_with_constraints: raw
+  decode_device_claims: spec, status
 sources.kube.extender_proxy:
   ExtenderPod: '*, namespace, name, port, node=, phase=, ready=, loopback=, service='
   AdminPage: status, body
   find_replicas: api, namespace, *, service=
   get_page: client, replica, path, *, query=, timeout=
+  ForwardingForbidden: '*args'
 sources.kube.informers:
   OnChange: '*args, **kwargs'
   ReflectorTiming: '*, clock=, seed='
@@ -3478,16 +3551,17 @@ sources.recordings.format:
   for_recording: snapshot, *, keep_ended=
   HistoryLine: '*, kind=, at, values='
   differs: old, new
+  digest_of: kind, query
 sources.recordings.reading:
   RecordedSeries: '*, row, values, failed_steps=, times='
   Recording: '*, header, snapshot, times, changes=, series=, truncated=, from_snapshot='
-  read_recording: path
+  read_recording: path, *, whole=
 sources.recordings.recorder:
   RecordingTooLargeError: '*args'
   NoSignalsError: '*args'
   SignalSampler: '*args, **kwargs'
   PrometheusSampler: policy, source, clock
-  MetricsServerSampler: policy, api
+  MetricsServerSampler: policy, api, *, beside=
   ClusterRecorder: '*, path, api, clock, namespace, samplers, stop, warn, masked='
 sources.runtime:
   Clock: '*args, **kwargs'
@@ -3533,7 +3607,7 @@ sources.signals.prober:
   main: ''
 sources.signals.slack:
   SlackWorker: '*args, **kwargs'
-  SlackPoller: policy, pods, *, clock=, decoding=, open_child=, by_workload=, start_worker=
+  SlackPoller: policy, pods, *, clock=, decoding=, open_child=, by_workload=, start_worker=, windows=, rests=
   placement_messages: told, places
 sources.signals.slack_worker:
   PipeClosed: '*args'
@@ -3555,6 +3629,7 @@ sources.text_files:
 extender.packed_calls:
   filter_packed: pod, names, view, table
   score_packed: names, table, ratings, pod=
+  score_fullest: pod, names, view, table
 extender.packed_names:
   PackedNames: text, count
   IndexedNames: text, data, starts, lengths
@@ -3563,20 +3638,24 @@ sources.kube.catching_up:
   catch_up: api, kind, known
 sources.kube.trimming:
   trimmed_list: payload
+  is_one_cordoned_node: payload
 sources.prometheus.columns:
   Columns: labels, counts, times, values
   ColumnarSeries: initlist=
   decode_columns: body, expected
 bayplan.assess.advice:
-  Invocation: '*, arguments=, kubeconfig=, context='
+  Invocation: '*, arguments=, kubeconfig=, context=, namespace=, registry=, values=, wrote_values='
   write_policy_text: assessment, prometheus
   next_commands: assessment, written, given
   setup_lines: assessment, prometheus
   gains_from_drains: assessment
+  scope_lines: layout
+  prometheus_lines: signals, given
 bayplan.assess.assessment:
   Assessment: '*, at, pods, has_nodes, basis, prometheus_url, use, seconds, overloads, misplaced, stuck, waiting, gain, mobility, unknown, consolidation=, by_signals=,
-    judged_by=, estimated_for=, hot_now=, drains=, layout=, partial=, health=, workloads=, requests=, proposals=, price=, knows_budgets='
-  assess_cluster: inputs, *, past, chosen=, namespace=, asked=
+    judged_by=, estimated_for=, hot_now=, drains=, layout=, partial=, health=, workloads=, requests=, proposals=, price=, knows_budgets=, missing_nodes=, unsized=,
+    saving_doubt=, input_doubt=, writes='
+  assess_cluster: inputs, *, past, chosen=, namespace=, asked=, writes=
   as_json: assessment, *, policy, commands
   default_choice: ''
 bayplan.assess.fewer_nodes:
@@ -3585,6 +3664,9 @@ bayplan.assess.fewer_nodes:
   needs_use: inputs
   consolidate_inputs: inputs, chosen, search, *, use
   peak_standings: use, policy
+  why_not_judged: inputs
+  find_unsized: cluster
+  why_requests_mislead: answer, cluster
 bayplan.assess.gain:
   Gain: '*, start, end, nodes, overload_without, overload_with, moves, cluster_full'
   PresentCluster: '*, cluster, occupancy, workloads, movable'
@@ -3592,7 +3674,7 @@ bayplan.assess.gain:
 bayplan.assess.inputs:
   AssessInputs: '*, cluster, source, basis, prometheus_url=, unknown=, hot_now=, server_version=, snapshot=, surroundings='
   read_live: api, stack, *, prometheus
-  read_saved: paths, stack, *, prometheus
+  read_saved: paths, stack, *, prometheus, whole=
   policy_of: chosen, inputs
   with_snapshot: inputs, snapshot, *, keep_load
   prometheus_inputs: cluster, use, url, unknown
@@ -3613,9 +3695,9 @@ bayplan.assess.pods:
   find_waiting: cluster, occupancy
   find_mobility: cluster, policy
 bayplan.assess.report:
-  render_report: assessment, *, policy, commands
+  render_report: assessment, *, policy, commands, values=
 bayplan.assess.screen:
-  screen_lines: assessment, commands
+  screen_lines: assessment, commands, *, wrote_values=
 bayplan.assess.wording:
   Detail: subject, text, notes=
   Section: headline, details=, is_gain=, is_whole=
@@ -3646,6 +3728,7 @@ bayplan.doctor.enrolment:
   is_installed: installation
   can_be_enrolled: installation, pod
   enrolment_step: installation, pods
+  opt_in_step: policy, namespaces
 bayplan.doctor.history:
   check_history: policy, source, inventory, *, at
 bayplan.doctor.rules:
@@ -3661,6 +3744,7 @@ bayplan.doctor.scope_fixes:
 bayplan.doctor.state:
   check_pause: reader
   check_state: reader
+  why_starting: reader, status
 bayplan.doctor.surge:
   check_component: installation
   why_unfenced: installation, account, *, fence, fenced=
@@ -3678,10 +3762,13 @@ bayplan.explain.load:
   LoadUnreadableError: '*args'
   LoadReader: api, pool, policy, prometheus
   measured_scores: row
-  describe_load: scores, full_at=
+  describe_load: scores, full_at=, *, pressure=
   reported_users: report, node, resource, *, pods, policy, now
   describe_user: user
   full_shares: policy
+  measured_pressure: row
+  newest_scores: found
+  newest_pressure: found, node
 bayplan.explain.replacement:
   replacement_differences: pod, cluster, scheduler
 bayplan.importing.command:
@@ -3724,7 +3811,7 @@ bayplan.interrupts:
   interruptible: ''
   stop_on_signals: stop=
 bayplan.status.moves:
-  describe_moves: records
+  describe_moves: records, *, acting=
   describe_plan: plan
 bayplan.status.printing:
   render: status
@@ -3819,7 +3906,7 @@ descheduler.plans.nominations:
   Nominator: api, plan
   pending_nominations: plan, cluster
 descheduler.plans.posing:
-  SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, purpose=, for_room=, only_if_quiet=, start='
+  SolveInput: '*, situation, time_limit, policy_hash=, solved=, relief=, measured=, resting=, purpose=, for_room=, only_if_quiet=, start=, named=, give_way=, to_judge='
   ComputedPlan: '*, plan=, why_none=, refusal=, built=, solution=, state=, seconds=, question=, skipped_load='
   GivenMoves: '*, targets, surge_only='
   given_moves: question
@@ -3944,6 +4031,10 @@ policies.eviction.benefit:
   is_due: record, now
   MeasuredUse: '*, nodes, pods'
   judge_moves: moves, use, *, cluster, policy
+  beneficiary: record
+  with_newest_slack: record, slack
+  was_proposed_for_load: record
+  describe_effect: record, benefit
 policies.eviction.bystanders:
   ReliefCheck: overload, forecast, check, _too_small=
   check_relief: victim, overload, context, *, check, forecast
@@ -3961,6 +4052,9 @@ policies.eviction.forecast:
   forecast_cluster: situation, standings, troubled
   awaiting_replacement: situation
   representative_pod: record, situation
+  is_fully_measured: standing
+  forecast_of: context
+  without_moves: context, occupancy
 policies.eviction.gains:
   ForecastGain: '*, otherwise=, by_node=, rejects=, is_needed=, check_timing=, check_landing=, advise='
   check_needed: candidate, forecast
@@ -3980,6 +4074,7 @@ policies.eviction.memory:
   MemoryOutlook: '*, pods=, growth='
   memory_outlook: wanted, use, past, *, cluster, policy, origins
   bytes_at_limit: node, cluster, policy
+  grows_steadily: values, times
 policies.eviction.moves:
   MoveState: '*, context, failure=, troubled=, rules='
   surge_of: record
@@ -3996,7 +4091,8 @@ policies.eviction.moves:
   after_undoing: record, *, obstacle, evicted
   cause_of_ending: record, policy, *, now
 policies.eviction.obstacles:
-  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown=, past_memory=, settled=, past_cpu=, pod_memory_failure='
+  EvictionCase: '*, context, history=, pod_use=, measured=, standings=, use=, siblings_unknown=, past_memory=, settled=, past_cpu=, pod_memory_failure=, newest=,
+    pod_pressure='
   EvictionVerdict: '*, proposed, wanted, declined, refusals, destination, no_surge=, surge_drawback='
   judge_eviction: case, uid
   unproposed_candidate: case, uid
@@ -4010,6 +4106,7 @@ policies.eviction.optional_moves:
   optional_candidate: pod, reason, given, *, gain=
   gain_in: aim
   gain_in_evenness: useless, is_needed
+  worse_to_scheduler: candidate, forecast
 policies.eviction.overload_gain:
   capacities: nodes, resource, signals
   OverloadGain: resource, model, pressure=, otherwise=
@@ -4043,6 +4140,8 @@ policies.eviction.rails.failed_starts:
   find_unstarted: ref, context
   recently_unstarted: context
   check_failed_surge: candidate, context
+  stopped_namespaces: context
+  nodes_with_failed_starts: pod, context
 policies.eviction.rails.resting:
   check_resting: candidate, context
   resting_rules: context
@@ -4092,13 +4191,15 @@ policies.eviction.rule_scope:
 policies.eviction.rules.expected_overload:
   build: settings
   propose: given, *, settings
+  pressure_by_node: analysis, resource
 policies.eviction.rules.low_utilization:
   build: settings
 policies.eviction.rules.memory:
   build: settings
+  running_out: analysis
 policies.eviction.rules.rule:
-  RuleInput: cluster, policy, analysis, shared=, settings=
-  Rule: '*, name=, propose, needs_signals=, gain=, action=, otherwise=, is_local=, settings='
+  RuleInput: cluster, policy, analysis, shared=, settings=, rule=, only_unlisted=
+  Rule: '*, name=, propose, needs_signals=, gain=, action=, otherwise=, is_local=, rations=, settings='
 policies.eviction.rules.soft_placement:
   build: settings
 policies.eviction.rules.stuck:
@@ -4122,6 +4223,7 @@ policies.eviction.swaps:
   swapping_rules: policy
   stuck_proposals: outcomes, policy, *, now
   find_swaps: stuck, forecast, measure
+  turn_at: now, policy
 policies.feasibility.preferences:
   preferences_of: pod
   avoids: constraints, taint
@@ -4168,6 +4270,7 @@ policies.feasibility.violations.base:
   constrained_pods: occupancy
   domain_of: pod, key, occupancy
   by_disruption: pod
+  broken_groups: occupancy, terms_of, is_broken
 policies.feasibility.violations.landing:
   harmful_nodes: pod, replacement, occupancy, check
   possible_nodes: pod, replacement, occupancy, *, surge
@@ -4193,6 +4296,7 @@ policies.model.presets:
   preset_names: ''
   preset_text: name
   preset_purpose: name
+  builds_on: name, base
 policies.model.rules.base:
   condition_status: value
   RuleNamespaces: '*, include=, exclude='
@@ -4216,6 +4320,7 @@ policies.model.rules.soft:
   PreferredPodAffinityRule: '**data'
   SoftTopologySpreadRule: '**data'
   DuplicatesRule: '**data'
+  EvenOutRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination='
 policies.model.rules.stuck:
   TooManyRestarts: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, threshold=, states=, includeInitContainers='
   FailedPods: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, olderThan=, reasons=, exitCodes=, includeInitContainers='
@@ -4272,6 +4377,7 @@ policies.plans.consolidation.nodes:
   why_not_yet: node, context
   is_control_plane: node
   may_attract_pods: node, policy
+  why_runs_control_plane: node, context
 policies.plans.consolidation.opening:
   Opening: cause, message
   why_abandoned: node, *, namespace, now
@@ -4307,11 +4413,12 @@ policies.plans.consolidation.spare:
   Pool: '*, nodes, extra_pods='
   find_pools: context, occupancy, *, among
   fitting_nodes: requests, free
-  largest_extra_pods: pool, free, *, among
+  largest_extra_pods: pool, free, *, among, before=
   pods_without_node: context, out_of_service
   place_pods: pods, occupancy, *, among, rank
   highest: values, among
   kept_places: context
+  free_room: context
 policies.plans.purposes.base:
   PlanPurpose: ''
   PlacePendingPods: ''
@@ -4333,12 +4440,12 @@ policies.plans.purposes.violations:
 policies.plans.surges:
   check_surge_instead: refusal, candidate, context, *, resting
   TargetRoom: plan, context
-  order_surges: plan, context, *, surge_only
+  order_surges: plan, context, *, surge_only, tight=
   can_surge: step, context
   why_order_fails: plan, context
   check_target_is_free: plan, step, context
 policies.scope:
-  PodScope: '*, scope, selector, own_namespace, cluster=, by_label='
+  PodScope: '*, scope, selector, own_namespace, cluster=, by_label=, listing=, as_if_listed='
   owners: pod
   workload_of: pod
   steers: record, *, now, avoid_source
@@ -4349,11 +4456,11 @@ policies.scope:
   wanted_enrolment: current, policy, *, own_namespace, live
   labelled_namespaces: cluster
   uses_enrolment: cluster, policy
-  with_enrolment: cluster, enrolment
+  with_enrolment: cluster, enrolment, policy=
   was_enrolled: pod
   opts_out: pod, cluster
-  why_not_opted_in: pod, cluster
-  scheduler_by_enrolment: pod, cluster
+  why_not_opted_in: pod, cluster, policy=
+  scheduler_by_enrolment: pod, cluster, *, assumed=
   next_scheduler: pod, cluster
   relies_on_enrolment: pod, policy
   is_stranded: pod
@@ -4361,6 +4468,11 @@ policies.scope:
   excluded_nodes: nodes, policy
   left_out_nodes: nodes, policy, *, measured=
   nodes_with_series: history
+  protected_namespaces: policy, own_namespace
+  opted_in_namespaces: cluster, policy
+  is_unbound: pod
+  is_fargate: node
+  is_serverless: node
 policies.scoring.estimating:
   estimate_use: history, *, signals, requested, turns
   estimate_use_of: by_node, history, *, signals, ratios_for
@@ -4392,16 +4504,17 @@ policies.scoring.overload:
   exposure: nodes, *, pods_per_node
   placement_scores: added
   matters: nodes, source, use
+  expected_misses: load, limits, model
 policies.scoring.ranking:
   ExpectedLoad: '*args'
-  RiskRanking: standings, estimator, workloads, buoyancy
+  RiskRanking: standings, estimator, workloads, buoyancy, *, tolerances=
   Ratings: '*, below=, scores=, capped=, left_out=, ranking=, sick='
   Rating: below=, score=, capped=
   rate_node: standing, *, filter_below
   rate_all: standings, *, filter_below
 policies.values.consolidation:
-  StayReason: '*, CONTROL_PLANE=, NOT_SELECTED=, UNUSABLE=, PROTECTED=, EVENED_OUT=, PINNED=, LOCAL_DATA=, KEPT_ROOM=, NEW=, RESTING=, NEEDED=, MARGIN=, CONSTRAINT=,
-    NO_ROOM=, NOT_CHOSEN='
+  StayReason: '*, CONTROL_PLANE=, NOT_SELECTED=, UNUSABLE=, PROTECTED=, EVENED_OUT=, DAEMONS=, PINNED=, LOCAL_DATA=, KEPT_ROOM=, NEW=, RESTING=, NEEDED=, MARGIN=,
+    CONSTRAINT=, HEADROOM=, NO_ROOM=, NO_PLAN=, NOT_CHOSEN='
   Pin: '*, uid, pod, rail, message, lasting='
   Stay: '*, reason, message, pins='
   Move: '*, uid, pod, workload, source, target, surge_only=, serves=, by_drain='
@@ -4411,7 +4524,7 @@ policies.values.consolidation:
   PinGain: '*, nodes, saving, workloads, changes'
 policies.values.controls:
   Pause: '*, by=, at=, reason='
-  Controls: '*, pause=, schedulers=, unreadable=, rejection=, lasting_stops=, unreached='
+  Controls: '*, pause=, schedulers=, unreadable=, rejection=, lasting_stops=, unreached=, replica_lists='
 policies.values.enrolment:
   Enrolment: '*, enabled=, stopped=, include=, exclude=, working=, message='
 policies.values.formatting:
@@ -4425,6 +4538,7 @@ policies.values.formatting:
   format_count: count, noun
   format_alternatives: items
   name_some: names, *, most=
+  format_milliseconds: seconds
 policies.values.handover:
   OpenCause: '*, NOT_REMOVED=, NOT_EMPTIED=, CANNOT_EMPTY=, POD_PENDING=, HOT_NODE=, PAUSED=, SWITCHED_OFF=, POLICY_REJECTED=, BLIND=, STOPPED=, SHUTDOWN=, ABANDONED=,
     GIVEN_BACK='
@@ -4447,23 +4561,27 @@ policies.values.index:
   ClusterIndex: cluster, records, *, left_out=
   bound_node: pod
   occupied_node: pod
+  PodGroup: pods=, epoch=, notes=
+  labels_key: pod
 policies.values.status:
   State: '*, PAUSED=, POLICY_REJECTED=, NO_RIGHT_TO_EVICT=, BLIND=, STOPPED=, RESTING=, OBSERVING=, ACTING='
   Status: causes, kinds=, pause=
-  CauseKind: '*, PAUSE_COMMAND=, LISTING=, NO_HISTORY=, NO_EXTENDER=, OTHER='
+  CauseKind: '*, PAUSE_COMMAND=, LISTING=, NO_HISTORY=, NO_EXTENDER=, NAMESPACE_STOPPED=, RUN_ERROR=, OTHER='
+  is_starting: state, kind, *, builds_history
 policies.values.surges:
   Detachment: '*, template_hash, move=, deadline=, controlled='
   SurgePhase: '*, RECORDED=, DETACHED=, LANDED=, EVICTING=, GIVING_BACK=, DONE=, UNDONE=, ABANDONED=, OBSERVED='
-  Cause: '*, NOT_DETACHED=, NOT_CREATED=, UNSCHEDULABLE=, NOT_READY=, BAD_NODE=, REFUSED=, HALTED=, DRAIN=, WORKLOAD_CHANGED=, POD_ENDED=, PLAN_ENDED='
-  Surge: '*, phase, started_at=, deadline=, generation=, plan=, confined=, cause=, message=, replicas=, added=, standby=, called_at=, stalled='
-  Strategy: '*, recreate=, max_surge=, paused=, min_ready_seconds=, generation=, plain='
+  Cause: '*, NOT_DETACHED=, NOT_CREATED=, UNSCHEDULABLE=, NOT_READY=, BAD_NODE=, LOST_CONSTRAINT=, REFUSED=, HALTED=, DRAIN=, WORKLOAD_CHANGED=, POD_ENDED=, PLAN_ENDED='
+  Surge: '*, phase, started_at=, deadline=, generation=, plan=, confined=, cause=, message=, replicas=, added=, standby=, called_at=, stalled=, postscript='
+  Strategy: '*, recreate=, max_surge=, max_unavailable=, paused=, min_ready_seconds=, generation=, plain='
   Autoscaler: '*, name, max_replicas, memory_ratio='
 policies.values.taints:
   belongs_to_drain: key
   is_temporary: key
   is_selected: taint, *, included, excluded
 policies.values.templates:
-  PodTemplate: '*, controller_uid, selector=, edited=, labels=, node=, scheduler_name=, request_parts=, constraints=, soft_spread=, claims=, probed=, empty_dirs='
+  PodTemplate: '*, controller_uid, selector=, edited=, labels=, node=, scheduler_name=, request_parts=, constraints=, soft_spread=, claims=, device_claims=, probed=,
+    empty_dirs=, job='
 simulator.autoscaling.fitting:
   FitSimulation: cache, daemon_sets
   is_daemon: pod
@@ -4479,6 +4597,7 @@ simulator.controllers.budgets:
 simulator.controllers.daemons:
   DaemonSets: ''
   daemon_pod: daemon_set, node
+  ScheduledDaemonSets: '*, named_by_node='
 simulator.controllers.ranking:
   ready_since: pod
   in_deletion_order: pods, *, related, now
@@ -4513,6 +4632,7 @@ simulator.estimate.rails:
   ModelRails: cluster, eviction
 simulator.kube.enrolment:
   enrol: kind, raw, store
+  is_selected: namespace, store
 simulator.kube.quotas:
   quota_use: quota, store
   check_quotas: pod, store
@@ -4552,6 +4672,10 @@ sources.input_files:
   read_input: path, *, limit=
   parse_foreign_yaml: content, *, appended=, repeated=
   line_at: content, offset
+  reading_errors: kind=
+  refuse_large_file: path, *, limit
+  unpacked: file
+  read_rest: stream, *, limit, head=
 sources.kube.consolidation_report:
   encode_consolidation: report
   encode_closed: nodes
@@ -4566,7 +4690,7 @@ sources.kube.enrolment:
   StoredEnrolment: value=, metadata=
   read_enrolment: api, namespace
   write_enrolment: api, namespace, stored, value
-  scheduler_is_live: api, namespace, *, now
+  scheduler_is_live: api, namespace, *, now, grace=
   admission_enrols: api, namespace
   stranded_pods: api
   EnrolmentReader: api, namespace, clock
@@ -4580,8 +4704,9 @@ sources.kube.leases:
   served_schedulers: raw
   heartbeat_prefix: policy
   is_live: raw, now, *, grace=
+  encode_enforce: names
 sources.kube.quotas:
-  quota_shortfall: quota, pod
+  quota_shortfall: quota, pod, *, copies=
 sources.kube.replicas:
   replica_test: owner, ref, find
   speaks_for_siblings: replica
@@ -4595,6 +4720,7 @@ sources.kube.surroundings:
   read_surroundings: api, pod
   MoveReader: api, server_time
   find_scaled_budget: api, pod
+  find_full_quota: api, pod, *, copies=
 sources.kube.transport:
   proxy_from_environment: url
   open_pools: configuration, *, proxy
@@ -4629,7 +4755,7 @@ sources.prometheus.proxied:
 sources.signals.allocatable:
   share_of_allocatable: used, available, nodes, *, resource
 sources.signals.history:
-  HistoryCache: ''
+  HistoryCache: '*, name=, key=, store='
 sources.signals.kubelet_reader:
   KubeletReader: policy, poller, inventory
 sources.signals.past_use:
@@ -4665,18 +4791,20 @@ sources.workers:
   WorkerError: '*args'
   WorkerTimeoutError: '*args'
   StopFlag: '*args, **kwargs'
-  Worker: module, *arguments, stop_interval=
+  Worker: module, *arguments, stop_interval=, kept=
   parent_connection: ''
   spawn_with_pipe: module, *arguments
   spawn_module: module, *arguments, **options
   WorkerHandle: '*args, **kwargs'
+  ParentLine: connection
 bayplan.assess.drains:
-  DrainedPod: '*, pod, node, with_drains, without_drains'
+  DrainedPod: '*, pod, node, with_drains, without_drains, needs_node=, needs_naming='
   DrainOutlook: '*, enabled, why_off, with_drains, without_drains, pods'
-  preview_drains: cluster, policy, *, namespace, has_nodes, has_all_pods=
+  preview_drains: cluster, policy, *, namespace, has_nodes, has_all_pods=, provider=
+  with_missing_nodes: cluster
 bayplan.assess.export:
   as_csv: rows
-  as_json: assessment, *, policy, commands
+  as_json: assessment, *, policy, commands, values=
 bayplan.assess.fitting.autoscalers:
   AutoscalerAdvice: '*, settings=, against_drains=, against_steering='
   advise_on_autoscalers: inputs, api, preset
@@ -4688,6 +4816,7 @@ bayplan.assess.fitting.distribution:
   chart_values: cluster, version, *, on_hosts
   KubeletCertificates: signed=, evidence=
   find_kubelet_certificates: api, cluster, version
+  is_talos: api, cluster
 bayplan.assess.fitting.series:
   Needed: '*, POD_CPU=, POD_MEMORY=, PAGE_CACHE=, MACHINE=, NODE_CPU=, NODE_MEMORY=, CPU_PRESSURE=, IO_PRESSURE='
   find_missing: use, cluster, preset
@@ -4695,7 +4824,7 @@ bayplan.assess.fitting.series:
   resource_lines: missing, preset
   nested: key, lines
 bayplan.assess.fitting.signals:
-  SignalsChoice: '*, url=, selector=, missing=, ports=, why_kubelets=, certificates=, warnings='
+  SignalsChoice: '*, url=, selector=, missing=, ports=, why_kubelets=, certificates=, warnings=, metrics_server=, latency_url=, or_kubelets='
   choose_signals: inputs, api, preset
   is_local: url
 bayplan.assess.health:
@@ -4713,7 +4842,7 @@ bayplan.assess.installation:
   with_installation: inputs, api, chosen, *, namespace
 bayplan.assess.layout:
   Layout: '*, WEBHOOK=, BASE=, HOST=, ALONE='
-  LayoutChoice: '*, name=, why=, version=, managed_by=, schedulers=, served=, by_label=, warnings=, signals=, autoscalers=, pods=, values=, obstacle='
+  LayoutChoice: '*, name=, why=, version=, managed_by=, schedulers=, served=, by_label=, warnings=, signals=, autoscalers=, pods=, values=, obstacle=, instead=, platform='
   choose_layout: inputs, *, pods_wait, asked=
 bayplan.assess.live_inputs:
   with_server_version: inputs, api
@@ -4724,9 +4853,10 @@ bayplan.assess.mobility:
   PodVerdicts: cluster, policy, *, namespace, enrolled, served
   find_mobility: cluster, policy, *, namespace=, enrolled=, served=
   describe_hold: refusal, pod, context
+  sign_of: pod, context
 bayplan.assess.outline:
   outline: assessment
-  steps_title: assessment
+  steps_title: assessment, commands=
 bayplan.assess.policy_text:
   write_policy_text: assessment, prometheus
 bayplan.assess.proposals:
@@ -4734,7 +4864,7 @@ bayplan.assess.proposals:
   Proposals: '*, pods=, movable=, more=, settings='
   propose_settings: verdicts
 bayplan.assess.reading:
-  read_files: paths, stack, *, given, prometheus=
+  read_files: paths, stack, *, given, prometheus=, whole=
   read_cluster: api, stack, *, namespace, given, prometheus=
 bayplan.assess.releases:
   Release: '*, settings, pods, names, volumes'
@@ -4748,6 +4878,7 @@ bayplan.assess.remedies:
 bayplan.assess.summary:
   Statement: gist, sentence
   summarise: assessment
+  why_gain_is_open: assessment
 bayplan.assess.surroundings:
   Surroundings: '*, saved=, live='
 bayplan.assess.usage:
@@ -4758,8 +4889,9 @@ bayplan.assess.usage:
 bayplan.assess.workloads:
   Method: '*, SURGE=, EVICTION=, NONE=, UNKNOWN='
   Movement: method, why=, change=
-  WorkloadRow: '*, ref, pods, ready, movable, cpu, memory, moves, why, drain, drain_with_bayplan, drain_why, change, review, loses_data'
-  WorkloadTable: verdicts, drains, *, occupancy
+  WorkloadRow: '*, ref, pods, ready, movable, cpu, memory, moves, why, drain, drain_with_bayplan, drain_why, change, review, loses_data, requests=, needs_node=, loses=,
+    needs_naming='
+  WorkloadTable: verdicts, drains, *, occupancy, requests=
 bayplan.crontab:
   Crontab: '*, starts, days, months, weekdays, either_day'
   split_fields: text
@@ -4812,6 +4944,8 @@ bayplan.doctor.steering:
   check_replicas: installation
   check_fences: installation
   check_calls: installation
+  is_called_for_pods: entry
+  served_namespaces: installation, labels
 bayplan.doctor.webhook_calls:
   read_namespaces: installation
   infer_cause: installation, container, entry, *, values, timed_out
@@ -4820,7 +4954,7 @@ bayplan.explain.drains:
 bayplan.explain.live_drains:
   LiveDrainPreviewer: '*, api, pool, objects, namespace, missing'
 bayplan.explain.live_inputs:
-  eviction_context: cluster, policy, records, namespace, *, measured
+  eviction_context: cluster, policy, records, namespace, *, measured, tolerances=
   LiveInputs: api, pool, *, namespace, policy
 bayplan.explain.reported:
   ServiceFindings: inputs, case, placement
@@ -4828,6 +4962,7 @@ bayplan.explain.saved_inputs:
   SavedInputs: snapshot, *, namespace, policy
 bayplan.explain.steering:
   explain_steering: pod, context
+  explain_sampling: pod, policy, placement
 bayplan.holds:
   read_holds: api, namespace, settings, *, halted, only=
 bayplan.importing.running:
@@ -4858,12 +4993,15 @@ bayplan.policy_choice:
   installed_or: default, api, namespace, *, expected=
   with_installations: chosen, api, namespace
 bayplan.powers:
-  Right: words, verb, resource, for_gates=
+  Right: words, verb, resource, for_gates=, own_namespace=
   powers_of: policy
   describe_powers: powers
+  lists_of: policy
+  describe_lists: lists
 bayplan.providers:
   find_provider: cluster, server_version
   runs_own_scheduler: cluster
+  is_replaced_first: node, provider
 bayplan.schedulers:
   FoundScheduler: name, pods, at_admission=
   find_schedulers: cluster, pods=
@@ -4871,8 +5009,10 @@ bayplan.schedulers:
   describe_admission: found
 bayplan.status.granted:
   granted_rights: installation, policy, pool
-  enrolled_namespaces: installation
+  enrolled_namespaces: installation, policy=
   steered_namespaces: installation, policy
+  is_fenced_to_observe: installation
+  fenced_lists: installation, policy
 descheduler.consolidation.answers:
   CancelledError: '*args'
   Answers: latest=, _state=, _policy_hash=, _solved_at=, _due_at=, _dip=, _single=, _searched=, _peaks=
@@ -4903,10 +5043,11 @@ descheduler.consolidation.load:
 descheduler.consolidation.placement:
   PlacementGuards: layout, *, closed
 descheduler.consolidation.problem:
-  PosedConsolidation: '*, survey, layout, problem, unit_price, zone_keepers='
+  PosedConsolidation: '*, survey, layout, problem, unit_price, zone_keepers=, requested=, confined=, limits='
   pose: survey, *, zones=
+  intent_of: survey
 descheduler.consolidation.recheck:
-  check_moves: context, moves, nodes, *, measured
+  check_moves: context, moves, nodes, *, measured, when_found=
 descheduler.consolidation.surge_checks:
   find_checking_surges_last: question, find
 descheduler.consolidation.survey:
@@ -4922,7 +5063,7 @@ descheduler.consolidation.zones:
 descheduler.cycle.dependencies:
   MeasurementSink: '*args, **kwargs'
   CycleDependencies: '*, api, clusters, signals, keeper, reporter, events, metrics, clock, leads, stopping, policy, pause, own_namespace, seed=, rules=, gate=, ask=,
-    tell_plans=, rejection=, tell_handover=, stops=, warm_up='
+    tell_plans=, rejection=, tell_handover=, tell_misses=, stops=, holds=, plans=, warm_up='
 descheduler.cycle.enrolment:
   EnrolmentKeeper: '*, api, namespace, clock, leads, wait'
   wait_for_admission: api, namespace, *, enrols, wait
@@ -4936,11 +5077,12 @@ descheduler.cycle.scored_nodes:
 descheduler.cycle.sightings:
   SightingKeeper: reporter, *, leads
 descheduler.cycle.signals:
-  CycleSignals: open_reader, *, rules, timed
-  judge: state, open_reader
+  CycleSignals: open_reader, *, rules, timed, pause=, learn=, last_measured=
+  judge: state, open_reader, *, share=
   measure_pods: pods, *, state, open_reader
 descheduler.cycle.state:
-  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed=, idle=, expected=, controls=, top_users='
+  CycleState: '*, cluster, ledger, policy, history, world=, standings=, coverage=, troubles=, mixed=, idle=, expected=, controls=, top_users=, samples=, lookups=,
+    passed_over=, repeated=, replacements=, for_unlisted='
   evaluate: cluster, ledger, history, policy, *, inhabitants=
   without_signals: cluster, ledger, policy
   inventory_of: cluster, inhabitants=
@@ -4951,6 +5093,11 @@ descheduler.cycle.state:
   stranded_pods: outcomes, troubled, urgent=
   without_destination: outcome
   collect_measurements: scene, *, pods, workloads
+  propose_for_unlisted: state, rules, *, context
+  rules_for_nodes: policy
+  refuse_whole_nodes: state, context
+  slack_after_moves: state
+  use_by_uid: analysis, resource, grid
 descheduler.cycle.status:
   status_of: state, context, outcomes, *, denied=
   automatic_stops: context
@@ -4958,7 +5105,7 @@ descheduler.cycle.status:
   record_cycle: metrics, scene, result, *, situation
   grids: history
 descheduler.cycle.steps:
-  Recheck: tools, scene, again, at
+  Recheck: tools, scene, again, at, newest=
   Cycle: tools
 descheduler.cycle.surges:
   CycleMoves: deps
@@ -5016,6 +5163,7 @@ descheduler.moves.evicting:
   draft_record: victim, *, policy_hash
   EvictionGate: ''
   ReservationWaiter: '*, api, namespace, clock, pause'
+  noting_gap: victim, context
 descheduler.moves.obstacles:
   ObstacleFinder: api, *, clock, namespace
 descheduler.moves.rereading:
@@ -5047,21 +5195,23 @@ descheduler.process.probes:
 descheduler.process.service:
   NotLeading: '*args'
   CrdsMissing: '*args'
-  CycleRunner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval=, listeners='
+  CycleRunner: '*, cycle, keeper, elector, policy, metrics, clock, stop, interval=, listeners=, is_reported='
   report_rejected_policy: api, cause, *, namespace, holder
   OpenSignals: '*args, **kwargs'
   PolicySource: '*args, **kwargs'
-  DeschedulerConfig: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves=, open_solver=, run_probes='
+  DeschedulerConfig: '*, api, policy, open_signals, namespace, holder, clock=, stop=, interval=, seed=, failed_solves=, keeper_image=, open_solver=, run_probes='
   LoopComponents: '*, watch, plans, runner'
   Process: setting
 descheduler.reporting.decisions:
   DecisionKind: '*, EVICTED=, OBSERVED=, SURGING=, UNKNOWN=, REFUSED='
-  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, answer_kind=, evidence=, surge='
+  EvictionDecision: '*, kind, rule, trouble, node, pod=, workload=, destination=, reason=, rail=, message=, answer=, answer_kind=, evidence=, surge=, sufferers=,
+    holds_node='
   CycleResult: '*, at, mode, policy_hash, leading, duration=, decisions=, landed=, troubles=, status=, moves=, judged=, top_users='
   decisions_of: outcomes, attempts
   notices: result, cluster
   describe_surge: record
   DecisionLogger: '*, warm_up='
+  objective_notices: seen
 descheduler.reporting.events:
   Notice: '*, kind, namespace, name, uid=, reason, message, key=, type='
   about_pod: pod, *, reason, message, key=
@@ -5072,7 +5222,7 @@ descheduler.reporting.events:
 descheduler.reporting.metrics:
   Metrics: ''
 descheduler.reporting.reporter:
-  Reporter: api, *, namespace, clock=
+  Reporter: api, *, namespace, clock=, once=
   encode_state: status, before, *, at
   last_plan: plan
   last_run: result
@@ -5083,8 +5233,8 @@ descheduler.reporting.reporter:
 extender.page.drains:
   HoldWatch: api, memory, *, namespace, clock
 policies.drains.answers:
-  Answer: reason, message, held=, note=
-  answer_eviction: request, pod, hold, context
+  Answer: reason, message, held=, note=, quiet=
+  answer_eviction: request, pod, hold, context, around=
 policies.drains.autoscalers:
   uncounting_annotations: hold, pod, *, has_pdb
   end_of_veto: hold, now
@@ -5095,8 +5245,9 @@ policies.drains.deadlines:
   longest_hold: drainer, node, settings
   deadline_of: hold, settings
   slowdown_of: pods
+  end_by_notice: hold, pod, context
 policies.drains.eligibility:
-  find_drain_halt: policy, controls
+  find_drain_halt: policy, controls, namespace=
   why_out_of_scope: pod, context
   why_not_serving: pod, context
   why_cannot_surge: pod, context
@@ -5110,8 +5261,12 @@ policies.drains.eligibility:
   why_not_needed: pod, context, *, leaving
   why_in_the_way: pod
   needs_own_node: pod
+  is_observed: policy, namespace
+  why_observed: policy, namespace
+  would_have_gone: pod, context, *, at, ready_since_then
+  keeps_serving: pod, node, *, ready_for, now
 policies.drains.holds:
-  HoldState: '*, context, others=, surges=, requested=, failure='
+  HoldState: '*, context, others=, surges=, requested=, failure=, is_growing='
   next_step: hold, state
   in_phase: hold, phase, now, message, cause=
   is_detached_for_drain: pod, namespace
@@ -5119,14 +5274,16 @@ policies.drains.holds:
   why_waiting: hold, pod, context
   as_record: hold
   expired_holds: holds, *, now
+  hidden_siblings: hold, pod, context
 policies.drains.preview:
   Outcome: '*, HANGS=, GAP=, UNKNOWN=, SURGES=, NO_GAP=, STAYS='
   Effect: outcome, message
   PodPreview: pod, held, plain
   kubectl_flags: pod
-  DrainPreviewer: context, *, occupancy=, siblings_unknown=
+  DrainPreviewer: context, *, occupancy=, siblings_unknown=, added=
 policies.drains.summary:
   describe_holds: holds, settings, *, now, halted=
+  was_avoidable: hold, settings
 policies.eviction.halting:
   Halt: state, message
   find_halt: policy, controls
@@ -5135,9 +5292,9 @@ policies.eviction.injected:
   injected_empty_dirs: pod, cluster
 policies.eviction.kept_room:
   Placeholder: '*, namespace, name, uid, labels=, annotations=, owner=, node=, nominated_node=, scheduler_name=, phase=, ready=, created_at=, bound_at=, started_at=,
-    ready_since=, unschedulable_since=, unscheduled=, terminating=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=, requests=, limits=,
-    constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, disks=, devices=, groups=, request_parts=, as_created=,
-    soft_spread=, detached=, health='
+    ready_since=, unschedulable_since=, unscheduled=, terminating=, grace_ends_at=, gated=, static=, grace_seconds=, priority=, priority_class=, preempts=, pauses=,
+    requests=, limits=, constraints=, local_storage=, node_volumes=, claims=, read_only_claims=, writable_shares=, data_store=, state_sign=, disks=, devices=, device_claims=,
+    device_problem=, groups=, request_parts=, as_created=, soft_spread=, detached=, health=, deferred='
   scheduler_node_terms: policy
   placeholder: entry, node_terms=
   suits: node, pod
@@ -5156,25 +5313,31 @@ policies.eviction.own_limits:
   explain_pressure: analysis, node
   describe_unknown_use: analysis, pod
   limit_troubles: pod, cores
+  pods_to_check_for_pressure: analysis
 policies.eviction.rails.state:
   check_data_store: candidate, context
   find_second_writer: pod, workload, cluster
   written_volumes: pod, cluster
   is_single: workload
   opts_in: annotation, pod, workload
+  why_store_runs_alone: pod, workload
 policies.eviction.steering:
   why_move_would_miss: victim, forecast
   likelier_landings: victim, ranked, forecast
   node_at_risk: candidate, forecast
   why_plans_would_miss: context
+  likely_node: scores, among, forecast
 policies.eviction.surge_history:
   why_not_again: workload, view
   is_known_standby: workload, view
   why_never_finished: workload, view
   remembered_records: workload, view
+  why_leader_only: workload, view
+  why_grown: workload, view
+  why_constraint_is_at_risk: pod, view, *, surging
 policies.eviction.undoing:
-  Replica: '*, pod, cost=, ready_at=, restarts='
-  ReplicaSetState: '*, old, related, wanted, now'
+  Replica: '*, pod, cost=, ready_at=, restarts=, adopted='
+  ReplicaSetState: '*, old, related, wanted, now, size=, least=, surging='
   Risk: '*, message, cheapen=, evict=, slight='
   find_risk: state, record
   is_orphan: pod
@@ -5188,8 +5351,8 @@ policies.eviction.verdict.destinations:
   promising_destinations: candidate, situation, ranked
 policies.eviction.verdict.intents:
   Nodes: '*, NONE=, LEFT_OUT=, UNMEASURED=, YOUNG=, CLOSED=, TROUBLED=, SICK=, UNSIZED=, EMPTY=, CONGESTED=, CAUSING_REPAIRS=, STEERED=, LEFT_LATELY=, KEPT_ROOM=,
-    RELIEVED='
-  Intent: '*, ignores=, last_resort=, for_load=, needs_signals=, may_congest=, yields_to_relief=, reserves='
+    RELIEVED=, OTHER_PLATFORM=, FAILED_THERE=, SUSPECT='
+  Intent: '*, ignores=, last_resort=, for_load=, cures=, may_slow_services=, needs_signals=, may_congest=, yields_to_relief=, reserves=, waives='
   intent_for: rule, action, policy
   intent_of: candidate, policy
   ForecastGain: '*, otherwise=, by_node=, rejects=, is_needed=, check_timing=, check_landing=, advise=, order=, explain='
@@ -5202,6 +5365,7 @@ policies.eviction.verdict.intents:
 policies.eviction.verdict.judging:
   judge: candidate, forecast
   recheck: victim, situation, standings, troubled
+  check_move: victim, intent, forecast, *, shift, freed
 policies.eviction.verdict.method:
   surge_or_evict: candidate, context, check, *, surge_first, asking=
   explain_no_surge: refusal, why
@@ -5214,8 +5378,11 @@ policies.eviction.verdict.nodes:
   last_resorts: pod, intent, forecast
   nodes_that_cause_repairs: pod, forecast
   nodes_with_kept_room: pod, forecast
+  why_closed: pod, node, intent, forecast
+  nodes_of_other_platforms: pod, occupancy
 policies.model.drains:
-  Drains: '*, enabled=, namespaceSelector=, deadline=, longDeadline=, patientCallers=, maxSurges='
+  Drains: '*, enabled=, enforce=, namespaceSelector=, deadline=, longDeadline=, patientCallers=, heldCallers=, exemptCallers=, fullCapacity=, waitForNodes=, maxSurges=,
+    quiet='
 policies.model.lists:
   operation_of: value
   is_inherited: at
@@ -5233,8 +5400,10 @@ policies.placement.admission:
   node_to_nominate: pod, reservations
   is_nominated_in_vain: pod
 policies.placement.packing:
-  Packing: '*, requested, zones, replicas, coming'
+  Packing: '*, requested, zones, replicas, coming, order='
   choose_fullest_node: pod, names, packing, ratings, *, avoid
+  FullestFirst: ''
+  choose_fullest_row: pod, rows, packing, ratings, *, avoid
 policies.placement.requested_shares:
   RequestedShares: policy, nodes, pods
 policies.plans.claimed:
@@ -5245,6 +5414,7 @@ policies.plans.consolidation.last_pods:
   find_drain_obstacles: pod, context
   release_volumes: pod, ref
   why_too_full_to_drain: node, remaining
+  is_only_observed: pod, context
 policies.plans.consolidation.local_data:
   why_data_is_unknown: cluster
   why_volumes_are_missing: cluster
@@ -5256,20 +5426,24 @@ policies.plans.consolidation.remedies:
 policies.plans.failures:
   without_steps: plan, failed, *, evicted
   overtaken_steps: plan, now, *, before
+  part_for: plan, node
 policies.values.drains:
   Drainer: '*, UNKNOWN=, KUBECTL=, KARPENTER=, CLUSTER_AUTOSCALER=, PATIENT='
   HoldPhase: '*, WAITING=, SURGING=, LANDED=, PASSING=, GIVING_BACK=, EVICTED=, DONE=, CANCELLED='
-  PassCause: '*, OBSERVING=, HALTED=, DEADLINE=, CANNOT_SURGE=, NOT_NEEDED=, FAILED='
-  EvictionRequest: '*, namespace, pod, caller, uid=, dry_run=, opts_out='
-  EvictionHold: '*, pod_uid, pod, namespace, node, workload=, caller=, requested_at=, retried_at=, attempt=, observed=, phase=, changed_at=, drainer=, deadline=,
-    slowdown=, cause=, message=, started_at=, veto_until=, replicas=, replacement=, replacement_uid=, gap=, resource_version='
+  PassCause: '*, OBSERVING=, HALTED=, DEADLINE=, CANNOT_SURGE=, NOT_NEEDED=, FAILED=, STRANDED='
+  EvictionRequest: '*, namespace, pod, caller, uid=, dry_run=, opts_out=, grace_seconds=, has_options='
+  EvictionHold: '*, pod_uid, pod, namespace, node, workload=, caller=, requested_at=, retried_at=, attempt=, release_by=, impatient=, stranded=, observed=, phase=,
+    changed_at=, drainer=, deadline=, slowdown=, cause=, message=, started_at=, veto_until=, replicas=, earlier=, replacement=, replacement_uid=, gap=, stake=, resource_version='
   mark_of: pod_uid, *, namespace
+  Stake: '*, GAP=, HANG='
 policies.values.indexer:
   Indexer: objects
   as_indexer: objects
   index_by: objects, key
-  summarise: objects, key, summary
+  summarise: objects, key, summary, *, only=
   select: objects, test
+  derive: objects, compute, *arguments
+  changed_keys: now, before
 policies.values.node_sizes:
   accelerators_in: resources
   count_accelerators: node
@@ -5279,7 +5453,7 @@ policies.values.sightings:
   Sightings: '*, at=, since='
 policies.values.steering:
   NodeTerm: weight, node, against=
-  Preference: '*, node, alternatives=, avoided=, gated='
+  Preference: '*, node, alternatives=, avoided=, gated=, replaces=, cause='
 policies.values.workload_kinds:
   Replicas: '*, SPEC=, INDIRECT=, UNCOUNTED='
   WorkloadKind: '*, name, api_version=, resource=, watched=, replicas=, through=, delegate=, replaces_at_once=, ordered=, per_node=, finishes=, hash_label=, surges=,
@@ -5341,6 +5515,7 @@ sources.kube.port_forward:
 sources.kube.preferred_terms:
   with_preference: affinity, preference
   without_preference: affinity
+  steered_fields: pod, preference
 sources.kube.rollouts:
   RolloutReader: api, clock
 sources.kube.sightings:
@@ -5363,14 +5538,15 @@ sources.signals.own_series:
   OwnSeries: selector=, doubt=
   find_own_series: source, cluster, resolver
 sources.signals.scrape_intervals:
-  ScrapeIntervals: policy, source, clock, *, also=, sample=
+  ScrapeIntervals: policy, source, clock, *, also=, sample=, beside=
 sources.snapshots.coverage:
   why_partial: objects, cluster
+  describe_lost: files
 sources.snapshots.gathering:
-  Gathered: objects=, file_of=, problems=, passed_over=, saved_at=, yaml_size=
+  Gathered: objects=, file_of=, problems=, passed_over=, saved_at=, yaml_size=, unread=, lost=, parsed_size=
   gather: paths, read
 sources.snapshots.printed:
-  Printed: content, errors=
+  Printed: content, errors=, cut_log_line=
   separate: content
 sources.snapshots.scrubbed:
   restore_uids: objects
@@ -5392,7 +5568,7 @@ webhook.drains.budget:
 webhook.drains.caches:
   Caches: api, policy, *, namespace, clock, health
 webhook.drains.evictions:
-  EvictionReviewer: deps
+  EvictionReviewer: deps, *, defers=
   decode_request: raw
 webhook.drains.notes:
   HoldNotes: store, watched, clock
@@ -5430,3 +5606,732 @@ webhook.tls:
   ServerTls: client_ca=
   CertificateSource: '*args, **kwargs'
   CertificateFiles: directory, tls
+bayplan.assess.fitting.platforms:
+  Part: '*, WEBHOOK=, SECOND_SCHEDULER=, HOST_EXTENDER='
+  Platform: '*, refused=, discouraged=, settings=, first=, warnings=, own_namespaces=, enforces_pod_security='
+  find_platform: api, cluster, version
+bayplan.assess.html.document:
+  render_file: title, body, *, at, intro
+  render_cards: cards
+  render_table: heads, rows, *, of
+bayplan.assess.requests:
+  RequestAdvice: overloads, workloads, occupancy, *, knows_room
+bayplan.assess.values_text:
+  write_values_text: assessment, prometheus, *, registry
+  is_unedited: file
+bayplan.doctor.caller_peers:
+  CallPaths: '*, api_servers, nodes, system_pods, calls, provider=, cilium='
+  propose_peers: paths
+  left_out: peers, api_servers
+bayplan.doctor.devices:
+  check_devices: installation
+bayplan.doctor.fences:
+  check_fences: installation
+  why_unfenced: installation, account, *, fence, fenced=
+bayplan.doctor.idle:
+  find_idle: installation
+  next_steps: installation
+bayplan.doctor.keepers:
+  check_keepers: installation
+bayplan.doctor.kubelets:
+  check_tokens: installation
+bayplan.doctor.objectives:
+  check_objectives: installation
+bayplan.doctor.other_admission:
+  check_order: installation
+  check_refusals: installation
+bayplan.doctor.query_load:
+  QueryLoad: askers
+bayplan.doctor.reach:
+  names_in: expression
+  read_reach: installation
+  check_reach: installation
+  compare_lists: policy, reach
+  check_nominations: installation
+bayplan.doctor.repeats:
+  say_once: texts
+bayplan.doctor.sizes:
+  check_sizes: installation
+bayplan.doctor.webhook_callers:
+  check_callers: installation, *, service
+bayplan.explain.listed:
+  as_judged_in: case, namespace
+  explain_listing: policy, namespace, *, own_namespace
+  why_plans_are_shown: pod, policy
+bayplan.explain.namespaced:
+  choose_workload: cluster, namespace, name, *, kind
+  NamespaceReader: api, pool, namespace, *, missing
+bayplan.explain.namespaced_printing:
+  describe_state: answer
+  describe_moves: moves
+  describe_past: answer, most
+bayplan.explain.services:
+  explain_services: inputs, cluster, pods, *, node
+bayplan.helm:
+  is_published: ''
+  own_kubeconfig: ''
+  cluster_flags: ''
+  helm_command: verb, *flags, namespace=, release=
+bayplan.objective_findings:
+  objective_findings: probes
+bayplan.objective_probes:
+  ObjectiveProbes: '*, policy, goals, here=, reported=, unlisted=, suspects=, lost=, slos='
+  needs_prometheus: workload, policy
+  read_tolerances: api, namespace, *, policy_hash, at
+  probe_objectives: policy, cluster, *, known, connect
+bayplan.report.period:
+  parse_since: text, *, now
+  Period: '*, totals, asked, now, observing=, stopped='
+  period_in: report, *, now, asked=
+bayplan.report.printing:
+  report_lines: period
+  report_html: period
+descheduler.consolidation.causes:
+  lacks_margin: survey
+  breaks_constraint: name
+  find_causes: posed, found, nodes
+descheduler.cycle.confirming:
+  NewestSamples: analysis, reader, at, _by_node=, _without_past=
+descheduler.cycle.gains:
+  add_gains: account, state, ledger
+  node_use: seen, resource
+descheduler.cycle.open_misses:
+  OpenMisses: ''
+descheduler.cycle.plan_requests:
+  PlanRequester: deps, signals, shared
+descheduler.cycle.sharing:
+  SharedSignals: signals, deps
+descheduler.cycle.stuck_nodes:
+  StuckNodes: policy_hash
+descheduler.cycle.tolerances:
+  is_look_due: signals, *, last, now
+  ToleranceKeeper: reporter
+descheduler.cycle.totals:
+  TotalsKeeper: deps
+descheduler.drains.events:
+  HoldEvents: writer, clock
+descheduler.plans.admission:
+  Admission: '*, layout, measured, columns'
+  closed_to_moves: problem, sites
+descheduler.plans.autoscalers:
+  AutoscalerWatch: api, clock
+descheduler.plans.contested:
+  without_contests: built, contests
+descheduler.plans.effort:
+  pods_to_judge: bound, pending, context, *, give_way, stop
+descheduler.plans.keeping:
+  PlanKeepers: deps, plan
+  end_abandoned_keepers: deps, plan, cluster
+descheduler.plans.lower_priority:
+  with_lower_priorities: first, solve
+descheduler.plans.no_plan:
+  NoPlanReporter: memory, unplanned=, unlisted=
+descheduler.plans.outright:
+  OutrightBudgets: '*, in_all=, at_once=, broken_before='
+  without_members: budget, items
+descheduler.plans.own_use:
+  solve_with_own_use: question, solve, *, measure, stop
+  pods_concerned: moved, targets, context
+descheduler.plans.pacing:
+  SearchPace: policy_hash=, _tried=, _since=, _again_at=, _new_at=, _paid_off_at=
+descheduler.plans.partition:
+  PodPartition: '*, movable=, leaving=, pending=, standing=, fixed=, left_out=, surge_only=, cut_short=, shortlist=, tied=, resizing='
+  partition_pods: situation, *, relief=, resting=, rule=, to_judge=
+  check_shared_volumes: pod, context
+  expected_replacements: context
+descheduler.plans.second_solves:
+  solve_in_stages: built, solve
+descheduler.plans.service_limits:
+  ServiceLimits: '*, resource, common, capacity, load, ceilings, keepers, brought, original=, final='
+  limit_steps: known
+descheduler.plans.shortlist:
+  shortlisted_pods: bound, pending, context, *, resting, keep=
+descheduler.plans.surge_limits:
+  within_outright_budgets: built, plan
+  first_problem: built
+  without_stuck_parts: built, plan, stuck
+descheduler.plans.tied_pods:
+  with_tied_pods: partition, context, resting
+  reserve_tied_sites: problem, partition
+descheduler.plans.turns:
+  first_turn: purpose, policy
+  leaves_unheld_pods: purpose, computed
+  has_other_turn: computed
+descheduler.plans.unlisted:
+  UnlistedFindings: _seated=, _why=, _policy_hash=
+descheduler.reporting.totals:
+  with_totals: report, *, count, now
+extender.budget:
+  is_kept_in_vain: cache, *, namespace, name
+extender.detours:
+  DetourTracker: cache
+extender.idling:
+  Idler: clock, *, busy
+extender.page.services:
+  ServiceDescriber: known, *, now
+extender.preferences:
+  PreferenceTracker: cache
+extender.replicas:
+  ReplicaTracker: cache
+extender.standby:
+  Standby: clock, *, spare=
+  SchedulerLease: api, name, *, own_pod, clock, on_handover
+policies.drains.add_ons:
+  is_add_on: pod, policy
+  preempts_others: pod
+  why_in_doubt: pod
+  is_drainer: pod, caller
+policies.drains.added_nodes:
+  AddedNodes: today
+policies.drains.callers:
+  is_listed: caller, patterns
+  why_exempt: caller, settings
+  advice_for: caller, drainer
+  is_playbook: caller, around, settings
+  has_kept_asking: hold
+  is_sign_of_impatience: hold
+  has_stopped_at: hold, drainer, around, *, now
+  gets_another_round: hold, around, *, now
+  why_impatient: new, drainer, around, settings
+policies.drains.new_nodes:
+  may_grow: nodes, workloads, *, now
+  why_no_node_comes: pod, drainer, settings, *, is_growing
+  why_room_stays_short: drainer, settings, *, noticed, is_growing
+policies.drains.notices:
+  is_draining: node
+  is_doomed: node, caller=
+  notice_of: node, drainer, caller=
+  spare_time: node, drainer, caller=, *, shutdown
+  shutdown_time: grace, neighbours, node, drainer
+policies.drains.replacements:
+  with_earlier_pods: hold, context
+  with_replacement: hold, others, context
+policies.drains.room:
+  demand_of: pod
+  OpenRoom: nodes, used_on
+policies.drains.stakes:
+  stake_of: hold, others, context
+policies.drains.stranded:
+  describe: workload
+  is_replica: pod
+  is_sure_to_be_replaced: pod, context
+  has_place: pod, now
+  is_stranded: replicas, now
+  may_return: pod, node
+  needs_free_room: pod, *, lowest_priority
+  blocks_drain: pod, context, replicas=
+policies.drains.surroundings:
+  Surroundings: pod, context
+policies.eviction.arrivals:
+  find_arrivals: records, seen
+  load_to_come: records, measured, seen
+  overloading_surges: records, seen, measure
+policies.eviction.evening.heaps:
+  count_heaps: cluster
+  came_at: pod
+policies.eviction.evening.kept_empty:
+  nodes_kept_empty: pod, context, occupancy
+policies.eviction.evening.piles:
+  recent_evenings: context
+  maybe_piled: context, occupancy, *, serves=
+  Pile: workload, pod, *, context, occupancy
+policies.eviction.jobs:
+  job_of: pod, cluster
+  moves_as_job: pod, context
+  moves_with_siblings: pod, context
+  keeps_checkpoints: pod, cluster
+  why_job_stays: pod, context
+  job_obstacles: pod, job, context
+  evictions_left: pod, context
+  with_willing_jobs: context
+policies.eviction.known_load:
+  Samples: '*, saturation=, rate_windows=, since=, assumed=, use=, failure=, overloading='
+  KnownLoad: '*, measured=, standings=, troubled=, heating=, idle=, expected=, samples=, tolerances='
+policies.eviction.lost_constraints:
+  find_lost_constraint: old, new
+policies.eviction.pace:
+  is_paced_plan: context
+  is_paced: candidate, context
+  most_at_once: candidate, context
+  lacks_probe: pod, context
+  spare_pods: candidate, context
+  scales_up_for: extra, workload, context
+  wave_of: candidate, context
+  open_surges: candidate, context
+  may_join: candidate, context, flying
+policies.eviction.rails.outages:
+  Outages: '*, cluster=, namespaces=, leaves_nothing='
+  find_outages: failed_at, context
+policies.eviction.remedies:
+  opt_in_command: pod, cluster
+  opted_in: pod
+  condition_to_move: pod
+  steps_to_surge: context, would_surge, *, enable, probe
+  with_surge: context, **settings
+policies.eviction.rolling_update:
+  is_stateless: pod, workload, context
+  find_sign: pod, workload, context
+  unreleased_volumes: pod, owner_kind, context
+  waits_instead_of_probe: pod, workload, context
+  ready_wait: pod, workload, context
+policies.eviction.rules.ended_load:
+  nodes_to_confirm: candidates, analysis
+  check_load_lasts: candidate, analysis, newest
+  without_ended_load: proposals, analysis, newest
+policies.eviction.rules.even_out:
+  build: _settings
+policies.eviction.rules.missed_objectives:
+  build: settings
+policies.eviction.services.attempts:
+  service_keys: workload
+  check_attempts: candidate, context, *, is_trial
+policies.eviction.services.cure_gain:
+  cure_model: usual, *, price, pods_per_node
+  CureGain: resource, model, pressure=, otherwise=, trials=
+policies.eviction.services.declared:
+  DeclaredObjective: text, problem=, ignored=
+  declared_objectives: seen, known=
+policies.eviction.services.learning:
+  learn: known, seen, *, earlier_use=
+policies.eviction.services.replicas:
+  Replica: '*, pod, node, use, objective, slack, latency, lasting, is_odd='
+  cpu_use: saturation
+  replicas_by_service: seen
+  unexplained_misses: replicas, curve
+  odd_node: replicas, service
+  lacks_another_resource: seen, node
+policies.eviction.services.residents:
+  residents_of: forecast
+  expected_cpu_use: forecast
+  MissCosts: forecast, nodes
+policies.eviction.surge_steps:
+  MoveState: '*, context, failure=, troubled=, rules='
+  surge_of: record
+  begin: candidate, context, *, plan=
+  in_phase: record, phase, **changes
+  giving_back: record, cause, message
+  after_undoing: record, *, obstacle, evicted
+  ended: record, phase, *, now
+  next_step: record, state
+  after_refusal: record, refusal, state
+  cause_of_ending: record, policy, *, now
+  last_refusal: candidate, context
+  is_halted: context
+  is_stray: marks, moving, *, namespace, now
+  candidate_of: record, pod
+policies.eviction.unlisted:
+  listed_proposals: proposals, policy
+  unlisted_proposals: proposals, real, policy
+  is_observed_node: node, context
+  listed_refusals: outcomes, context
+policies.eviction.verdict.copies:
+  Copies: '*, NONE=, UNREAD=, SCALED_TO_ZERO=, OPTED_OUT=, STRATEGY=, PAUSED=, NO_HASH=, NO_TEMPLATE=, NO_PROBE=, GROUPS_AND_DISKS=, BUDGETS_CHANGE=, NEVER_EVICTED=,
+    BUDGET_SHORT=, LEADER_ONLY=, GROWN=, SECOND_WRITER=, DATA_STORE=, GATEWAY_MISSES_ONE=, GATEWAY_MISSES_ALL=, BUSY='
+  check_copies: candidate, context, *, waived
+  why_not_covered: candidate, context
+  why_opted_out: pod, workload
+  why_unavailable: workload, view
+  detached_labels: pod
+  why_selection_changes: pod, selectors
+  strategy_objections: workload, strategy
+  pod_objections: pod, context
+  why_budgets_change: pod, view
+  why_unhealthy: pdb
+  is_only_busy_with: wave, workload, view
+  why_never_evicted: pod, context
+  why_budget_is_short: pod, context
+policies.eviction.verdict.headroom:
+  spare_load: score, policy
+  lacks_headroom: scores, added, policy, *, freed=, only_rising=
+  load_moved_to: target, record, nodes
+  BatchMoveScores: '*, source, pod, contested, destinations, ratios'
+  BatchMoveEffects: '*, headroom, fits, gains'
+  headroom_with: scores, added
+  move_effects: moves, *, keep
+policies.eviction.verdict.platforms:
+  known_platforms: pod, view
+  other_platforms: names, nodes, *, checked
+policies.eviction.verdict.tolerance:
+  intolerable_nodes: candidate, intent, forecast
+  check_tolerated: candidate, node, intent, forecast, *, shift, freed
+policies.feasibility.devices.counting:
+  DeviceCounter: ''
+policies.feasibility.devices.demand:
+  DeviceDemand: requests, held, problem=
+  read_demand: pod, objects, *, template, extended
+policies.feasibility.devices.selectors:
+  UncountableError: '*args'
+  select_devices: part, selectors
+policies.feasibility.devices.supply:
+  DeviceOffer: '*, resource, own_name, sizes, narrow'
+  DeviceSupply: objects, selections
+policies.model.enforcing:
+  barring_setting: policy, namespace
+  conflicts: policy
+  warnings: policy
+  with_modes: policy, *, held_back=
+  enforcing_in: policy, *namespaces
+  describe_reach: policy
+policies.model.objectives:
+  LatencyGoal: percentile=, at_most=
+  Histogram: '*, metric, unit=, matchers='
+  Objectives: '*, namespaces=, latency=, histograms='
+policies.model.rules.objectives:
+  ObjectivesRule: '*, type=, enabled=, scope=, limits=, windows=, withoutDestination=, price='
+policies.model.single_runs:
+  for_single_run: policy
+  describe_left_out: policy
+policies.model.switches:
+  expand: settings, *, is_patch
+policies.placement.move_causes:
+  describe_cause: record, policy
+policies.placement.node_columns:
+  NodeColumns: nodes, pods
+policies.placement.preferred_nodes:
+  preferred_node: pod, sample, view, columns, *, skip
+  usable_nodes: columns
+policies.placement.sampling:
+  draw_sample: feasible, start
+  intended_nodes: pod, view
+  missed_node: pod, sample, view, *, skip
+  nodes_judged: view
+  is_closed_sample: sample, view
+  last_resorts: view
+  is_poor_sample: sample, view
+policies.plans.autoscalers:
+  may_get_a_node: pods, policy
+  cluster_autoscaler_namespaces: cluster
+  find_waits: pods, seen, cluster, policy
+  check_autoscaler: pod, waits, policy
+policies.plans.coming_room:
+  left_to_coming_room: pending, bound, context
+policies.plans.consolidation.daemons:
+  pin_by_pdb: candidate, context
+  DaemonBudgets: context, *, lifted
+  daemon_share_limit: context
+  why_daemons_fill: node, context, *, most
+policies.plans.consolidation.misses:
+  Miss: pod, movers
+  find_misses: cluster, known, use
+  pod_that_needs: node, misses, context
+  MissTracker: counted=, uncured=, _since=, _accounts=
+policies.plans.contests:
+  Contest: '*, pod, rival, node'
+  queue_order: pod
+  are_alike: one, other
+  find_contests: plan, context, *, before_keepers=
+policies.plans.keepers:
+  Keeper: '*, node, key, values, priority, priority_class'
+  keepers_for: plan, cluster
+policies.plans.observed:
+  without_observed_plans: records
+  repeats_observed: plan, earlier
+  observes_beside: policy
+  unlisted_in: plan, policy
+  describe_unlisted: names
+  why_only_observed: plan, policy
+  as_if_listed: context
+  for_consolidation: context
+policies.plans.purposes.unheld:
+  PlaceUnheldPods: ''
+policies.plans.targets:
+  with_own_use: candidate, context
+  PlanTargets: plan, context, purpose
+policies.plans.ties:
+  tie_of: pod, policy
+  why_tie_is_ignored: pod, policy
+  tied_node: pod
+  granted: pod
+  room_at_kubelet: node, pods
+  describe_growth: growth
+  why_resizes_fail: plan, cluster
+  why_lost: entry, cluster
+  needs_room: entry, plan, cluster
+policies.plans.unheld:
+  scope_of_waiting: context
+  is_unheld: pod, policy, scope
+  why_out_of_reach: pod, policy, scope
+  back_off_key: workload, uid
+  left_out_of_turn: pending, context, resting
+policies.scoring.goals:
+  WorkloadGoal: pods, goal, problem=
+  find_goals: cluster, policy
+  replicas_by_workload: cluster
+  live_workload: pod
+policies.scoring.latency_curve:
+  log_ratio: slack
+  faded: curve, seconds
+  with_samples: curve, samples
+  tolerated_use: curve
+  expected_latency: curve, use, *, reach
+policies.scoring.service_costs:
+  placement_tolerances: known, policy, *, now
+  ServiceCosts: known, nodes, *, model, scenarios
+policies.totals.adding:
+  open_account: since
+  add_entries: account, entries, *, now
+  add_rows: totals, added
+  with_first_moves: account, times
+  with_fewer_marks: account, most
+  with_fewer_names: totals, most
+  digest: key, *, observed
+policies.totals.comparing:
+  Comparison: moves, readings, *, observed
+policies.totals.drains:
+  count_holds: holds, policy
+policies.totals.following:
+  Readings: '*, cluster, policy, records, pods_on, use, slack, tolerances, settling_time'
+  recent_moves: records, policy, *, now
+  follow_moves: known, readings
+  present_use: use, node
+policies.totals.gains:
+  count_gains: followed, readings
+policies.totals.moves:
+  count_moves: records
+  count_aftermath: records, cluster, policy
+  count_plan: plan
+  count_removable: report
+policies.totals.wording:
+  in_hours: seconds
+  in_node_hours: seconds
+  in_words: seconds
+  in_utc: at
+  Measure: figure, title, phrase, time=, unit=
+  known_figures: sums, *, observed
+  Balance: observed, figures
+  balances: totals, *, start, observing
+  describe_usual_period: totals, *, now, observing
+policies.values.devices:
+  DeviceId: driver, pool, name
+  Device: '*, id, attributes, capacity, problem='
+  ResourceSlice: '*, node, pool, generation, parts, devices, selected='
+  DeviceClass: '*, selectors, resources'
+  Selection: device_class, selectors=
+  ClaimSpec: requests=, problem=
+  ResourceClaim: '*, spec, devices, owner, deleted_at='
+  DeviceObjects: '*, classes, slices, taints, claims, templates'
+policies.values.gains:
+  PodUse: pod, node
+  Miss: resource, load
+  FollowedMove: '*, at, observed, source, was_overloaded=, destination=, pod=, settled_at=, measured_at=, use=, misses='
+  Followed: '*, at=, moves=, ended='
+policies.values.gateways:
+  gateway_of: labels, annotations
+policies.values.jobs:
+  OnEviction: '*, IGNORE=, COUNT=, FAIL='
+  JobPhase: '*, RUNNING=, ENDING=, DRAINING=, DELEGATED='
+  JobState: '*, namespace, name, wanted=, phase=, checkpoints=, on_eviction=, backoff_limit=, backoff_limit_per_index=, failed=, terminating=, awaits_exit=, has_deadline=,
+    has_peers='
+policies.values.messages:
+  RemarkCause: '*, NO_SERIES=, FOREIGN_SERIES=, GAPS=, STALE=, KUBELETS_UNREADABLE=, NO_PRESSURE=, CLOCK_SKEW=, UNCHECKED=, SIGNALS=, WITHHELD=, OTHER='
+  WaitCause: '*, NOT_SCHEDULED=, NOT_READY='
+  PatchCause: '*, OWNERS_REFUSED=, OUT_OF_REACH=, PATCH_FAILED='
+  IdleCause: '*, NOT_IDLE=, BLIND=, HALTED='
+  EnrolmentCause: '*, NOT_LABELLED='
+  Message: '*args'
+  with_cause: text, cause
+  cause_of: text
+  prefixed: subject, text
+  decode_message: text, stored, kind
+  naming: name
+policies.values.node_groups:
+  is_in_node_group: node
+policies.values.scale_ups:
+  Buyer: '*, CLUSTER_AUTOSCALER=, KARPENTER='
+  ScaleUpAnswer: '*, BUYING=, FAILED=, DECLINED='
+  ScaleUpEvent: '*, buyer, answer, first_at, last_at'
+  ScaleUps: '*, at=, buying=, events=, refused_at=, unread='
+  AutoscalerWait: '*, BUYING=, MAY_FIT=, UNANSWERED=, UNREAD='
+policies.values.service_states:
+  ServiceState: '*, MISSED=, DISABLED=, UNMEASURED=, MET='
+  state_of: service
+  describe_service: service
+  describe_evidence: service
+policies.values.state_signs:
+  describe_sign: sign
+policies.values.tolerances:
+  CurvePoint: use, log_ratio, weight
+  Service: '*, objective=, worst=, measured=, missing=, crowded=, tolerates=, problem=, curve=, odd_since='
+  Tolerances: '*, at=, services=, suspects=, slow_since='
+policies.values.totals:
+  Figure: '*, OBJECTIVES_RESTORED=, OBJECTIVE_SECONDS=, OVERLOADS_ENDED=, OVERLOAD_SECONDS=, OUTAGES_AVOIDED=, DRAINS_UNBLOCKED=, PODS_SEATED=, NODES_FREED=, MOVES=,
+    MOVES_IN_VAIN=, GAPS=, GAP_SECONDS=, DRAIN_SECONDS='
+  day_of: at
+  Row: day, observed, namespace
+  Totals: '*, since, rows='
+  Entry: '*, key, at, amounts, namespace=, observed=, only_grows='
+  Mark: minute, observed, amounts
+  Account: '*, totals, marks=, closed=, followed='
+simulator.autoscaling.announcing:
+  Announcer: ''
+simulator.controllers.jobs:
+  Jobs: ''
+simulator.controllers.resizes:
+  resize_pod: key, requests, writer
+  DeferredResizes: ''
+simulator.curves:
+  slowdown: curve, demand
+simulator.metrics_server:
+  metrics_server_reader: policy, scraper, inventory
+simulator.scenarios.devices:
+  DeviceDriver: count
+  claim_template: name, *, namespace, count
+simulator.scenarios.objects:
+  populate: server, scenario, policy
+  change_workload: server, workload, spec
+  resize_pods: server, action
+  apply_daemon_set: server, action
+  is_annotated: workload, policy
+  pool_node: scenario, name
+simulator.scheduling.devices:
+  DeviceAllocator: ''
+simulator.shards:
+  Shard: pod, copies=
+  Shards: cluster
+sources.kube.decode_devices:
+  decode_class: raw
+  decode_slice: raw
+  decode_taint_rule: raw
+  decode_claim_template: raw
+  decode_resource_claim: raw
+sources.kube.decode_jobs:
+  decode_job_state: raw
+sources.kube.followed:
+  encode_followed: followed
+  decode_followed: stored
+sources.kube.run_usage:
+  decode_run_usage: report
+  encode_run_usage: runs
+sources.kube.scale_ups:
+  ScaleUpReader: api, clock
+  is_live_status: raw, now
+sources.kube.signal_store:
+  ClusterSignalStore: api, *, namespace, leads
+sources.kube.tolerances:
+  encode_tolerances: known, use=
+  decode_tolerances: report
+  decode_last_use: report
+sources.kube.totals:
+  decode_daily_totals: report
+  encode_account: account
+sources.kubelet.tokens:
+  stats_account_for: account
+  StatsTokens: api, clock=
+sources.listening:
+  is_wildcard: host
+  listen: host, port
+sources.metrics_server.lists:
+  list_node_usage: api
+  list_pod_usage: api, within=
+sources.metrics_server.nodes:
+  NodeSamples: ''
+sources.metrics_server.past:
+  UsagePast: ''
+sources.metrics_server.pods:
+  PodSamples: ''
+sources.prometheus.totals_metric:
+  TotalsCollector: ''
+sources.prometheus.usage:
+  QueryUsage: queries=, series=, samples=, uncounted=
+sources.prometheus.usage_metric:
+  UsageCollector: service
+sources.recordings.objectives:
+  indicator_digests: policy
+  recorded_rows: goals, readings
+  RecordedGoalReader: policy, evaluate
+sources.signals.background:
+  BackgroundTask: ''
+sources.signals.combined:
+  CombinedReader: policy, load, source, inventory, *, clock, open_objectives=
+sources.signals.fail_fast:
+  FailFastSource: source
+sources.signals.fallbacks:
+  Fallbacks: ''
+sources.signals.interval_queries:
+  IntervalMeasurement: source, *, at, span, pod_labels, cancelled
+sources.signals.kept_usage:
+  KeptUsageReader: policy, api, inventory, past=
+sources.signals.latency:
+  LatencyReader: policy, source, runner
+sources.signals.latency_pacing:
+  PacedGoalReader: reader, signals
+sources.signals.latency_queries:
+  least_requests: percentile
+  PodPatterns: namespaces, names
+  PodMetric: '*, name, metric, labels, selector, matchers=, unit=, joined='
+  pod_patterns: goals
+  any_of: names
+  histograms: policy
+  cgroup_counters: policy
+  titled: title, query
+  title_of: query
+sources.signals.latency_readings:
+  Reading: cells=, lack=, histogram=
+  GoalReader: '*args, **kwargs'
+  unreadable: failure
+  in_force: goals
+  goal_of: workload
+  rows_of: pods, row, values
+  pressure_reading: workload, cells, *, cores, throttled
+  with_readings: history, goals, readings
+sources.signals.matchers:
+  with_cheap_matchers: query, *, namespaced
+  by_cgroup_ending: rows
+  one_of: values
+  between: low, high
+sources.signals.node_selectors:
+  node_pattern: nodes
+  on_sampled_nodes: selector, policy, nodes
+sources.signals.resolvers:
+  NameResolvers: policy, inventory, *, nodes=
+sources.signals.screening:
+  ScreeningReader: policy, source, inventory, *, clock=, asker=
+sources.signals.screening_queries:
+  Screen: '*, signal, now, before, change, resource='
+  screens_of: signals, resource, *, survey_age=
+  screened_signal: query
+sources.signals.shared_queries:
+  SharedQuery: write, goals, times
+  SharedQueryRunner: source, runner, *, step
+sources.signals.sparing:
+  SparingSource: source, signals, inventory
+sources.signals.splitting:
+  Splitter: signals, ask_now
+sources.signals.stores:
+  SignalStore: '*args, **kwargs'
+  StoringReader: '*args, **kwargs'
+  ParentStore: kept, send
+  origin_key: policy, query=
+sources.snapshots.archives:
+  ArchiveError: '*args'
+  Archive: stream, *, head=, stack=
+  read_or_open: path, *, limit=
+sources.snapshots.members:
+  is_named_for_objects: path
+  named_for_namespaces: unread, read, objects
+  is_packed: path
+  is_log: head
+  is_bulk: content
+  has_saved_objects: content, path
+  is_stump: content
+  is_manifest: objects
+sources.snapshots.mixtures:
+  find_mixture: objects
+  describe_time_gap: objects
+  drop_use_of_other_times: objects
+webhook.callers:
+  RecentCallers: ''
+webhook.connections:
+  Connection: manager, *, loop, keepalive_timeout=, tcp_keepalive=, logger=, access_log_class=, access_log=, access_log_format=, debug=, max_line_size=, max_headers=,
+    max_field_size=, lingering_time=, read_bufsize=, auto_decompress=, timeout_ceil_threshold=
+  IdleCloser: why_unready
+webhook.drains.index:
+  DrainIndex: now
+webhook.drains.room:
+  RivalFinder: caches
+webhook.drains.stranded:
+  StrandedFinder: caches, room
+webhook.drains.surroundings:
+  ReadNeeded: '*args'
+  Replica: api, caches, notes, clock, rivals, stranded, spared=
+  WatchedSurroundings: replica, request, pod, context, *, may_read

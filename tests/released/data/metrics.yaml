@@ -38,6 +38,12 @@ extender:
   bayplan_extender_pinned_nodes: {type: gauge, labels: none}
   bayplan_descheduler_state: {type: gauge, labels: state}
   bayplan_extender_packed_pods_total: {type: counter, labels: result}
+  bayplan_extender_nominations_total: {type: counter, labels: result}
+  bayplan_extender_standby: {type: gauge, labels: none}
+  bayplan_extender_prometheus_usage_total: {type: counter, labels: what}
+  bayplan_descheduler_counting_since_timestamp_seconds: {type: gauge, labels: none}
+  bayplan_descheduler_report: {type: gauge, labels: figure mode since}
+  bayplan_descheduler_namespace_stopped: {type: gauge, labels: none}
 descheduler:
   bayplan_descheduler_cycles_total: {type: counter, labels: result}
   bayplan_descheduler_decisions_total: {type: counter, labels: decision rule}
@@ -88,6 +94,12 @@ descheduler:
   bayplan_descheduler_ended_holds_total: {type: counter, labels: drainer outcome}
   bayplan_descheduler_drain_gap_seconds_total: {type: counter, labels: outcome}
   bayplan_descheduler_holds: {type: gauge, labels: phase}
+  bayplan_descheduler_prometheus_usage_total: {type: counter, labels: what}
+  bayplan_descheduler_counting_since_timestamp_seconds: {type: gauge, labels: none}
+  bayplan_descheduler_report: {type: gauge, labels: figure mode since}
+  bayplan_descheduler_services: {type: gauge, labels: state}
+  bayplan_descheduler_suspect_nodes: {type: gauge, labels: none}
+  bayplan_descheduler_namespace_stopped: {type: gauge, labels: name}
 webhook serve:
   process_virtual_memory_bytes: {type: gauge, labels: none}
   process_resident_memory_bytes: {type: gauge, labels: none}

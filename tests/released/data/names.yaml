@@ -14,13 +14,13 @@ on objects:
   descheduler.alpha.kubernetes.io/prefer-no-eviction: {documented: true}
   failure-domain.beta.kubernetes.io/region: {}
   failure-domain.beta.kubernetes.io/zone: {}
-  karpenter.sh/disrupted: {}
+  karpenter.sh/disrupted: {documented: true}
   karpenter.sh/disruption: {}
-  karpenter.sh/do-not-consolidate: {}
+  karpenter.sh/do-not-consolidate: {documented: true}
   karpenter.sh/do-not-disrupt: {documented: true}
   karpenter.sh/do-not-evict: {documented: true}
   kubectl.kubernetes.io/last-applied-configuration: {}
-  kubernetes.io/arch: {}
+  kubernetes.io/arch: {documented: true}
   kubernetes.io/aws-ebs: {}
   kubernetes.io/azure-disk: {}
   kubernetes.io/cinder: {}
@@ -30,7 +30,7 @@ on objects:
   kubernetes.io/hostname: {}
   kubernetes.io/metadata.name: {}
   kubernetes.io/no-provisioner: {}
-  kubernetes.io/os: {}
+  kubernetes.io/os: {documented: true}
   kubernetes.io/portworx-volume: {}
   node-role.kubernetes.io/control-plane: {documented: true}
   node.kubernetes.io/instance-type: {}
@@ -90,6 +90,33 @@ on objects:
   gke.io/optimize-utilization-scheduler: {documented: true}
   karpenter.sh/capacity-type: {}
   node.openshift.io/os_id: {}
+  batch.kubernetes.io/controller-uid: {}
+  batch.kubernetes.io/job-index-failure-count: {}
+  bayplan.dev/at-stake: {documented: true}
+  bayplan.dev/cached-signals: {documented: true}
+  bayplan.dev/checkpoints: {documented: true}
+  bayplan.dev/daily-totals: {documented: true}
+  bayplan.dev/enforce: {documented: true}
+  bayplan.dev/latency: {documented: true}
+  bayplan.dev/moved-because: {documented: true}
+  bayplan.dev/prometheus-usage: {documented: true}
+  bayplan.dev/replaces: {documented: true}
+  bayplan.dev/tolerances: {documented: true}
+  cluster.x-k8s.io/interruptible: {}
+  kubernetes.io/job-controller: {}
+  kubernetes.io/role: {}
+  machine.openshift.io/interruptible-instance: {}
+  meta.helm.sh/release-name: {}
+  node-role.kubernetes.io/api-server: {}
+  node-role.kubernetes.io/arbiter: {}
+  node-role.kubernetes.io/controller: {}
+  node-role.kubernetes.io/controlplane: {}
+  node-role.kubernetes.io/etcd: {}
+  node-role.kubernetes.io/spot-worker: {}
+  node.k0sproject.io/role: {}
+  node.kubernetes.io/lifecycle: {}
+  node.kubernetes.io/role: {}
+  serving.knative.dev/revision: {documented: true}
 in the environment:
   COLUMNS: {documented: true}
   HOME: {}
@@ -98,3 +125,5 @@ in the environment:
   BAYPLAN_KUBECONFIG: {documented: true}
   TERM: {documented: true}
   AZURE_AUTHORITY_HOST: {}
+  NO_PROXY: {}
+  no_proxy: {}

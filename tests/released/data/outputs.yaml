@@ -45,6 +45,7 @@ policy check policy.yaml --output json:
         kubelet: {timeout: 5s, insecureSkipVerify: false}
         estimatePressure: false
         countUnmeasurableNodes: true
+        calmStep: 0s
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       eviction:
@@ -89,7 +90,8 @@ policy check policy.yaml --output json:
         statefulSetsForLoad: always
         deschedulerAnnotations: {evictLiftsRails: false, noEvictionPolicy: Mandatory}
         surge: {enabled: false, withoutProbe: false, argoRollouts: false}
-      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true, by: extender, gates: false}
+        likeRollingUpdate: false
+      steering: {avoidSource: 10m, reserveDestination: false, requireExtender: true, by: extender, gates: false, sampleNodes: false}
       plan:
         trigger: 'off'
         mode: observe
@@ -143,6 +145,11 @@ policy check policy.yaml --output json:
           keepZones: true
           lastPods: pin
           pack: false
+        alsoFor: []
+        waitForSlowPods: 0s
+        waitForJobs: 0s
+        waitForAutoscaler: 0s
+        keeper: false
       scheduler:
         ignoredResources: []
         ignoredResourceGroups: []
@@ -157,6 +164,15 @@ policy check policy.yaml --output json:
         longDeadline: 5m
         patientCallers: ['eks:node-manager', aksService, '*@container-engine-robot.iam.gserviceaccount.com']
         maxSurges: 250
+        heldCallers: []
+        exemptCallers: []
+        fullCapacity: false
+        quiet: false
+      adaptToSingleRuns: false
+      objectives:
+        namespaces: []
+        latency: {}
+        histograms: {}
     name: policy.yaml
     mayAct:
       namespaces:
@@ -202,6 +218,7 @@ policy check policy.yaml --output json:
         by: []
         detail: ''
       rightsNeeded: []
+      lists: null
 policy check invalid.yaml: {exit: 3}
 policy check invalid.yaml --output json:
   exit: 3
@@ -435,6 +452,7 @@ policy check short-policy.yaml --output json:
             full: a number, rateWindow: 1m, additive: true, cache: a text}
         estimatePressure: false
         countUnmeasurableNodes: false
+        calmStep: 0s
       slos: []
       buoyancy: {filterBelow: a number, descheduleBelow: a number, descheduleAfter: 3m, clearAbove: a number, includeSlack: score, maxRefusedNodes: a number, maxHold: 5m}
       rules:
@@ -702,7 +720,8 @@ policy check short-policy.yaml --output json:
         retryFor: 30s
         landingTimeout: 10m
         maxRecords: 5000
-      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true, by: extender, gates: false}
+        likeRollingUpdate: false
+      steering: {avoidSource: 10m, reserveDestination: true, requireExtender: true, by: extender, gates: false, sampleNodes: false}
       plan:
         trigger: 'off'
         mode: observe
@@ -756,6 +775,11 @@ policy check short-policy.yaml --output json:
           minReadyReplicas: 1
           minPodAge: 5m
           coolDown: {initial: 10m, factor: a number, max: 1d}
+        alsoFor: []
+        waitForSlowPods: 0s
+        waitForJobs: 0s
+        waitForAutoscaler: 0s
+        keeper: false
       drains:
         enabled: false
         namespaceSelector:
@@ -765,6 +789,15 @@ policy check short-policy.yaml --output json:
         longDeadline: 5m
         patientCallers: ['eks:node-manager', aksService, '*@container-engine-robot.iam.gserviceaccount.com']
         maxSurges: 250
+        heldCallers: []
+        exemptCallers: []
+        fullCapacity: false
+        quiet: false
+      adaptToSingleRuns: false
+      objectives:
+        namespaces: []
+        latency: {}
+        histograms: {}
     preset: recommended
     differences:
     - {path: 'scope.schedulerNames[0]', preset: bayplan-scheduler, value: default-scheduler}
@@ -827,5 +860,6 @@ policy check short-policy.yaml --output json:
         verb: patch
         resource: pods
         namespaces: []
+      lists: null
 policy import descheduler-policy.yaml: {exit: 0}
 policy import policy.yaml: {exit: 3}

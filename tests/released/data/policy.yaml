@@ -1202,7 +1202,7 @@ plan.eviction.limits[].orShare:
 preset:
   type: [string]
   allowed: choices
-  choices: [cadvisor-resctrl-perf, cautious, kubelet-psi, metrics-server, paper, recommended, standalone]
+  choices: [cadvisor-resctrl-perf, cautious, kubelet-psi, metrics-server, paper, recommended, standalone, recommended-v2]
 signals.estimatePressure:
   type: [boolean]
   allowed: any
@@ -1293,3 +1293,90 @@ drains.maxSurges:
   type: [integer]
   allowed: minimum 1
   default: '250'
+enforce:
+  type: [array, 'null']
+  allowed: any
+adaptToSingleRuns:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+signals.calmStep:
+  type: [duration]
+  allowed: any
+  default: 0s
+objectives:
+  type: [object]
+  allowed: any
+objectives.namespaces:
+  type: [array]
+  allowed: any
+  default: '[]'
+objectives.latency:
+  type: [object]
+  allowed: any
+objectives.histograms:
+  type: [object]
+  allowed: any
+objectives.histograms.*.metric:
+  type: [string]
+  allowed: any
+  required: true
+objectives.histograms.*.unit:
+  type: ['null', string]
+  allowed: any
+objectives.histograms.*.matchers:
+  type: [label matchers, 'null']
+  allowed: any
+eviction.likeRollingUpdate:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+steering.sampleNodes:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+plan.alsoFor:
+  type: [array]
+  allowed: any
+  default: '[]'
+plan.waitForSlowPods:
+  type: [duration]
+  allowed: any
+  default: 0s
+plan.waitForJobs:
+  type: [duration]
+  allowed: any
+  default: 0s
+plan.waitForAutoscaler:
+  type: [duration]
+  allowed: any
+  default: 0s
+plan.keeper:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+plan.consolidation.maxDaemonShare:
+  type: ['null', number, string]
+  allowed: any
+drains.enforce:
+  type: [array, 'null']
+  allowed: any
+drains.heldCallers:
+  type: [array]
+  allowed: any
+  default: '[]'
+drains.exemptCallers:
+  type: [array]
+  allowed: any
+  default: '[]'
+drains.fullCapacity:
+  type: [boolean]
+  allowed: any
+  default: 'False'
+drains.waitForNodes:
+  type: [boolean, 'null']
+  allowed: any
+drains.quiet:
+  type: [boolean]
+  allowed: any
+  default: 'False'

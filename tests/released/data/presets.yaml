@@ -504,3 +504,21 @@ standalone:
 - rules.failedPods.scope.ownerKinds.exclude
 - eviction.mode
 - eviction.surge.enabled
+recommended-v2:
+- preset
+- adaptToSingleRuns
+- signals.calmStep
+- rules.objectives.enabled
+- rules.evenOut.enabled
+- eviction.likeRollingUpdate
+- steering.sampleNodes
+- objectives.namespaces
+- drains.enabled
+- plan.trigger
+- plan.mode
+- plan.alsoFor
+- plan.waitForSlowPods
+- plan.waitForAutoscaler
+- plan.waitForJobs
+- plan.eviction.victimsPerWorkload
+- plan.eviction.limits

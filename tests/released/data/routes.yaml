@@ -47,6 +47,9 @@ extender admin:
       resources:
         cpu: {fresh: number, nodes: number}
       awaitsSignals: true or false
+      standby: true or false
+      prometheus: {seconds: number, queries: number, series: number, samples: number, uncounted: number}
+      remarkCauses: list
   GET /metrics: {status: 200}
   GET /explain?pod=default/late-0:
     status: 200
@@ -128,7 +131,9 @@ extender admin:
         slos: list
         steeredBy: text
         fullAt: {}
-      summary: {at: number, headroom: number, slack: 'null', pods: number, pending: number, evicted: number, observed: number, load: number}
+        reach: 'null'
+      summary: {at: number, headroom: number, slack: 'null', pods: number, pending: number, evicted: number, observed: number, load: number, busiest: text, use: number,
+        slo: 'null', missed: 'null'}
       nodes: list
       workloads: list
       cycle:
@@ -136,6 +141,7 @@ extender admin:
         troubles: {}
         state: 'null'
         cause: text
+        starting: true or false
       decisions: list
       rails: list
       budgets:
@@ -156,6 +162,8 @@ extender admin:
       benefits: list
       consolidation: {mode: text, at: 'null', closed: list, finding: 'null'}
       drains: 'null'
+      balances: list
+      objectives: 'null'
   GET /page/pods?by=node&value=n1:
     status: 200
     json:
@@ -190,6 +198,10 @@ descheduler:
       remarks: list
       resources:
         cpu: {fresh: number, nodes: number}
+      standby: true or false
+      signalCauses: {}
+      remarkCauses: list
+      prometheus: {seconds: number, queries: number, series: number, samples: number, uncounted: number}
   GET /metrics: {status: 200}
   GET /unknown: {status: 404}
 webhook serve:

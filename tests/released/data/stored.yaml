@@ -10,7 +10,8 @@ written:
     'status.lastRun.topUsers[].node': text, 'status.lastRun.topUsers[].pod': text, 'status.lastRun.topUsers[].resource': text, 'status.lastRun.topUsers[].use': number,
     'status.lastRun.topUsers[].requests': number, status.totals.cycles: number, status.totals.evictions/buoyancy/observed: number, status.state: text, status.cause: text,
     status.conditions: list, 'status.conditions[].type': text, 'status.conditions[].status': text, 'status.conditions[].reason': text, 'status.conditions[].message': text,
-    'status.conditions[].lastTransitionTime': text, status.updatedAt: text, status.staleAt: text, status.causeKind: text, status.pauseChecksum: text}
+    'status.conditions[].lastTransitionTime': text, status.updatedAt: text, status.staleAt: text, status.causeKind: text, status.pauseChecksum: text, status.lastRun.candidates: number,
+    status.lastRun.evictable: number}
 rewritten:
   EvictionRecord observed-uid-api-0:
     spec:
@@ -135,3 +136,138 @@ rewritten:
       after: {}
       surge: {phase: Detached, deadline: '2027-01-15T08:25:30.000000Z', generation: 1, plan: '', confined: false, cause: '', message: '', replicas: 1, added: 0, standby: false,
         calledAt: 0.0, stalled: false}
+  EvictionRecord 52524d6e-10dc-5261-aa36-8b2efcbaa5f0:
+    spec:
+      pod: {namespace: shop, name: front-8a2137c7-0000d, uid: 52524d6e-10dc-5261-aa36-8b2efcbaa5f0}
+      node: n1
+      workload: {kind: Deployment, namespace: shop, name: front}
+      controller: {kind: ReplicaSet, namespace: shop, name: front-8a2137c7}
+      rule: objectives
+      reason: shop/front-8a2137c7-0000d has p99 464 ms against 250; this service does well on nodes below 78% CPU, and n1 is at 85%; moving it
+      destination: n4
+      alternatives: [n4, n5, n3]
+      evidence: {headroom: 0.14539393031777126, slack: -0.8552365192462188, workingSet: 268435456.0, node.cpu: 0.8546060696822287, node.io: 0.0, node.memory: 0.024671052631578948,
+        pod.cpu: 0.12190037829318771, pod.memory: 0.008223684210526315, forService.50bde84cc1.0bb4578b0a: 1.0, use.tolerated: 0.78, overload.gain: 6.50022806415062,
+        overload.price: 0.02, grace: 5.0, request.cpu: 500.0, request.memory: 536870912.0, request.pods: 1.0, destination.headroom: 0.8780996217068123, destination.reservedSeconds: 60.0}
+      mode: enforce
+      writer: descheduler-0-0
+      policyHash: f2b6d50c2dcc
+    status:
+      state: Accepted
+      answer: 201 accepted
+      endedAt: 1800000940.0
+      landing: Moved
+      replacement: {name: front-8a2137c7-0004b, uid: 604ed872-ae2d-5d91-8e3e-572f3a3aaaa5}
+      node: n4
+      readyAt: 1800000908.0
+      before: {headroom: 0.14539393031777126, slack: -0.8552365192462188}
+      after: {headroom: 0.26872183767315017, slack: 0.8595736819972155}
+      benefit:
+        verdict: Helped
+        removed: {cpu: 0.0, memory: 0.0}
+        seconds: 274.0
+        at: 1800001214.0
+        final: false
+      surge: {phase: Done, deadline: '2027-01-15T08:25:30.000000Z', generation: 2, plan: '', confined: false, cause: '', message: '', replicas: 1, added: 0, standby: false,
+        calledAt: 0.0, stalled: false}
+  EvictionRecord observed-c2708a8b-120a-56f5-a30d-990048af87cc:
+    spec:
+      pod: {namespace: blog, name: posts-48dcd71e-0002c, uid: c2708a8b-120a-56f5-a30d-990048af87cc}
+      node: n2
+      workload: {kind: Deployment, namespace: blog, name: posts}
+      controller: {kind: ReplicaSet, namespace: blog, name: posts-48dcd71e}
+      rule: expectedOverload
+      reason: n2 is at 164% of cpu (50% of it due to pressure; limit 100%) for 3 min; blog/posts-48dcd71e-0002c uses 35%; the expected time above 90% goes from 100%
+        to 0% on n2 and from 0% to 0% on n5
+      destination: n5
+      alternatives: [n5, n3]
+      evidence: {headroom: -0.6361328653465816, pressure: 0.4966223969766408, workingSet: 536870912.0, node.cpu: 1.6361328653465816, node.io: 0.0, node.memory: 0.03289473684210526,
+        pod.cpu: 0.3526991645634088, pod.memory: 0.01644736842105263, overload.gain: 2.6415643912357742, overload.price: 0.02, grace: 5.0, request.cpu: 1000.0, request.memory: 1073741824.0,
+        request.pods: 1.0, destination.headroom: 0.6473008354365912}
+      mode: observe
+      writer: descheduler-0-0
+      policyHash: f2b6d50c2dcc
+    status:
+      state: Observed
+      answer: observed, not called
+      endedAt: 1800000900.0
+      landing: Pending
+      replacement: null
+      node: null
+      readyAt: null
+      before: {headroom: -0.6361328653465816}
+      after: {}
+      surge: {phase: Observed, deadline: '2027-01-15T08:25:30.999500Z', generation: 1, plan: '', confined: false, cause: '', message: '', replicas: 1, added: 0, standby: false,
+        calledAt: 0.0, stalled: false}
+annotations:
+  tolerances:
+    at: 1800001499.98
+    services:
+      shop/front:
+        objective: p99 <= 250ms
+        worst: p99 35.3 ms against 250
+        replicas: [1, 0, 0]
+        tolerates: 0.747
+        problem: ''
+        oddSince: null
+        curve:
+        - [0.093, -1.386, 0.99]
+        - [0.126, -1.386, 7.97]
+        - [0.855, 0.618, 0.99]
+      shop/search:
+        objective: p95 <= 1000ms
+        worst: p95 20.5 ms against 1,000
+        replicas: [1, 0, 0]
+        tolerates: 0.628
+        problem: ''
+        oddSince: null
+        curve:
+        - [0.062, -1.386, 10.95]
+    suspects: {}
+    slowSince: {}
+    use: {}
+  daily totals:
+    closed: [30000014, 30000014]
+    followed:
+      at: 1800001454.98
+      ended: {TsmhSdf8: 1800001455, zJ0loNCK: 1800001455}
+      moves:
+        52524d6e-10dc-5261-aa36-8b2efcbaa5f0:
+          misses:
+            shop/front: [cpu, 0.855]
+          observed: false
+          overloaded: false
+          pod: 604ed872-ae2d-5d91-8e3e-572f3a3aaaa5
+          times: [1800000900, 1800001050, 1800001455]
+          use:
+            cpu: [0.128, 0.128]
+            memory: [0.008, 0.008]
+          way: [n1, n4]
+        observed-c2708a8b-120a-56f5-a30d-990048af87cc:
+          misses: {}
+          observed: true
+          overloaded: true
+          pod: c2708a8b-120a-56f5-a30d-990048af87cc
+          times: [1800000900, 1800001035, 1800001455]
+          use:
+            cpu: [0.361, 1.113]
+            memory: [0.016, 0.033]
+          way: [n2, n5]
+    keys: [CAdm7DOQ, sO6mvV2A]
+    marks:
+    - - 30000015
+      - false
+      - {moves: 1}
+    - - 30000015
+      - true
+      - {moves: 1}
+    rows:
+    - - 20833
+      - false
+      - shop
+      - {moves: 1, objectiveSeconds: 405, objectivesRestored: 1}
+    - - 20833
+      - true
+      - blog
+      - {moves: 1, overloadSeconds: 420, overloadsEnded: 1}
+    since: 1800000900

@@ -39,11 +39,16 @@ def grants(chart):
     found = {}
     for name, values in rights.VALUES.items():
         with contextlib.suppress(RuntimeError):  # these values came later
-            found[name] = rights.rights_of(chart, values)
+            found[name] = set(map(_by_first_name, rights.rights_of(chart, values)))
     common = set.intersection(*found.values())
     seen = {}  # the same list is written once
     further = {name: seen.setdefault(frozenset(own), sorted(own - common)) for name, own in found.items()}
     return {"always": sorted(common), "with": further}
+
+
+def _by_first_name(right):
+    """Call the steering webhook's configuration by its first name, under which `test_upgrade.py` compares rights."""
+    return right.replace(" zzz-bayplan-steering", " bayplan-steering")
 
 
 def digests(checkout):

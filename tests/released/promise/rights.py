@@ -5,6 +5,7 @@ import itertools
 from tests.e2e.charts import OWNERS, by_identity, helm
 
 ENFORCE = {"eviction": {"mode": "enforce"}}
+V2 = {"preset": "recommended-v2"}
 SHOP = ENFORCE | {"scope": {"namespaces": {"include": ["shop"]}}}
 VALUES = {  # a release that does not know some values has no record of them
     "defaults": {},
@@ -27,6 +28,13 @@ VALUES = {  # a release that does not know some values has no record of them
     "drains with cert-manager": {"drains": {"enabled": True, "certManager": True}},
     "webhook": {"layout": "webhook"},
     "gates and page": {"layout": "webhook", "steering": {"gates": True}, "page": {"enabled": True}, "policy": SHOP},
+    "v2 observing": V2 | {"enforce": []},
+    **{
+        f"v2 in shop, {layout}": V2 | {"layout": layout, "enforce": ["shop"]}
+        for layout in ("base", "control-plane-host", "service", "webhook", "descheduler")
+    },
+    "v2 everywhere, from kubelets": V2 | {"layout": "webhook", "kubelets": "verified", "enforce": ["*"]},
+    "v2 as a CronJob": V2 | {"enforce": ["shop"], "descheduler": {"kind": "CronJob"}},
 }
 
 

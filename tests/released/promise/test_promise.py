@@ -17,8 +17,9 @@ CLUSTERS = clusters.clusters()
 NAMES = [pytest.param(one, marks=pytest.mark.slow) if one == "traits" else one for one in CLUSTERS]
 # What d7e32ce corrected and announced, and its own users rely on: these annotations and this toleration permit a move.
 CORRECTED = {"d7b6af3": {"permits-false", "permits-expired", "permits-evict", "permits-safe", "compares-taint"}}
-# The chart's three defaults come first; `make test-deep` runs the others, too.
-PRESETS = [*dict.fromkeys(["kubelet-psi", "recommended", "standalone", *TODAY])][: depth(3, len(TODAY))]
+# The preset to begin with and the chart's three defaults come first; `make test-deep` runs the others, too.
+USUAL = ["recommended-v2", "kubelet-psi", "recommended", "standalone"]
+PRESETS = [*dict.fromkeys([*USUAL, *TODAY])][: depth(len(USUAL), len(TODAY))]
 
 
 def run(command):
@@ -61,8 +62,9 @@ def test_no_pod_is_evicted_that_the_release_protected(preset, cluster, evicted):
         assert now or cluster != "traits", "nothing is evicted, so nothing was compared"
 
 
-def test_recommended_keeps_what_the_other_presets_do_without(evicted):
-    small = [evicted(name, TODAY["recommended"]) for name in ("placeholders", "mixed")]
+@pytest.mark.parametrize("preset", ["recommended", "recommended-v2"])
+def test_recommended_keeps_what_the_other_presets_do_without(preset, evicted):
+    small = [evicted(name, TODAY[preset]) for name in ("placeholders", "mixed")]
 
     assert small == [{"full-of-placeholders/app-0", "full-of-idlers/app-0"}, {"beside-unmeasured-nodes/app-0"}]
 

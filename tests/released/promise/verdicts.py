@@ -21,6 +21,8 @@ from tests.sources.http_fake import HttpFake, Reply, serve
 RELEASES = Path(__file__).parent / "releases"
 PASSING = {"limits", "victims-per-node", "in-flight", "starting", "min-age", "cool-down"}
 QUERIES = ("node", "pressure", "available", "pod", "workload", "history", "age", "podAge")
+# Under `calmStep`, a query about a few nodes is repeated for each label that may name a node. Any one of them will do.
+UNION = re.compile(r"(?s)\(\n(.*?)\n\) or \(\n.*")
 NODE_CORES, GIB = 4, 2**30
 
 
@@ -74,8 +76,10 @@ class Cluster(running.Cluster):
                     yield {"namespace": namespace, "workload": pod.removesuffix("-0")}, used * share
 
     def _measured(self, query):
-        age = AGE.fullmatch(query["query"])
-        series = [one for one in self._series(age[1] if age else query["query"]) if one[1] is not None]
+        union = UNION.fullmatch(query["query"])
+        text = union[1] if union else query["query"]
+        age = AGE.fullmatch(text)
+        series = [one for one in self._series(age[1] if age else text) if one[1] is not None]
         if "time" in query:
             at = float(query["time"])
             found = [{"metric": labels, "value": [at, str(at - one if age else one)]} for labels, one in series]
