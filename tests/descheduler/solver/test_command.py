@@ -5,6 +5,7 @@ import tempfile
 import threading
 import time
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -14,10 +15,20 @@ from tests.descheduler.solver.builders import make_item, make_problem
 from tests.descheduler.solver.programs import write_program
 
 PROBLEM = make_problem([make_item("running", node=0), make_item("pending")])
-QUICK = Options(time_limit=10.0)
+# The limit and the programs' sleeps are longer than a test may take.
+PATIENT = Options(time_limit=300.0)
 
 
-def ask(command: tuple[str, ...], options: Options = QUICK) -> ExternalError:
+@pytest.fixture
+def use_up_the_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
+    """Stop the solver's clock, and return a statement with which a program sets it to the time limit."""
+    time_is_up = tmp_path / "time-is-up"
+    clock = SimpleNamespace(monotonic=lambda: PATIENT.time_limit if time_is_up.exists() else 0.0, sleep=time.sleep)
+    monkeypatch.setattr("descheduler.solver.command.time", clock)
+    return f"open({str(time_is_up)!r}, 'w').close()"
+
+
+def ask(command: tuple[str, ...], options: Options = PATIENT) -> ExternalError:
     """Return the error that asking this command ends with."""
     with pytest.raises(ExternalError) as raised:
         CommandSolver(command).ask(PROBLEM, options, threading.Event())
@@ -27,7 +38,7 @@ def ask(command: tuple[str, ...], options: Options = QUICK) -> ExternalError:
 def test_answer_becomes_the_plan(tmp_path: Path) -> None:
     command = write_program(tmp_path, "answer(assignment=[0, 1], proven=True)")
 
-    solution = CommandSolver(command).solve(PROBLEM, QUICK, threading.Event())
+    solution = CommandSolver(command).solve(PROBLEM, PATIENT, threading.Event())
 
     assert solution.assignment == (0, 1)
     assert solution.proof is Proof.IMPROVED_PROVEN
@@ -39,13 +50,13 @@ def test_program_sees_problem_and_options(tmp_path: Path) -> None:
     command = write_program(
         tmp_path,
         """
-        assert request["version"] == 1 and request["options"]["time_limit"] == 10.0
+        assert request["version"] == 1 and request["options"]["time_limit"] == 300.0
         free = [i for i, item in enumerate(request["problem"]["items"]) if item["node"] is None]
         answer(assignment=[item["node"] if i not in free else 1 for i, item in enumerate(request["problem"]["items"])])
         """,
     )
 
-    assert CommandSolver(command).ask(PROBLEM, QUICK, threading.Event()).assignment == (0, 1)
+    assert CommandSolver(command).ask(PROBLEM, PATIENT, threading.Event()).assignment == (0, 1)
 
 
 def test_every_fault_of_a_malformed_answer_is_told(tmp_path: Path) -> None:
@@ -82,7 +93,7 @@ def test_program_that_does_not_exist_is_named() -> None:
 
 
 def test_late_program_becomes_doing_nothing(tmp_path: Path) -> None:
-    command = write_program(tmp_path, "time.sleep(60)")
+    command = write_program(tmp_path, "time.sleep(600)")
 
     solution = CommandSolver(command).solve(PROBLEM, Options(time_limit=0.3), threading.Event())
 
@@ -93,36 +104,44 @@ def test_late_program_becomes_doing_nothing(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "end", ["time.sleep(60)", "", 'os.write(1, b"0" * 2**24); time.sleep(60)', "os.kill(os.getpid(), signal.SIGKILL)"]
+    "end",
+    [
+        "{use_up_the_time}; time.sleep(600)",
+        "",
+        'os.write(1, b"0" * 2**24); time.sleep(600)',
+        "os.kill(os.getpid(), signal.SIGKILL)",
+    ],
+    ids=["late", "by itself", "too much output", "killed"],
 )
-def test_last_whole_answer_counts_however_the_program_ends(tmp_path: Path, end: str) -> None:
+def test_last_whole_answer_counts_however_the_program_ends(tmp_path: Path, use_up_the_time: str, end: str) -> None:
     body = f"""
         answer(assignment=[0, None])
         print(json.dumps({{"assignment": [0, 1]}}, indent=1))
         print('{{"version": 1, "assignment": [1, ', end="", flush=True)
-        {end}
+        {end.format(use_up_the_time=use_up_the_time)}
         """
     command = write_program(tmp_path, body)
 
-    solution = CommandSolver(command).solve(PROBLEM, Options(time_limit=1.0), threading.Event())
+    solution = CommandSolver(command).solve(PROBLEM, PATIENT, threading.Event())
 
     assert (solution.assignment, solution.troubles) == ((0, 1), ())
     assert solution.counts["answered"] == 1
 
 
-def test_what_a_late_program_started_ends_with_it(tmp_path: Path) -> None:
+def test_what_a_late_program_started_ends_with_it(tmp_path: Path, use_up_the_time: str) -> None:
     told = tmp_path / "pid"
     command = write_program(
         tmp_path,
         f"""
-        child = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)"])
+        child = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"])
         open({str(told)!r}, "w").write(str(child.pid))
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
-        time.sleep(60)
+        {use_up_the_time}
+        time.sleep(600)
         """,
     )
 
-    assert ask(command, Options(time_limit=1.0)).kind == "late"
+    assert ask(command).kind == "late"
 
     assert _is_gone(int(told.read_text()))
 
@@ -132,27 +151,25 @@ def test_what_an_early_program_left_behind_ends_too(tmp_path: Path) -> None:
     command = write_program(
         tmp_path,
         f"""
-        child = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(60)"])
+        child = subprocess.Popen([sys.executable, "-c", "import time; time.sleep(600)"])
         open({str(told)!r}, "w").write(str(child.pid))
         answer(assignment=[0, None])
         """,
     )
 
-    CommandSolver(command).ask(PROBLEM, QUICK, threading.Event())
+    CommandSolver(command).ask(PROBLEM, PATIENT, threading.Event())
 
     assert _is_gone(int(told.read_text()))
 
 
 def test_cancelled_program_ends_at_once(tmp_path: Path) -> None:
-    command = write_program(tmp_path, "time.sleep(60)")
-    stop = threading.Event()
-    threading.Timer(0.3, stop.set).start()
-    began = time.monotonic()
+    started = tmp_path / "started"
+    command = write_program(tmp_path, f"open({str(started)!r}, 'w').close(); time.sleep(600)")
+    stop_once_started = SimpleNamespace(is_set=started.exists)
 
-    solution = CommandSolver(command).solve(PROBLEM, QUICK, stop)
+    solution = CommandSolver(command).solve(PROBLEM, PATIENT, stop_once_started)
 
     assert solution.counts == {"cancelled": 1}
-    assert time.monotonic() - began < 5.0
 
 
 @pytest.mark.parametrize("descriptor", [1, 2], ids=["answer", "words"])
@@ -170,7 +187,7 @@ def test_no_folder_for_temporary_files_is_needed(tmp_path: Path, monkeypatch: py
     command = write_program(tmp_path, "answer(assignment=[0, 1])")
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "nowhere"))
 
-    assert CommandSolver(command).solve(PROBLEM, QUICK, threading.Event()).assignment == (0, 1)
+    assert CommandSolver(command).solve(PROBLEM, PATIENT, threading.Event()).assignment == (0, 1)
 
 
 @pytest.mark.parametrize("program", ["", "a\0b"])
@@ -191,7 +208,7 @@ def test_python_without_memfd_uses_temporary_files(tmp_path, monkeypatch) -> Non
 
 def _is_gone(pid: int) -> bool:
     """Whether a process has ended, or is only waiting for its parent to notice."""
-    for _ in range(100):
+    for _ in range(1000):
         try:
             state = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
         except FileNotFoundError:

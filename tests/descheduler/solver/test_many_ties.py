@@ -73,10 +73,10 @@ def test_a_tie_keeps_nothing_for_each_pod_or_node(ties: dict[str, object]) -> No
     assert kept < 2_500_000  # a number for each of 300 nodes in each of 1,000 ties takes as much by itself
 
 
-def test_a_budget_for_each_workload_leaves_time_to_solve() -> None:
+def test_a_problem_with_a_budget_for_each_workload_is_solved() -> None:
     problem = crowd(**TIES["budgets"])
 
-    solution = in_process("bayplan").solve(problem, Options(time_limit=20.0), threading.Event())
+    solution = in_process("bayplan").solve(problem, Options(deterministic=2.0), threading.Event())
 
     assert solution.proof is Proof.IMPROVED_PROVEN
     assert solution.vector["U[0]"] == 0
@@ -97,6 +97,6 @@ def test_a_model_of_a_few_nodes_has_no_rows_of_others() -> None:
 def test_without_time_left_no_further_stage_is_begun() -> None:
     problem = crowd(**TIES["separations by host"], **TIES["budgets"])
 
-    solution = in_process("bayplan").solve(problem, Options(time_limit=0.001), threading.Event())
+    solution = in_process("bayplan").solve(problem, Options(time_limit=0.0), threading.Event())
 
     assert (solution.counts, solution.path, solution.proof) == ({}, (), Proof.NOTHING_FOUND)

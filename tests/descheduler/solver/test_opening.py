@@ -35,8 +35,7 @@ def test_solver_of_the_policy_solves_the_papers_example(name: Any) -> None:
 def test_solver_in_a_worker_process_does_so_too() -> None:
     solver = open_solver(Plan(solver="bayplan"), resident=True)
 
-    # By the clock: the worker's start counts, and takes seconds on a busy machine.
-    solution = solver.solve(PAPER, Options(time_limit=15.0), threading.Event())
+    solution = solver.solve(PAPER, Options(time_limit=600.0), threading.Event())  # the proof ends it, not the clock
     solver.close()
 
     assert solution.vector == {"V[0]": 0, "U[0]": 0, "D": 1}

@@ -1,9 +1,11 @@
 """A solve and its statuses, on models of a few variables."""
 
+import random
 import threading
-import time
+from typing import Any
 
 import pytest
+from ortools.sat.python import cp_model
 
 from descheduler.solver.cpsat.variables import ModelBuilder, Sum
 from descheduler.solver.search import CpSatResult, CpSatRunner, CpSatSettings, Status
@@ -78,41 +80,37 @@ def test_stopped_before_it_begins() -> None:
 
 
 def hard() -> ModelBuilder:
-    """Return a model that takes minutes: pigeons, one more than holes, any pair of which may share none."""
-    draft = ModelBuilder()
-    pigeons, holes = 14, 13
-    at = [list(draft.variables([1] * holes)) for _ in range(pigeons)]
-    for row in at:
-        draft.one_of(row)
-    for hole in range(holes):
-        for first in range(pigeons):
-            for second in range(first):
-                draft.row([at[first][hole], at[second][hole]], [3, 5], least=0, most=7)
+    """Return a model that takes hours: split 70 things into halves that are equal by each of 8 random weights."""
+    draft, chance = ModelBuilder(), random.Random(1)
+    in_first_half = list(draft.variables([1] * 70))
+    for _ in range(8):
+        weights = [chance.randrange(100) for _ in in_first_half]
+        half = sum(weights) // 2
+        draft.row(in_first_half, weights, least=half, most=half)
     return draft
 
 
-@pytest.mark.parametrize(
-    "effort", [CpSatSettings(limit=0.05, workers=1, seed=1, deterministic=True)], ids=["deterministic"]
-)
-def test_limit_ends_a_search(effort: CpSatSettings) -> None:
-    assert solve(hard(), effort).status in {Status.UNKNOWN, Status.INFEASIBLE}
+@pytest.mark.parametrize("deterministic", [True, False], ids=["deterministic", "wall clock"])
+def test_limit_ends_a_search(*, deterministic: bool) -> None:
+    effort = CpSatSettings(limit=0.05, workers=1, seed=1, deterministic=deterministic)
+
+    assert solve(hard(), effort).status is Status.UNKNOWN
 
 
-def test_stop_ends_a_search() -> None:
+def test_stop_ends_a_search(monkeypatch: pytest.MonkeyPatch) -> None:
     stop = threading.Event()
     engine = CpSatRunner(stop)
-    ended: list[float] = []
+    search = cp_model.CpSolver.solve
 
-    def work() -> None:
-        engine.solve(hard().model, CpSatSettings(limit=25.0, workers=1, seed=1, deterministic=False))
-        ended.append(time.monotonic())
+    def stop_and_search(*arguments: Any) -> Any:
+        stop.set()
+        return search(*arguments)
+
+    monkeypatch.setattr(cp_model.CpSolver, "solve", stop_and_search)
+    longer_than_a_test = CpSatSettings(limit=300.0, workers=1, seed=1, deterministic=False)
 
     with engine.watched():
-        thread = threading.Thread(target=work)
-        thread.start()
-        time.sleep(0.3)
-        began = time.monotonic()
-        stop.set()
-        thread.join()
+        outcome = engine.solve(hard().model, longer_than_a_test)
 
-    assert ended[0] - began < 5.0  # far below its limit, also on a busy machine
+    assert stop.is_set()
+    assert outcome.status is Status.UNKNOWN

@@ -1,14 +1,15 @@
 """The pipeline: what it proves, what it costs, when it stops, and what it keeps when a model fails."""
 
 import threading
-import time
 from pathlib import Path
 
 import pytest
 
 from descheduler.solver.problem import Item, Problem
+from descheduler.solver.search import CpSatResult, CpSatRunner, CpSatSettings, Status
 from descheduler.solver.solution import Options, Proof, Solution, doing_nothing
 from descheduler.solver.stages import BayplanSolver
+from simulator.clock import ManualClock
 from tests.descheduler.solver.builders import make_item, make_problem, make_site
 
 
@@ -100,12 +101,23 @@ def test_same_input_gives_the_same_plan() -> None:
     assert first.counts == second.counts
 
 
-def test_wall_clock_ends_a_solve() -> None:
-    began = time.monotonic()
+def test_wall_clock_ends_a_solve(monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = ManualClock()
+    searches: list[CpSatSettings] = []
+
+    def search_in_vain(_runner: CpSatRunner, _model: object, effort: CpSatSettings, **_: object) -> CpSatResult:
+        searches.append(effort)
+        clock.advance(effort.limit)
+        return CpSatResult(status=Status.UNKNOWN, values=None, bound=float("-inf"), effort=effort.limit)
+
+    monkeypatch.setattr("descheduler.solver.clock.time", clock)
+    monkeypatch.setattr(CpSatRunner, "solve", search_in_vain)
+
     solution = solve(fragments(12), deterministic=None, time_limit=0.5, price=None)
 
     assert solution.assignment
-    assert time.monotonic() - began < 10.0  # on a busy machine; alone it is half a second
+    assert {search.deterministic for search in searches} == {False}
+    assert clock.monotonic() <= 0.5
 
 
 def test_folder_is_not_needed(tmp_path: Path) -> None:

@@ -5,18 +5,19 @@ import signal
 import subprocess
 import sys
 import threading
-import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from typing import Any
 
 import pytest
 
 from descheduler.solver.problem import Problem
 from descheduler.solver.solution import Options, Proof, doing_nothing
-from descheduler.solver.worker import ResidentSolver
+from descheduler.solver.worker import STARTS_WITHIN, ResidentSolver
+from sources.workers import Worker
 from tests.descheduler.solver.builders import make_item, make_problem, make_site
 
 RUNNING = threading.Event()  # never set: nobody cancels
-OPTIONS = Options(time_limit=5.0, workers=1)
+OPTIONS = Options(time_limit=600.0, workers=1)  # longer than a test may take
 
 
 @pytest.fixture(scope="module")
@@ -71,20 +72,29 @@ def test_killed_worker_answers_nothing_and_the_next_one_solves(solver: ResidentS
 @pytest.mark.slow
 def test_worker_that_does_not_stop_is_ended_at_once(solver: ResidentSolver) -> None:
     solver.solve(the_paper(), OPTIONS, RUNNING)
-    assert solver.pid is not None
-    os.kill(solver.pid, signal.SIGSTOP)
+    pid = solver.pid
+    assert pid is not None
+    os.kill(pid, signal.SIGSTOP)
     cancelled = threading.Event()
     cancelled.set()
-    began = time.monotonic()
 
     solution = solver.solve(the_paper(), OPTIONS, cancelled)
 
     assert solution.counts == {"killed": 1}
-    assert time.monotonic() - began < 5.0
+    with pytest.raises(ProcessLookupError):
+        os.kill(pid, 0)
 
 
 @pytest.mark.slow
-def test_start_of_a_worker_counts_for_no_limit_and_outlives_a_cancelled_solve() -> None:
+def test_start_of_a_worker_counts_for_no_limit_and_outlives_a_cancelled_solve(monkeypatch: pytest.MonkeyPatch) -> None:
+    waits: list[tuple[str, float]] = []
+    request = Worker.request
+
+    def note_wait(worker: Worker, messages: Sequence[object] = (), *, timeout: float, **others: Any) -> Any:
+        waits.append(("answer" if messages else "start", timeout))
+        return request(worker, messages, timeout=timeout, **others)
+
+    monkeypatch.setattr(Worker, "request", note_wait)
     solver = ResidentSolver("repaired", late_after=1.0)
     pid = solver.pid
     assert pid is not None
@@ -93,11 +103,11 @@ def test_start_of_a_worker_counts_for_no_limit_and_outlives_a_cancelled_solve() 
     cancelled.set()
 
     first = solver.solve(the_paper(), OPTIONS, cancelled)
-    threading.Timer(2.2, os.kill, (pid, signal.SIGCONT)).start()
-    second = solver.solve(the_paper(), Options(time_limit=1.0, workers=1), RUNNING)
+    os.kill(pid, signal.SIGCONT)
+    second = solver.solve(the_paper(), OPTIONS, RUNNING)
 
     assert first.counts == {"starting": 1}
-    assert "late" not in second.counts
+    assert waits == [("start", STARTS_WITHIN), ("start", STARTS_WITHIN), ("answer", OPTIONS.time_limit + 1.0)]
     assert (solver.pid, second.assignment) == (pid, (0, 1, 0, 1))
     solver.close()
 

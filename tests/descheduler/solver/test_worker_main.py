@@ -46,9 +46,7 @@ def task(number: int) -> Task:
 
 
 def until_stopped(stop: Stop) -> None:
-    ends = time.monotonic() + 20.0
     while not stop.is_set():
-        assert time.monotonic() < ends
         time.sleep(0.001)
 
 
@@ -67,7 +65,7 @@ def test_cancel_reaches_the_solver() -> None:
         line.send(task(1))
         line.send(Cancel(1))
 
-        assert line.poll(5.0)
+        assert isinstance(line.recv(), Solution)
 
 
 def test_cancel_of_an_earlier_task_stops_nothing() -> None:
@@ -79,7 +77,7 @@ def test_cancel_of_an_earlier_task_stops_nothing() -> None:
         line.send(Cancel(2))
 
         assert not too_early
-        assert line.poll(5.0)
+        assert isinstance(line.recv(), Solution)
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")  # the traceback is what is wanted

@@ -2,12 +2,13 @@
 
 import random
 import threading
-import time
 from dataclasses import replace
+from typing import Any
 
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
+from ortools.sat.python import cp_model
 
 from descheduler.solver.baselines.released import ReleasedSolver
 from descheduler.solver.baselines.repaired import RepairedSolver
@@ -66,7 +67,7 @@ def test_cancelled_run_does_nothing(solver: Solver) -> None:
 
 @pytest.mark.slow
 @BOTH
-def test_running_solve_is_cancelled(solver: Solver) -> None:
+def test_running_solve_is_cancelled(solver: Solver, monkeypatch: pytest.MonkeyPatch) -> None:
     rng = random.Random(5)
     sizes = [(rng.randint(50, 500), rng.randint(50, 500), 1) for _ in range(160)]
     crowded = make_problem(
@@ -74,12 +75,18 @@ def test_running_solve_is_cancelled(solver: Solver) -> None:
         [make_site(f"n{number}") for number in range(40)],
     )
     stop = threading.Event()
-    threading.Timer(1.0, stop.set).start()
-    began = time.monotonic()
+    search = cp_model.CpSolver.solve
 
-    solution = solver.solve(crowded, Options(time_limit=100.0, workers=1), stop)
+    def cancel_and_search(*arguments: Any) -> Any:
+        stop.set()
+        return search(*arguments)
 
-    assert time.monotonic() - began < 20.0
+    monkeypatch.setattr(cp_model.CpSolver, "solve", cancel_and_search)
+
+    solution = solver.solve(crowded, Options(time_limit=1200.0, workers=1), stop)  # longer than a test may take
+
+    assert stop.is_set()
+    assert "OPTIMAL" not in solution.counts
     assert check(crowded, solution.assignment, Options()) == ()
 
 

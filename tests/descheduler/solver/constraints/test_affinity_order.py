@@ -1,7 +1,8 @@
 """The order of attractions: the same as by looking at every pair of them, in a time that grows with their members."""
 
-import time
-from collections.abc import Iterator, Sequence
+import sys
+from collections.abc import Callable, Iterator, Sequence
+from typing import Any
 
 import pytest
 from hypothesis import given
@@ -73,14 +74,31 @@ def test_who_may_come_first(attractions: list[PodAffinity], before: list[set[int
     assert has_affinity_cycle(attractions) is circle
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("hub", [False, True], ids=["chain", "all near one"])
-def test_thousands_of_attractions_take_no_time(hub: bool) -> None:  # noqa: FBT001  # parametrized
-    many = 20_000
-    attractions = [attraction([pod], [many]) for pod in range(many)] if hub else chain(many)
+def all_near_one(pods: int) -> list[PodAffinity]:
+    return [attraction([pod], [pods]) for pod in range(pods)]
 
-    began = time.process_time()
-    before = independent_matches(attractions)
 
+def count_steps(attractions: list[PodAffinity]) -> int:
+    """Return how many lines of Python it takes to order attractions of which each has a match."""
+    steps = 0
+
+    def count(*_: object) -> Any:
+        nonlocal steps
+        steps += 1
+        return count
+
+    former_tracer = sys.gettrace()
+    sys.settrace(count)
+    try:
+        before = independent_matches(attractions)
+    finally:
+        sys.settrace(former_tracer)
     assert all(before)
-    assert time.process_time() - began < 5.0  # pair by pair it takes minutes for the tenth part of them
+    return steps
+
+
+@pytest.mark.parametrize("make", [chain, all_near_one])
+def test_ten_times_the_attractions_take_ten_times_the_steps(make: Callable[[int], list[PodAffinity]]) -> None:
+    few, many = count_steps(make(200)), count_steps(make(2000))
+
+    assert many < 11 * few  # pair by pair it would be a hundred times
