@@ -1,6 +1,7 @@
 """A process that serves a tiny application under the shipped server, for tests of how it begins and ends.
 
 Arguments: the port, the folder for the traces it leaves, then optionally certificate, key and client CA.
+A file in that folder changes its behaviour: `fail`, `patient` or `keep-draining`.
 """
 
 import sys
@@ -11,10 +12,13 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
+from gunicorn.workers import gthread
+
 from extender import server
 from extender.server import ExtenderServer, ListenerConfig
 
 LONGEST = 300_000
+FOREVER = 600  # seconds that outlast any test
 
 
 class Traced:
@@ -31,7 +35,7 @@ class Traced:
     def _answer(self, environ: dict[str, Any], start_response: Callable[..., Any]) -> Iterable[bytes]:
         """Answer once the whole request is read, `/unread` before that.
 
-        `/slow` takes two seconds. After `/impatient`, the server hangs up on a stalled client sooner.
+        `/slow` waits for the file `answer`. After `/impatient`, the server hangs up on a stalled client sooner.
         """
         path = environ["PATH_INFO"]
         body = b"" if path == "/unread" else environ["wsgi.input"].read()
@@ -39,7 +43,9 @@ class Traced:
         if path == "/impatient":
             server._SLOWEST_CLIENT = 2.0
         if path == "/slow":
-            time.sleep(2.0)
+            self._trace("asked")
+            while not (self._folder / "answer").exists():
+                time.sleep(0.01)
         start_response("200 OK", [("Content-Type", "text/plain"), ("Content-Length", str(len(reply)))])
         return [reply]
 
@@ -61,10 +67,36 @@ class Traced:
         (self._folder / step).write_text(str(time.monotonic()))
 
 
+def _be_patient() -> None:
+    """Give up on no client, so that whatever waits for one waits for ever."""
+    server._SLOWEST_CLIENT = FOREVER
+    server._FINISH = FOREVER
+    gthread.DEFAULT_WORKER_DATA_TIMEOUT = FOREVER
+    gthread.STOP_KEEPALIVE_LINGER = FOREVER
+
+
+def _let_the_test_end_draining(folder: Path) -> None:
+    """Prolong draining while the file `keep-draining` exists, and leave traces before and after."""
+    begin_closing = gthread.ThreadWorker.handle_exit
+
+    def when_allowed(worker: Any, *signalled: Any) -> None:
+        (folder / "drain-time-up").write_text(str(time.monotonic()))
+        while (folder / "keep-draining").exists():
+            time.sleep(0.01)
+        begin_closing(worker, *signalled)
+        (folder / "closing").touch()
+
+    gthread.ThreadWorker.handle_exit = when_allowed
+
+
 def main(arguments: list[str]) -> None:
     """Serve until SIGTERM."""
     port, folder, *files = arguments
     certificate, key, client_ca = ([Path(name) for name in files] + [None] * 3)[:3]
+    if Path(folder, "patient").exists():
+        _be_patient()
+    if Path(folder, "keep-draining").exists():
+        _let_the_test_end_draining(Path(folder))
     listening = ListenerConfig(port=int(port), certificate=certificate, key=key, client_ca=client_ca)
     ExtenderServer(listening, lambda: Traced(Path(folder))).run()
 

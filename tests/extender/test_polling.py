@@ -1,8 +1,8 @@
 """Poll timing, reading through a child process, and opening and closing signal sources."""
 
 import math
+import signal
 import threading
-import time
 from collections.abc import Callable, Iterator
 from multiprocessing.connection import Pipe
 from typing import Any
@@ -39,7 +39,7 @@ from sources.signals.reader import Inventory
 from sources.signals.slack import SlackPoller
 from tests.builders import GIB, NOW, make_node
 from tests.policies.placement.measured import make_history
-from tests.sources.http_fake import HttpFake, Reply, serve
+from tests.sources.http_fake import FOREVER, HttpFake, Reply, serve
 from tests.sources.waiting import eventually
 
 
@@ -256,7 +256,7 @@ class Scene:
         self.fake = fake
         self.nodes: dict[str, Node] = {"n1": make_node("n1"), "n2": make_node("n2", addresses=("n2.example",))}
         signals = Signals(
-            prometheus=Prometheus(url=fake.url, timeout=2.0), resources={"cpu": ResourceSignal(node="use")}
+            prometheus=Prometheus(url=fake.url, timeout=FOREVER), resources={"cpu": ResourceSignal(node="use")}
         )
         self.policy = Policy(api_version="bayplan.dev/v1alpha1", kind="Policy", signals=signals)
         self.reading = SubprocessSignalReader(self.policy, lambda: Inventory(nodes=self.nodes))
@@ -355,7 +355,7 @@ def test_a_child_that_died_is_replaced(scene: Scene) -> None:
 def test_a_child_that_is_late_is_ended(scene: Scene) -> None:
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
-    scene.fake.script(QUERY, Reply(wait=1.5))
+    scene.fake.script(QUERY, Reply(wait=FOREVER))
     scene.reading._timeout = 0.1
 
     missed = scene.reading.latest(NOW)
@@ -370,12 +370,11 @@ def test_once_closed_the_child_is_gone_and_nothing_is_read(scene: Scene) -> None
     scene.values()
     child = scene.reading._worker
     assert child is not None
+    child._process.send_signal(signal.SIGSTOP)  # it will never end by itself
 
-    began = time.monotonic()
     scene.reading.close()
 
     assert child._process.poll() is not None
-    assert time.monotonic() - began < 3
     assert scene.reading.latest(NOW).failures == {"reading": "the signal reader is closed"}
 
 
@@ -384,16 +383,14 @@ def test_closing_waits_for_no_answer_that_is_late(scene: Scene, caplog: pytest.L
     scene.fake.script(QUERY, vector(n1=0.5))
     scene.values()
     asked = len(scene.fake.asked)
-    scene.fake.script(QUERY, Reply(wait=1.9))
-    waiting = threading.Thread(target=scene.reading.latest, args=(NOW,))
+    scene.fake.script(QUERY, Reply(wait=FOREVER))
+    waiting = threading.Thread(target=scene.reading.latest, args=(NOW,), daemon=True)
     waiting.start()
     eventually(lambda: len(scene.fake.asked) > asked)
 
-    began = time.monotonic()
     scene.reading.close()
     waiting.join()
 
-    assert time.monotonic() - began < 1.7
     assert not caplog.records
 
 

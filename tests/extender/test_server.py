@@ -8,8 +8,6 @@ import socket
 import ssl
 import subprocess
 import sys
-import threading
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Protocol
@@ -43,6 +41,10 @@ class Process:
     def left(self, step: str) -> bool:
         """Tell whether a step of the application's life was reached."""
         return (self.folder / step).exists()
+
+    def reached_at(self, step: str) -> float:
+        """Return when a step was reached (monotonic seconds)."""
+        return float((self.folder / step).read_text())
 
     def terminate(self) -> None:
         """Send SIGTERM."""
@@ -89,28 +91,38 @@ def test_a_connection_is_kept_open_between_calls(start: Start) -> None:
 
 
 @pytest.mark.slow
-def test_sigterm_drains_answers_what_is_under_way_and_ends_in_time(start: Start) -> None:
+def test_sigterm_drains_answers_what_is_under_way_and_ends(start: Start, tmp_path: Path) -> None:
+    (tmp_path / "patient").touch()
+    (tmp_path / "keep-draining").touch()
     server = start()
-    began = time.monotonic()
-    slow: list[tuple[str, bool]] = []
 
     with _plain_client(server.port) as first, _plain_client(server.port) as second:
         _ask(first, "/before"), _ask(second, "/before")
         server.terminate()
         eventually(lambda: server.left("drained"))
         while_draining = _ask(first, "/during")
-        time.sleep(1.5)  # of the three seconds of draining
-        asking = threading.Thread(target=lambda: slow.append(_ask(second, "/slow")))
-        asking.start()
-        asking.join()
+
+        # This call begins before the end of draining, and is answered after it.
+        second.request("POST", "/slow", body=b"{}")
+        eventually(lambda: server.left("asked"))
+        (tmp_path / "keep-draining").unlink()
+        eventually(lambda: server.left("closing"))
+        (tmp_path / "answer").touch()
+        slow = _read_answer(second)
         last = _ask(first, "/last")
 
     assert while_draining == ("/during", False)
-    assert slow == [("/slow", False)]  # begun before the end of draining, finished after it
+    assert slow == ("/slow", False)
     assert last == ("/last", True)
     assert server.wait() == 0
     assert server.left("stopped")
-    assert time.monotonic() - began < 20
+    assert server.reached_at("drain-time-up") - server.reached_at("drained") >= 3
+
+
+def test_calls_under_way_get_less_than_the_twenty_seconds_of_a_shutdown(tmp_path: Path) -> None:
+    server = ExtenderServer(ListenerConfig(), lambda: Traced(tmp_path))
+
+    assert server.cfg.settings["graceful_timeout"].get() < 20
 
 
 @pytest.mark.slow
@@ -165,34 +177,31 @@ def test_a_service_that_cannot_begin_ends_the_process_with_the_code_of_an_intern
     [b"", b"POST /v1/fil", b"POST /v1/filter HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n{"],
     ids=["nothing", "half a head", "half a body"],
 )
-def test_clients_that_stall_keep_nobody_else_from_an_answer(start: Start, said: bytes) -> None:
+def test_clients_that_stall_keep_nobody_else_from_an_answer(start: Start, tmp_path: Path, said: bytes) -> None:
+    (tmp_path / "patient").touch()
     server = start()
-    with _plain_client(server.port) as client:
-        _ask(client, "/impatient")
+    if said:  # half a request costs a thread until the server hangs up; silence must cost none
+        with _plain_client(server.port) as client:
+            _ask(client, "/impatient")
     with contextlib.ExitStack() as open_sockets:
         for _ in range(ListenerConfig().threads + 1):
             stalled = open_sockets.enter_context(socket.create_connection(("127.0.0.1", server.port)))
             stalled.sendall(said)
-        began = time.monotonic()
-        client = open_sockets.enter_context(_plain_client(server.port, timeout=20))
+        client = open_sockets.enter_context(_plain_client(server.port))
 
         assert _ask(client, "/a") == ("/a", False)
 
-    # Silence costs no thread; half a request costs one until the server hangs up.
-    assert time.monotonic() - began < (12 if said else 4)
-
 
 @pytest.mark.slow
-def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start) -> None:
+def test_a_connection_that_says_nothing_does_not_hold_up_the_end(start: Start, tmp_path: Path) -> None:
+    (tmp_path / "patient").touch()
     server = start()
     with socket.create_connection(("127.0.0.1", server.port)):
-        began = time.monotonic()
         server.terminate()
 
         assert server.wait() == 0
 
     assert server.left("stopped")
-    assert time.monotonic() - began < 9
 
 
 @pytest.mark.slow
@@ -256,12 +265,16 @@ def test_a_rotation_to_garbage_is_told_until_it_is_mended(tmp_path: Path) -> Non
 def _ask(client: http.client.HTTPConnection, path: str) -> tuple[str, bool]:
     """Return the answer, and whether the server closes the connection after it."""
     client.request("POST", path, body=b"{}")
+    return _read_answer(client)
+
+
+def _read_answer(client: http.client.HTTPConnection) -> tuple[str, bool]:
     response = client.getresponse()
     return response.read().decode(), response.will_close
 
 
-def _plain_client(port: int, *, timeout: float = 5) -> contextlib.closing[http.client.HTTPConnection]:
-    return contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=timeout))
+def _plain_client(port: int) -> contextlib.closing[http.client.HTTPConnection]:
+    return contextlib.closing(http.client.HTTPConnection("127.0.0.1", port))
 
 
 def _tls_client(
@@ -270,7 +283,7 @@ def _tls_client(
     context = ssl.create_default_context(cafile=str(CA))
     if certificate is not None:
         context.load_cert_chain(*certificate)
-    return contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, timeout=5, context=context))
+    return contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=context))
 
 
 def _free_port() -> int:

@@ -3,7 +3,6 @@
 import json
 import ssl
 import threading
-import time
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
@@ -46,14 +45,14 @@ class Asked:
     body: bytes
 
 
+FOREVER: Final = 3600.0
+"""Seconds that outlast any test. The end of the server ends such a wait."""
 SLOW: Final = {
-    "silent": Reply(wait=5),
-    "drips the body": Reply(body=b"x" * 1000, drip=0.05),
-    "drips the head": Reply(drip=0.05, drip_head=True),
+    "silent": Reply(wait=FOREVER),
+    "drips the body": Reply(body=b"x" * 60_000, drip=0.05),
+    "drips the head": Reply(headers={"Padding": "x" * 60_000}, drip=0.05, drip_head=True),
 }
-"""Answers that take 5 s and more."""
-SLOWEST: Final = 3.0
-"""Seconds within which a call of 0.3 s ends on a busy machine, too, unless it waits for such an answer."""
+"""Answers that outlast any test: a call that returns at all has not waited for their end."""
 
 
 class HttpFake:
@@ -171,8 +170,3 @@ def serve(fake: HttpFake, *, tls: bool = False) -> Iterator[HttpFake]:
         server.shutdown()
         thread.join()
         server.server_close()
-
-
-def took(began: float) -> float:
-    """Return the seconds since a moment of `time.monotonic`."""
-    return time.monotonic() - began

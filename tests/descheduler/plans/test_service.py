@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from descheduler.plans.requests import PlanRequest, Triggers
+from descheduler.plans.requests import PlanRequest, PlanRequestQueue, Triggers
 from descheduler.process.service import DeschedulerConfig, Process
 from descheduler.solver.solution import Proof
 from policies.model.loading import LoadedPolicy
@@ -28,8 +28,9 @@ from tests.descheduler.plans.under_way import abort, attempts, in_phase, started
 from tests.descheduler.process.test_process import PolicyInMemory
 from tests.descheduler.scripted import ScriptedSignals
 from tests.manifests import rights
+from tests.sources.waiting import eventually
 
-GRACE = 1
+FOREVER = 600  # seconds that outlast any test
 
 
 @dataclass
@@ -79,14 +80,14 @@ def _signals(_policy: Policy, _inventory: Callable[[], Inventory]) -> ScriptedSi
     return ScriptedSignals()
 
 
-def small(**plan: Any) -> Site:
-    """Return the paper's example with pods that end within a second."""
-    site = Site(policy=plan_policy(**({"realiseWithin": "10s"} | plan)))
+def small(*, grace: int = 1, **plan: Any) -> Site:
+    """Return the paper's example with pods that end within `grace` seconds. The clock ends no plan."""
+    site = Site(policy=plan_policy(**({"realiseWithin": f"{FOREVER}s", "timeLimit": f"{FOREVER}s"} | plan)))
     site.node("n1", "n2")
-    site.workload("pod1", "n1", cpu=400, grace_seconds=GRACE)
-    site.workload("pod2", "n2", cpu=300, grace_seconds=GRACE)
-    site.workload("pod3", "n2", cpu=400, grace_seconds=GRACE)
-    site.workload("pod4", None, cpu=700, grace_seconds=GRACE)
+    site.workload("pod1", "n1", cpu=400, grace_seconds=grace)
+    site.workload("pod2", "n2", cpu=300, grace_seconds=grace)
+    site.workload("pod3", "n2", cpu=400, grace_seconds=grace)
+    site.workload("pod4", None, cpu=700, grace_seconds=grace)
     return site
 
 
@@ -111,15 +112,6 @@ def alive() -> Iterator[Callable[[Site], Alive]]:
         living.threads[0].join(15)
         living.site.server.close()
         assert not any(thread.is_alive() for thread in living.threads)
-
-
-def eventually(met: Callable[[], object], *, within: float = 20.0) -> float:
-    """Wait until something is so, and return how long (s) it took."""
-    began = time.monotonic()
-    while not met():
-        assert time.monotonic() - began < within, f"it did not become so within {within} s"
-        time.sleep(0.02)
-    return time.monotonic() - began
 
 
 def ended(site: Site) -> bool:
@@ -198,43 +190,49 @@ def test_single_run_leaves_no_plan_open_that_it_could_not_close_at_once(alive: C
 
 @pytest.mark.slow
 def test_process_that_is_told_to_stop_closes_its_plan_and_frees_the_slot(alive: Callable[[Site], Alive]) -> None:
-    living = alive(small(trigger="scheduling-failure"))
+    # The victim lingers, so only the stop can end the plan.
+    living = alive(small(trigger="scheduling-failure", grace=FOREVER, maxGrace=f"{FOREVER}s"))
     site = living.site
     process = living.begin()
     eventually(lambda: site.plans() and site.plan().phase is PlanPhase.EVICTING)
 
     process.setting.stop.set()
 
-    assert eventually(lambda: ended(site)) < 5
+    eventually(lambda: ended(site))
     assert "is shutting down" in site.plan().reason
     eventually(lambda: site.slot().plan is None)  # the slot is freed after the plan's end is written
 
 
-def seconds_to_a_plan(living: Alive) -> float:
-    """Return how long (s) after a pod turned out unschedulable its plan was begun."""
-    process = living.begin()
-    eventually(lambda: process.elector.leads() and process.readiness()[0])
-    time.sleep(1)  # rounds of the start are over
-    queue = process._plans.queue if process._plans is not None else None
-    assert queue is not None
-    began = time.monotonic()
-    living.site.workload("pod4", None, cpu=700)
-    while not (queue.computing or living.site.plans()) and time.monotonic() - began < 5:
-        time.sleep(0.005)
-    return time.monotonic() - began
-
-
 @pytest.mark.slow
-def test_scheduling_failure_is_solved_within_half_a_second(alive: Callable[[Site], Alive]) -> None:
-    def took() -> float:
-        site = Site(policy=plan_policy(trigger="scheduling-failure", mode="observe"))
-        site.node("n1", "n2")
-        site.workload("pod1", "n1", cpu=400)
-        site.workload("pod2", "n2", cpu=300)
-        site.workload("pod3", "n2", cpu=400)
-        return seconds_to_a_plan(alive(site))
+def test_scheduling_failure_is_solved_without_waiting_for_a_poll(
+    alive: Callable[[Site], Alive], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    take = PlanRequestQueue.take
+    planner_waits = Event()
 
-    assert any(took() < 0.5 for _ in range(3))  # a machine that is busy elsewhere may take longer once
+    def take_without_polling(queue: PlanRequestQueue, _timeout: float, *, stop: Event) -> PlanRequest | None:
+        planner_waits.set()
+        return take(queue, FOREVER, stop=stop)
+
+    monkeypatch.setattr(PlanRequestQueue, "take", take_without_polling)
+    monkeypatch.setattr("descheduler.plans.requests.POLL", FOREVER)
+    site = Site(policy=plan_policy(trigger="scheduling-failure", mode="observe"))
+    site.node("n1", "n2")
+    site.workload("pod1", "n1", cpu=400)
+    site.workload("pod2", "n2", cpu=300)
+    site.workload("pod3", "n2", cpu=400)
+    process = alive(site).begin()
+    eventually(lambda: process.elector.leads() and process.readiness()[0] and planner_waits.is_set())
+    assert process._plans is not None
+
+    site.workload("pod4", None, cpu=700)
+
+    try:
+        eventually(site.plans)
+    finally:  # the triggers notice the stop only when they wake
+        process.setting.stop.set()
+        process._plans.triggers.nudged.set()
+    assert site.plan().trigger == "scheduling-failure"
 
 
 @pytest.mark.slow

@@ -144,4 +144,7 @@ def test_answer_carries_the_servers_clock(kube: KubeClient, server: HttpFake) ->
 
     assert client.http_date("yesterday") is None
     assert client.http_date(None) is None
-    assert kube.request("GET", PODS).date == pytest.approx(time.time(), abs=5)
+    asked_at = int(time.time())  # the header has whole seconds
+    date = kube.request("GET", PODS).date
+    assert date is not None
+    assert asked_at <= date <= time.time()

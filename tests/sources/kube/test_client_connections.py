@@ -9,28 +9,34 @@ import pytest
 
 from sources.kube.api import Interrupted, TimedOut, Unanswered, Unreachable
 from sources.kube.client import KubeClient, connect
-from tests.sources.http_fake import SLOW, SLOWEST, HttpFake, Reply, took
+from tests.sources.http_fake import FOREVER, SLOW, HttpFake, Reply
 from tests.sources.kube.connections import PODS, kubeconfig
+from tests.sources.waiting import eventually
 
 
 @pytest.mark.parametrize("slow", SLOW.values(), ids=SLOW)
 def test_call_ends_in_time_whatever_the_server_does(kube: KubeClient, server: HttpFake, slow: Reply) -> None:
     server.script(PODS, slow)
-    began = time.monotonic()
 
     with pytest.raises(TimedOut, match="GET http://127"):
         kube.request("GET", PODS, timeout=0.3)
 
-    assert took(began) < SLOWEST
-
 
 def test_connection_is_usable_after_a_call_that_just_made_it(kube: KubeClient, server: HttpFake) -> None:
-    server.script(PODS, Reply(wait=0.25), Reply(wait=0.25))
+    server.script("/quick", Reply())
+    server.script(PODS, Reply(wait=0.6))
 
-    kube.request("GET", PODS, timeout=0.5)
-    kube.request("GET", PODS, timeout=0.5)
+    def makes_it() -> bool:
+        try:
+            kube.request("GET", "/quick", timeout=0.5)
+        except TimedOut:  # the machine stalled
+            return False
+        return True
 
-    assert len(server.asked) == 2
+    eventually(makes_it)
+    kube.request("GET", PODS, timeout=FOREVER)  # is under way when the time of the first call is up
+
+    assert [asked.path for asked in server.asked].count(PODS) == 1
 
 
 def test_nobody_listens(tmp_path: Path) -> None:
@@ -51,12 +57,10 @@ def test_connection_that_takes_too_long_sends_nothing(tmp_path: Path) -> None:
         for one in crowd:
             one.setblocking(False)
             one.connect_ex(("127.0.0.1", port))
-        began = time.monotonic()
 
-        with pytest.raises(Unreachable):
+        with pytest.raises(Unreachable, match=r"connect timeout=0\.[0-3]"):
             connect(kubeconfig(tmp_path, f"http://127.0.0.1:{port}")).request("POST", PODS, body={}, timeout=0.3)
 
-        assert took(began) < 5
         for one in crowd:
             one.close()
 

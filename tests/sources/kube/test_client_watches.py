@@ -6,7 +6,7 @@ import pytest
 
 from sources.kube.api import ApiError, Gone, Interrupted, TimedOut, Undecodable
 from sources.kube.client import KubeClient
-from tests.sources.http_fake import HttpFake, Reply
+from tests.sources.http_fake import FOREVER, HttpFake, Reply
 from tests.sources.kube.connections import PODS
 
 
@@ -21,7 +21,7 @@ def test_watch_yields_events_as_they_arrive(kube: KubeClient, server: HttpFake) 
 
 
 def test_silent_watch_times_out(kube: KubeClient, server: HttpFake) -> None:
-    server.script(PODS, Reply(lines=({"type": "ADDED"},), hold=5))
+    server.script(PODS, Reply(lines=({"type": "ADDED"},), hold=FOREVER))
     events = kube.stream(PODS, query={}, timeout=0.2)
 
     assert next(events) == {"type": "ADDED"}
@@ -54,18 +54,18 @@ def test_refused_watch_raises_its_status(kube: KubeClient, server: HttpFake) -> 
 
 
 def test_close_ends_an_open_watch(kube: KubeClient, server: HttpFake) -> None:
-    server.script(PODS, Reply(lines=({"type": "ADDED"},), hold=20))
+    server.script(PODS, Reply(lines=({"type": "ADDED"},), hold=FOREVER))
     seen: list[ApiError] = []
     reading = threading.Event()
 
     def watch() -> None:
         try:
-            for _ in kube.stream(PODS, query={}, timeout=20):
+            for _ in kube.stream(PODS, query={}, timeout=FOREVER):
                 reading.set()
         except ApiError as problem:
             seen.append(problem)
 
-    thread = threading.Thread(target=watch)
+    thread = threading.Thread(target=watch, daemon=True)
     thread.start()
     assert reading.wait(20)
     kube.close()

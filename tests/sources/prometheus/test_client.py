@@ -23,8 +23,9 @@ from sources.prometheus.responses import (
     Span,
 )
 from sources.runtime import SystemClock
-from tests.sources.http_fake import SLOW, SLOWEST, HttpFake, Reply, took
+from tests.sources.http_fake import SLOW, HttpFake, Reply
 from tests.sources.prometheus.answers import AT, INSTANT, RANGE, Opening, one, success
+from tests.sources.waiting import eventually
 
 
 def test_instant_query_is_asked_at_the_exact_moment(source: PrometheusSource, server: HttpFake) -> None:
@@ -91,12 +92,11 @@ def test_no_series_is_an_answer(source: PrometheusSource, server: HttpFake) -> N
 @pytest.mark.parametrize("slow", SLOW.values(), ids=SLOW)
 def test_query_ends_in_time_whatever_the_server_does(server: HttpFake, opening: Opening, slow: Reply) -> None:
     server.script(INSTANT, slow)
-    began = time.monotonic()
 
     with pytest.raises(SourceTimedOut, match=r"no complete response from http://127.* within 0.3 s"):
         opening(url=server.url, timeout=0.3).instant("up", AT)
 
-    assert took(began) < SLOWEST
+    eventually(lambda: server.asked)
     assert len(server.asked) == 1
 
 

@@ -4,7 +4,6 @@ import os
 import signal
 import socket
 import threading
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from multiprocessing.connection import Pipe
@@ -176,11 +175,9 @@ def test_child_that_is_stuck_is_killed(folding: Folding, server: HttpFake) -> No
     folder._child._timeout = 0.3
     process = folder._child._worker._process
     os.kill(process.pid, signal.SIGSTOP)
-    began = time.monotonic()
 
     folder.fold()
 
-    assert time.monotonic() - began < 3
     assert process.returncode == -signal.SIGKILL
     assert "no reply within 0.3 s" in folder.failures()["slack folding"]
 

@@ -280,11 +280,16 @@ def test_a_query_that_mixes_nodes_is_not_split(large):
 
 def test_few_parts_are_open_at_a_time(large):
     (site, source), waiting, seen = large, [], []
+    overlapped = threading.Event()
 
     def wait(query):
         waiting.append(query)
         seen.append(len(waiting))
-        time.sleep(0.05)
+        if len(waiting) > 1:
+            overlapped.set()
+        if "instance=~" in query:  # a part waits until a second one is open
+            assert overlapped.wait(20)
+        time.sleep(0.05)  # gives one part too many the chance to show
         waiting.pop()
 
     site.before = wait
