@@ -1,9 +1,11 @@
-"""Pods that wait because buoyancy refuses every node (maxRefusedNodes 100%), on a real and otherwise quiet cluster."""
+"""Pods that wait because buoyancy refuses every node (maxRefusedNodes 100%), on a real cluster.
+
+Unless the extender wakes them, kube-scheduler tries such pods again only after five minutes, which no wait here lasts.
+How soon it wakes them is tested on a virtual clock, in tests/extender/test_polling.py and test_waking.py.
+"""
 
 import time
 from collections.abc import Callable
-
-import pytest
 
 from controlplane.objects import PodShape
 from controlplane.observer import Observer
@@ -13,19 +15,15 @@ from tests.e2e.placing import Placing, going, priority, use_of
 from tests.e2e.services import Extender
 
 CONGESTED = 0.95
-# What is promised: from the first sample that shows the end of congestion to the binding.
-WITHIN = 2.0
 HOLD = 4.0
-# The attempt that follows the hold, and what a busy machine adds; without an end of the hold it would be minutes.
-BUSY = 8.0
 
 
-@pytest.mark.alone
-def test_waiting_pods_bind_within_two_seconds_of_the_first_sample_that_shows_room(
+def test_waiting_pods_are_woken_by_a_sample_that_shows_room(
     placing: Placing, pod_observer: Observer, record_property: Callable[[str, object], None]
 ) -> None:
     freed, other = placing.scene.nodes(2)
-    extender = _congested(placing, freed, other, step="15s", staleAfter="60s")
+    # No regular poll comes during the test: the extender must poll early because pods wait.
+    extender = _congested(placing, freed, other, step="10m", staleAfter="30m")
     names = [f"web-{number}" for number in range(3)]
     for name in names:
         placing.pod(name)
@@ -42,10 +40,9 @@ def test_waiting_pods_bind_within_two_seconds_of_the_first_sample_that_shows_roo
     shown = placing.shown_at(freed, cpu=0.3)
     took = [at - shown for _, at in wait_until(lambda: _all_seen(pod_observer, names), "the sight of all bindings")]
     record_property("seconds_from_sample_to_binding", [round(seconds, 2) for seconds in took])
-    assert max(took) <= WITHIN
+    wait_until(lambda: extender.metric("bayplan_extender_wakes_total", result="woken"), "the wake to be counted")
     own = placing.scene.api.get(f"{PODS}/{extender.name}")
     assert own["metadata"]["annotations"]["bayplan.dev/woken-at"]
-    assert extender.metric("bayplan_extender_wakes_total", result="woken") >= 1
 
 
 def test_pod_binds_after_max_hold_when_congestion_does_not_end(
@@ -63,7 +60,7 @@ def test_pod_binds_after_max_hold_when_congestion_does_not_end(
 
     took = wait_until(lambda: _all_seen(pod_observer, ["web"]), "the sight of the binding")[0][1] - created
     record_property("seconds_to_binding", round(took, 2))
-    assert HOLD <= took < HOLD + BUSY
+    assert took >= HOLD
     assert extender.metric("bayplan_extender_emptied_lists_total") >= 1
     assert going(pod_observer) == set()
 

@@ -5,37 +5,43 @@ import time
 from collections import Counter
 from collections.abc import Callable
 
-import pytest
-
 from controlplane.objects import NodeShape
 from controlplane.waiting import wait_until
 from tests.e2e import doubling
 from tests.e2e.doubling import Pair
 from tests.e2e.flooding import APP, Flood
-from tests.e2e.plan_sights import phase_of
+from tests.e2e.plan_sights import ENDS, phase_of
 from tests.e2e.planning import Planning
 from tests.e2e.scenes import node_of
 
-PACE = 10.0  # a second; more keeps a slow machine from renewing the plan in time, which then ends
+PACE = 10.0  # a second
 # Small enough to fit into everything that is reserved, and beside it for a while.
 CPU = "50m"
-GRACE = 6
+# A grace period that outlasts the test: the plan cannot complete until the test ends its victims.
+GRACE = 600
+# So many pods of the flood must get a node before that.
+PASSING = 40
 # The nodes that the moved pods go to have 0.2 cores left then.
 BESIDE = 4
 
 
-@pytest.mark.alone
 def test_no_pod_that_passes_the_extender_takes_what_is_reserved(
     plans: Planning, record_property: Callable[[str, object], None]
 ) -> None:
     plans.scene.nodes(1, NodeShape(cpu="32", pods=1000))
-    stage = doubling.set_up(plans, grace=GRACE)
+    stage = doubling.set_up(plans, grace=GRACE, maxGrace=f"{GRACE}s")
     pairs = stage.pairs
     plans.plan_for(stage.policy)
     plans.wait_phase("Evicting")
 
     before, began = plans.attempts(), time.monotonic()
-    with Flood(plans, pace=PACE, cpu=CPU):
+    with Flood(plans, pace=PACE, cpu=CPU) as flood:
+        # They fit elsewhere, so they need not wait for the plan.
+        wait_until(lambda: flood.count_bound() >= PASSING, "the flood to pass the plan", seen=plans.told)
+        assert not set(plans.phases()) & set(ENDS)
+
+        wait_until(lambda: len(plans.scene.evicted()) == len(pairs), "all victims to be evicted")
+        plans.end_terminating()
         plan = plans.wait_end()
         lasted = time.monotonic() - began
         came, rate = len(plans.scene.pods(APP)) / lasted, (plans.attempts() - before) / lasted
@@ -50,8 +56,6 @@ def test_no_pod_that_passes_the_extender_takes_what_is_reserved(
     record_property("pods_of_the_flood_a_second", round(came, 1))
     record_property("scheduling_attempts_a_second", round(rate))
     assert _overdrawn(plans, pairs) == []
-    # They fit elsewhere, so they need not wait for the plan, whose victims take GRACE seconds to end.
-    assert statistics.median(waited) < GRACE / 2
 
 
 def _waited(plans: Planning) -> list[float]:

@@ -1,5 +1,6 @@
 """Preemption on a full cluster: none while the filter would refuse the node, then one node, chosen by what it costs."""
 
+import itertools
 import time
 from collections.abc import Callable
 
@@ -25,25 +26,40 @@ def test_nobody_is_preempted_within_max_hold_for_nodes_that_stay_congested(
     for number, name in enumerate(nodes):
         fill(placing, name, f"low-{number}", "low")
         placing.measure(name, cpu=0.9, io=PRESSED)
-    policy = placing.policy(signals=TWO_RESOURCES, maxRefusedNodes="100%", maxHold=f"{HOLD:.0f}s")
-    extender = placing.start(policy, measured=3)
+    endless_hold = placing.policy(signals=TWO_RESOURCES, maxRefusedNodes="100%", maxHold="10m")
+    extender = placing.start(endless_hold, measured=3)
     placing.wait_refusable(extender, 3)
+    bystanders = itertools.count()
 
+    def retry_until(happened: Callable[[], object], what: str) -> None:
+        """This extender may not nominate, so only in-tree events wake a vetoed pod: here bystanders that end."""
+
+        def after_a_bystander() -> object:
+            _bystander(placing, nodes[0], f"bystander-{next(bystanders)}")
+            return happened()
+
+        wait_until(after_a_bystander, what, interval=0.5)
+
+    # As long as the hold lasts, every attempt is vetoed.
+    urgent(placing)
+    retry_until(lambda: _outcomes(extender, "vetoed") >= 3, "three vetoes")
+    assert _preempted(pod_observer) == []
+    placing.scene.api.delete(f"/api/v1/namespaces/{placing.scene.namespace}/pods/urgent")
+
+    # A new pod under a short hold preempts once that is over.
+    old_policy = extender.readyz()["policyHash"]
+    extender.use(placing.policy(signals=TWO_RESOURCES, maxRefusedNodes="100%", maxHold=f"{HOLD:.0f}s"))
+    wait_until(lambda: extender.readyz()["policyHash"] != old_policy, "the short hold to be in force")
+    placing.wait_refusable(extender, 3)
     created = time.time()
     urgent(placing)
-    # This extender may not nominate, so only in-tree events wake the vetoed pod: here bystanders that end.
-    ended = 0
-    while not _preempted(pod_observer) and time.time() < created + HOLD + 10:
-        _bystander(placing, nodes[ended % 3], f"bystander-{ended}")
-        ended += 1
-        time.sleep(0.5)
+    retry_until(lambda: _preempted(pod_observer), "a victim")
     bound_to = placing.scene.wait_bound("urgent")
 
     first = min(at for at, _ in _preempted(pod_observer))
     record_property("seconds_to_the_first_victim", round(first - created, 2))
     record_property("vetoes", _outcomes(extender, "vetoed"))
     assert first - created >= HOLD
-    assert _outcomes(extender, "vetoed") >= 3
     assert [name for _, name in _preempted(pod_observer)] == [f"low-{nodes.index(bound_to)}"]
 
 

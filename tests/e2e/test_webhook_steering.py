@@ -30,6 +30,7 @@ from tests.e2e.webhook_steering import SteeredScene, is_gated, steered_to, steer
 pytestmark = pytest.mark.together
 
 ANSWERS = "bayplan_webhook_pods_total"
+CONFIGURATION = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/zzz-bayplan-steering"
 TIMEOUT = 2
 
 
@@ -224,8 +225,17 @@ def test_a_gated_pod_that_fits_nowhere_is_left_for_an_autoscaler(case, preemptio
     assert case.scene.nodes(1) == [case.landing()]
 
 
+def count_failed_calls(plane):
+    """Return how often the API server has admitted a pod without an answer from the steering webhook."""
+    series = 'apiserver_admission_webhook_fail_open_count{name="pods.bayplan.dev"'
+    lines = plane.kubectl("get", "--raw", "/metrics").splitlines()
+    return sum(float(line.split()[-1]) for line in lines if line.startswith(series))
+
+
 def test_frozen_replicas_cost_a_pod_only_the_timeout(case, webhook):
     case.lay_out().open_move()
+    (hook,) = case.scene.api.get(CONFIGURATION)["webhooks"]
+    failed_before = count_failed_calls(case.scene.plane)
 
     with ExitStack() as stack:
         for replica in webhook.replicas:
@@ -236,7 +246,10 @@ def test_frozen_replicas_cost_a_pod_only_the_timeout(case, webhook):
         case.scene.wait_ready("web", 2)
 
     created = max(first.at for first, *_ in case.history().values())
-    assert TIMEOUT <= created - began < 2 * TIMEOUT
+    assert created - began >= TIMEOUT
+    # The pod waited for one call, which the API server gave up after that time.
+    assert count_failed_calls(case.scene.plane) == failed_before + 1
+    assert hook["timeoutSeconds"] == TIMEOUT
     assert not case.changed()
 
 
