@@ -113,7 +113,7 @@ def test_a_burst_spreads_by_load_although_no_sample_shows_it(
     record_property("busiest_to_mean", f"{max(loads.values()) / mean:.3f}")
     record_property("mean_and_least_load", f"{mean:.2f}, {min(loads.values()):.2f}")
     record_property("burst_seconds", round(took, 1))
-    assert extender.readyz()["policyHash"] != first
+    wait_until(lambda: extender.readyz()["policyHash"] != first, "the changed policy to be in force")
     assert max(loads.values()) <= 1.25 * mean
 
 

@@ -6,6 +6,8 @@ One node's pods are groups of processes on this machine. What an operator must s
 """
 
 import functools
+import math
+import os
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from dataclasses import dataclass
@@ -18,31 +20,32 @@ from controlplane.exporter import Exporter, NodeUse, PodLocation, PodUse, Synthe
 from controlplane.objects import NodeShape, PodShape
 from controlplane.programs.prometheus import PrometheusProcess, node_exporter, node_exporter_address, scrape
 from controlplane.waiting import wait_until
-from launching.services import ServiceProcess
-from tests.e2e.bystanders import Bystanders, cpus
 from tests.e2e.contention import Demand, Kubelet, NoGroupsError, hierarchy
 from tests.e2e.scenes import Scene, node_of
 from tests.e2e.services import Extender, Services, preset
 
+CPUS = os.cpu_count() or 1
 # Twice as many spinning processes as CPUs saturate any machine; a fifth of a CPU is little on the smallest.
-TAKER, SUFFERER = Demand(2 * cpus()), Demand(1, share=0.2)
+TAKER, SUFFERER = Demand(2 * CPUS), Demand(1, share=0.2)
 SCHEDULER = "bayplan-scheduler"
 # Looking twenty times a second would itself be load on the machine that is measured.
 wait_calmly = functools.partial(wait_until, interval=1.0)
-# More than this of the machine in use by others, and one node cannot float whatever becomes of its pods.
-QUIET = 0.3
+# A rise of headroom that is no noise. Whether it ends above zero depends on what else runs on this machine.
+CLEAR_RISE = 0.1
+# So many scrapes, 5 s apart, span the 20 s of a rate.
+FULL_WINDOW = 5
 
 
 @dataclass(frozen=True)
 class Site:
-    """A real node, three made-up calm ones, and everything that runs for them."""
+    """A real node, three made-up calm ones, and what runs for them before the descheduler starts."""
 
     scene: Scene
     node: str
     kubelet: Kubelet
     prometheus: PrometheusProcess
     extender: Extender
-    descheduler: ServiceProcess
+    policy: str
 
     def standing(self) -> dict[str, Any]:
         """Return what the extender knows of the real node."""
@@ -50,8 +53,9 @@ class Site:
         return self.extender.nodes(f"{self.scene.namespace}/{pod}").get(self.node, {})
 
     def headroom(self) -> float:
-        """Return the real node's headroom as the extender knows it; not known counts as none."""
-        return float(self.standing().get("headroom") or 0.0)
+        """Return the real node's headroom as the extender knows it; NaN, which fails every comparison, if unknown."""
+        headroom = self.standing().get("headroom")
+        return math.nan if headroom is None else float(headroom)
 
     def pod(self, app: str) -> str:
         """Return the app's pod on the real node."""
@@ -65,16 +69,21 @@ class Site:
         waiting = self.prometheus.value(f"max(rate(container_pressure_cpu_waiting_seconds_total{named}))")
         return use or 0.0, waiting or 0.0
 
+    def count_samples(self, pod: str) -> float:
+        """Return how often a pod's use was scraped."""
+        series = f'container_cpu_usage_seconds_total{{pod="{pod}",container="main"}}'
+        return self.prometheus.value(f"max(count_over_time({series}[5m]))") or 0.0
+
 
 @pytest.fixture
 def site(scene: Scene, services: Services) -> Iterator[Site]:
-    """Everything running, and the real node's pods bound, but without processes yet."""
+    """All but the descheduler running, and the real node's pods bound, but without processes yet."""
     try:
         hierarchy()
     except NoGroupsError as reason:
         pytest.skip(str(reason))
     run = scene.plane.run
-    (node,) = scene.nodes(1, NodeShape(cpu=str(cpus())))
+    (node,) = scene.nodes(1, NodeShape(cpu=str(CPUS)))
     calm = scene.nodes(2)
     with ExitStack() as stack:
         exporter = stack.enter_context(Exporter())
@@ -95,8 +104,7 @@ def site(scene: Scene, services: Services) -> Iterator[Site]:
             scene.deployment(app, 3, PodShape(scheduler=SCHEDULER, spec=one_a_node(app)))
         calm += scene.nodes(1)
         exporter.put("figures", calm_figures(scene, calm).exposition)
-        descheduler = stack.enter_context(services.descheduler(policy, interval="3s"))
-        yield Site(scene, node, kubelet, prometheus, extender, descheduler)
+        yield Site(scene, node, kubelet, prometheus, extender, policy)
 
 
 def fast_preset(url: str) -> str:
@@ -129,38 +137,42 @@ def calm_figures(scene: Scene, nodes: list[str]) -> SyntheticSeries:
     return made.figures
 
 
-@pytest.mark.alone
+@pytest.mark.alone  # it saturates every CPU
 @pytest.mark.timeout(300)
-def test_taker_of_a_really_contended_node_is_moved_and_the_node_floats(
-    site: Site, record_property: Callable[[str, object], None]
+def test_taker_of_a_really_contended_node_is_moved_and_the_headroom_rises(
+    site: Site, services: Services, record_property: Callable[[str, object], None]
 ) -> None:
     scene, taker, sufferer = site.scene, site.pod("taker"), site.pod("sufferer")
     wait_calmly(lambda: site.standing().get("confidence") == "full", "the first figures", seen=site.standing)
-    floats(site, "the idle node to float")
 
-    with site.kubelet:
+    with site.kubelet, ExitStack() as stack:
+        # The descheduler starts only then, or it might act on load that others caused before.
+        wait_calmly(lambda: site.count_samples(taker) >= FULL_WINDOW, "the contention to fill the rates")
         wait_calmly(lambda: site.headroom() < 0, "the node to be oversubscribed", seen=site.standing)
         assert site.standing()["contested"] == "cpu"
-        wait_calmly(scene.evictions, "an eviction", seen=lambda: site.descheduler.program.tail(5))
         takes, waits = site.felt(taker), site.felt(sufferer)
         record_property("cores and share of time waited, taker and sufferer", rounded(*takes, *waits))
-
-        assert [(request.name, request.code) for request in scene.evictions()] == [(taker, 201)]
         assert takes[0] > 2 * waits[0], f"the taker is to use more: {takes} against {waits}"
         assert waits[1] > 0.1, f"the sufferer is to feel the pressure: {waits}"
+
+        descheduler = stack.enter_context(services.descheduler(site.policy, interval="3s"))
+        wait_calmly(scene.evictions, "an eviction", seen=lambda: descheduler.program.tail(5))
+        assert [(request.name, request.code) for request in scene.evictions()] == [(taker, 201)]
 
         wait_calmly(lambda: site.kubelet.pods == [sufferer], "the taker's processes to be ended")
         landing = wait_calmly(lambda: landed(scene, taker), "the landing to be recorded")
         assert (landing["state"], landing["landing"]) == ("Accepted", "Moved")
         assert landing["node"] != site.node
-        assert landing["before"]["headroom"] < 0
+        headroom_before = landing["before"]["headroom"]
+        assert headroom_before < 0
 
-        floated, others = floats(site, "the node to float again")
-        record_property("headroom before and after", rounded(landing["before"]["headroom"], site.headroom()))
-        record_property("share of the machine in use by others", rounded(others))
+        wait_calmly(
+            lambda: site.headroom() > headroom_before + CLEAR_RISE,
+            f"the headroom to rise clearly above {headroom_before}",
+            seen=site.standing,
+        )
+        record_property("headroom before and after", rounded(headroom_before, site.headroom()))
     assert [request.name for request in scene.evictions()] == [taker]
-    if not floated:
-        pytest.skip(f"evicted and moved, but others take {others:.0%} of this machine: its node cannot float")
 
 
 def rounded(*figures: float) -> list[float]:
@@ -173,17 +185,3 @@ def landed(scene: Scene, pod: str) -> dict[str, Any]:
     record = Services(scene.plane).record_of(pod)
     status: dict[str, Any] = {} if record is None else record["status"]
     return status if status.get("landing", "Pending") != "Pending" else {}
-
-
-def floats(site: Site, what: str) -> tuple[bool, float]:
-    """Wait until the real node floats, or it is plain that others keep it from that; return both: it does, their share.
-
-    A whole window has to pass before the node's figures are without what was there before.
-    """
-    others = Bystanders()
-    found = wait_calmly(
-        lambda: "floats" if site.headroom() > 0 else others.watched > 40 and others.share() > QUIET,
-        what,
-        seen=lambda: (others.share(), site.standing()),
-    )
-    return found == "floats", others.share()
