@@ -113,7 +113,11 @@ def stuck(stage: Stage, dice: random.Random) -> None:
     _install(stage, _any_layout(dice))
     stage.run(10)
     stage.deploy("large", [None], cores=7.5)
-    stage.run(_WAIT + dice.randint(100, 130))
+    # Each pod that comes or goes could start another search for the large one.
+    for replicas in [3, 2] * 6:
+        stage.run(10)
+        stage.scale("small", replicas)
+    stage.run(_WAIT + dice.randint(0, 30))
     stage.set_load("base", 2)
     stage.server.put(make_node("n4"))
     stage.run(120)
