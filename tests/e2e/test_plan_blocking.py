@@ -26,7 +26,7 @@ def test_a_blocking_run_holds_everybody_until_its_solver_ends_or_its_time_is_up(
     plans: Planning, tmp_path: Path
 ) -> None:
     release = tmp_path / "release"
-    ends_on_release = ["sh", "-c", 'until [ -e "$0" ]; do sleep 0.1; done', str(release)]
+    ends_on_release = ["timeout", "600", "sh", "-c", 'until [ -e "$0" ]; do sleep 0.1; done', str(release)]
     long_hold = plans.policy(**BLOCKING, blockFor="10m", solver="command", command=ends_on_release)
     extender = plans.launch_extender(long_hold)
     (pair,) = doubling.settle(plans, count=1)
