@@ -112,6 +112,8 @@ def _folder(folder: Path, below: list[Raw]) -> Objects:
         path = folder / resource
         found = _folder(path, []).values() if path.is_dir() else documents(path)
         objects |= {identity(raw): raw for raw in found}
+    for component in kustomization.get("components", ()):
+        objects = _folder(folder / component, list(objects.values()))
     for generator in kustomization.get("configMapGenerator", ()):
         generated = _config_map(folder, generator)
         objects[identity(generated)] = generated
@@ -119,9 +121,7 @@ def _folder(folder: Path, below: list[Raw]) -> Objects:
         if "path" in patch:  # ours replace whole objects
             objects |= {identity(raw): raw for raw in documents(folder / patch["path"])}
         else:
-            _apply(patch, objects)
-    for component in kustomization.get("components", ()):
-        objects = _folder(folder / component, list(objects.values()))
+            _apply(patch, objects, may_miss=kustomization["kind"] == "Component")
     images = {image["name"]: image["newTag"] for image in kustomization.get("images", ())}
     for raw in objects.values():
         _tag(raw, images)
@@ -137,10 +137,11 @@ def _config_map(folder: Path, generator: Raw) -> Raw:
     return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": data}
 
 
-def _apply(patch: Raw, objects: Objects) -> None:
+def _apply(patch: Raw, objects: Objects, *, may_miss: bool) -> None:
+    """Apply a patch. A component serves several layouts, so its target may be missing from this one."""
     target, change = patch["target"], yaml.safe_load(patch["patch"])
     keys = [key for key in objects if key[2] == target["name"] and key[0] == target.get("kind", key[0])]
-    assert keys, f"no object is {target}"
+    assert keys or may_miss, f"no object is {target}"
     for key in keys:
         if isinstance(change, dict) and change.get("$patch") == "delete":
             del objects[key]

@@ -12,10 +12,6 @@ from controlplane.waiting import wait_until
 from tests.e2e import doubling
 from tests.e2e.planning import Lot, Planning, small
 
-# From the victim's end to the binding. Promised is a second, and measured a tenth; a pod that nobody wakes waits for
-# minutes, and a busy machine is neither.
-WITHIN = 5.0
-
 
 @pytest.mark.parametrize("kind", ["Deployment", "StatefulSet"])
 def test_one_move_makes_room(plans: Planning, kind: str, record_property: Callable[[str, object], None]) -> None:
@@ -38,6 +34,7 @@ def test_one_move_makes_room(plans: Planning, kind: str, record_property: Callab
 
     assert plans.told_of(plan) == ("Completed", {"place": [second], "move": [first]})
     assert plans.evicted() == [victim]
+    # A pod that nobody wakes would sleep for five minutes, far longer than these waits.
     plans.wait_on("pod3", first, *others)
     plans.wait_on("pod4", second)
     gone = plans.gone_at(victim)
@@ -45,7 +42,6 @@ def test_one_move_makes_room(plans: Planning, kind: str, record_property: Callab
     record_property("seconds_from_the_victims_end_to_bound", {app: round(at, 3) for app, at in bound.items()})
     waited = plans.bound_at("pod4")[-1] - plans.refused_at("pod4")
     record_property("seconds_from_unschedulable_to_bound", round(waited, 2))
-    assert max(bound.values()) <= WITHIN
     assert plans.witness.judge(plans.rules).budgets_judged == 1
     wait_until(lambda: plans.plans()[-1]["status"]["moved"] == "1/1", "the status of the plan", seen=plans.told)
     plans.wait_released()

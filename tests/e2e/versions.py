@@ -20,7 +20,6 @@ class Feature:
         return KNOWN.index(chosen()) >= KNOWN.index(self.since)
 
 
-EARLY_RETRY = Feature("SchedulerPopFromBackoffQ", "1.33")
 PRESSURE = Feature("pressure from the kubelet", "1.34")
 DEVICES = Feature("resource.k8s.io/v1", "1.34")
 NOMINATION_WAKES = Feature("a retry when a nomination ends", "1.33")

@@ -20,6 +20,9 @@ def manifests():
     layouts = (
         *deploy.LAYOUTS,
         "overlays/recommended",
+        "overlays/recommended-v2",
+        "overlays/recommended-v2-control-plane-host",
+        "overlays/recommended-v2-service",
         "overlays/descheduler",
         "overlays/webhook",
         "overlays/without-enrolment",

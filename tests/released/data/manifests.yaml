@@ -3148,3 +3148,773 @@ components/surge-extended:
     role: bayplan-surge-fence
     subjects: [bayplan-descheduler]
   ValidatingAdmissionPolicyBinding bayplan-reach-surge: {}
+overlays/recommended-v2:
+  Namespace bayplan-system: {}
+  CustomResourceDefinition evictionrecords.bayplan.dev: &id710
+    names: {plural: evictionrecords, singular: evictionrecord, kind: EvictionRecord, listKind: EvictionRecordList}
+    scope: Namespaced
+    versions:
+      v1alpha1:
+        apiVersion: {type: string}
+        kind: {type: string}
+        metadata: {type: object}
+        spec: {type: object, required: true}
+        spec.pod: {type: object, required: true}
+        spec.pod.namespace: {type: string, required: true}
+        spec.pod.name: {type: string, required: true}
+        spec.pod.uid: {type: string, required: true}
+        spec.node: {type: string, required: true}
+        spec.workload: {type: object}
+        spec.workload.kind: {type: string, required: true}
+        spec.workload.namespace: {type: string, required: true}
+        spec.workload.name: {type: string, required: true}
+        spec.controller: {type: object}
+        spec.controller.kind: {type: string, required: true}
+        spec.controller.namespace: {type: string, required: true}
+        spec.controller.name: {type: string, required: true}
+        spec.rule: {type: string, required: true}
+        spec.reason: {type: string, required: true}
+        spec.destination: {type: string}
+        spec.alternatives: {type: array}
+        spec.alternatives[]: {type: string}
+        spec.evidence: {type: object}
+        spec.evidence.*: {type: number}
+        spec.mode:
+          type: enum
+          choices: [observe, enforce]
+        spec.writer: {type: string}
+        spec.policyHash: {type: string}
+        status: {type: object}
+        status.state: {type: string}
+        status.answer: {type: string}
+        status.endedAt: {type: number}
+        status.landing: {type: string}
+        status.replacement: {type: object}
+        status.replacement.name: {type: string}
+        status.replacement.uid: {type: string}
+        status.node: {type: string}
+        status.readyAt: {type: number}
+        status.leftAt: {type: number}
+        status.before: {type: object}
+        status.before.*: {type: number}
+        status.after: {type: object}
+        status.after.*: {type: number}
+        status.benefit: {type: object}
+        status.benefit.verdict: {type: string}
+        status.benefit.removed: {type: object}
+        status.benefit.removed.*: {type: number}
+        status.benefit.seconds: {type: number}
+        status.benefit.at: {type: number}
+        status.benefit.final: {type: boolean}
+        status.surge: {type: object}
+        status.surge.phase: {type: string}
+        status.surge.deadline: {type: string}
+        status.surge.generation: {type: integer}
+        status.surge.plan: {type: string}
+        status.surge.confined: {type: boolean}
+        status.surge.cause: {type: string}
+        status.surge.message: {type: string}
+        status.surge.replicas: {type: integer}
+        status.surge.added: {type: integer}
+        status.surge.standby: {type: boolean}
+        status.surge.calledAt: {type: number}
+        status.surge.stalled: {type: boolean}
+        status.surge.postscript: {type: string}
+  CustomResourceDefinition deschedulerreports.bayplan.dev: &id711
+    names: {plural: deschedulerreports, singular: deschedulerreport, kind: DeschedulerReport, listKind: DeschedulerReportList}
+    scope: Namespaced
+    versions:
+      v1alpha1:
+        apiVersion: {type: string}
+        kind: {type: string}
+        metadata: {type: object}
+        spec: {type: object}
+        status: {type: object}
+        status.state: {type: string}
+        status.cause: {type: string}
+        status.causeKind: {type: string}
+        status.pauseChecksum: {type: string}
+        status.updatedAt: {type: string}
+        status.staleAt: {type: string}
+        status.conditions: {type: array}
+        status.conditions[]: {type: object}
+        status.conditions[].type: {type: string, required: true}
+        status.conditions[].status: {type: string, required: true}
+        status.conditions[].reason: {type: string}
+        status.conditions[].message: {type: string}
+        status.conditions[].lastTransitionTime: {type: string}
+        status.lastRun: {type: object}
+        status.lastRun.at: {type: string}
+        status.lastRun.duration: {type: number}
+        status.lastRun.mode: {type: string}
+        status.lastRun.policyHash: {type: string}
+        status.lastRun.summary: {type: string}
+        status.lastRun.candidates: {type: integer}
+        status.lastRun.evictable: {type: integer}
+        status.lastRun.omitted: {type: integer}
+        status.lastRun.decisions: {type: array}
+        status.lastRun.decisions[]: {type: object}
+        status.lastRun.decisions[].decision: {type: string}
+        status.lastRun.decisions[].rule: {type: string}
+        status.lastRun.decisions[].trouble: {type: string}
+        status.lastRun.decisions[].node: {type: string}
+        status.lastRun.decisions[].pod: {type: string}
+        status.lastRun.decisions[].workload: {type: string}
+        status.lastRun.decisions[].destination: {type: string}
+        status.lastRun.decisions[].reason: {type: string}
+        status.lastRun.decisions[].rail: {type: string}
+        status.lastRun.decisions[].message: {type: string}
+        status.lastRun.decisions[].patchCause: {type: string}
+        status.lastRun.decisions[].answer: {type: string}
+        status.lastRun.refusals: {type: object}
+        status.lastRun.refusals.*: {type: integer}
+        status.lastRun.rules: {type: object}
+        status.lastRun.rules.*: {type: integer}
+        status.lastRun.troubles: {type: object}
+        status.lastRun.troubles.*: {type: string}
+        status.lastRun.topUsers: {type: array}
+        status.lastRun.topUsers[]: {type: object}
+        status.lastRun.topUsers[].node: {type: string, required: true}
+        status.lastRun.topUsers[].pod: {type: string, required: true}
+        status.lastRun.topUsers[].resource: {type: string, required: true}
+        status.lastRun.topUsers[].use: {type: number}
+        status.lastRun.topUsers[].requests: {type: number}
+        status.lastRun.topUsers[].share: {type: number}
+        status.lastPlan: {type: object}
+        status.lastPlan.name: {type: string}
+        status.lastPlan.at: {type: string}
+        status.lastPlan.trigger: {type: string}
+        status.lastPlan.mode: {type: string}
+        status.lastPlan.phase: {type: string}
+        status.lastPlan.reason: {type: string}
+        status.lastPlan.placed: {type: string}
+        status.lastPlan.moved: {type: string}
+        status.lastPlan.evicted: {type: string}
+        status.noPlan: {type: object}
+        status.noPlan.at: {type: string}
+        status.noPlan.trigger: {type: string}
+        status.noPlan.reason: {type: string}
+        status.consolidation: {type: object}
+        status.consolidation.at: {type: string}
+        status.consolidation.mode: {type: string}
+        status.consolidation.nodeCount: {type: integer}
+        status.consolidation.moves: {type: integer}
+        status.consolidation.bound: {type: integer}
+        status.consolidation.waiting: {type: string}
+        status.consolidation.removable: {type: array}
+        status.consolidation.removable[]: {type: object}
+        status.consolidation.removable[].name: {type: string}
+        status.consolidation.removable[].moves: {type: integer}
+        status.consolidation.staying: {type: array}
+        status.consolidation.staying[]: {type: object}
+        status.consolidation.staying[].name: {type: string}
+        status.consolidation.staying[].reason: {type: string}
+        status.consolidation.staying[].message: {type: string}
+        status.consolidation.staying[].pod: {type: string}
+        status.consolidation.stayingByReason: {type: object}
+        status.consolidation.stayingByReason.*: {type: integer}
+        status.consolidation.closed: {type: array}
+        status.consolidation.closed[]: {type: object}
+        status.consolidation.closed[].name: {type: string}
+        status.consolidation.closed[].deadline: {type: string}
+        status.consolidation.closed[].pods: {type: integer}
+        status.totals: {type: object}
+        status.totals.*: {type: integer}
+  CustomResourceDefinition placementplans.bayplan.dev: &id712
+    names: {plural: placementplans, singular: placementplan, kind: PlacementPlan, listKind: PlacementPlanList}
+    scope: Namespaced
+    versions:
+      v1alpha1:
+        apiVersion: {type: string}
+        kind: {type: string}
+        metadata: {type: object}
+        spec: {type: object, required: true}
+        spec.revision: {type: integer, required: true}
+        spec.trigger: {type: string}
+        spec.mode:
+          type: enum
+          choices: [observe, enforce]
+        spec.hold: {type: string}
+        spec.blocking: {type: boolean}
+        spec.blockSeconds: {type: number}
+        spec.abort: {type: string}
+        spec.preemptsUpTo: {type: integer}
+        spec.ignoredResources: {type: array}
+        spec.ignoredResources[]: {type: string}
+        spec.entries: {type: array}
+        spec.entries[]: {type: object}
+        spec.entries[].action:
+          type: enum
+          choices: [place, move, evict]
+          required: true
+        spec.entries[].namespace: {type: string, required: true}
+        spec.entries[].pod: {type: string, required: true}
+        spec.entries[].uid: {type: string, required: true}
+        spec.entries[].source: {type: string}
+        spec.entries[].target: {type: string}
+        spec.entries[].workload: {type: object}
+        spec.entries[].workload.kind: {type: string, required: true}
+        spec.entries[].workload.namespace: {type: string, required: true}
+        spec.entries[].workload.name: {type: string, required: true}
+        spec.entries[].controller: {type: object}
+        spec.entries[].controller.kind: {type: string, required: true}
+        spec.entries[].controller.namespace: {type: string, required: true}
+        spec.entries[].controller.name: {type: string, required: true}
+        spec.entries[].requests: {type: object}
+        spec.entries[].requests.*: {type: string}
+        spec.entries[].hostPorts: {type: array}
+        spec.entries[].hostPorts[]: {type: object}
+        spec.entries[].hostPorts[].port: {type: integer, required: true}
+        spec.entries[].hostPorts[].protocol: {type: string, required: true}
+        spec.entries[].hostPorts[].address: {type: string, required: true}
+        spec.entries[].priority: {type: integer}
+        spec.entries[].graceSeconds: {type: number}
+        spec.entries[].surge: {type: boolean}
+        spec.entries[].tie: {type: string}
+        spec.entries[].reason: {type: string}
+        spec.quotas: {type: array}
+        spec.quotas[]: {type: object}
+        spec.quotas[].controller: {type: object, required: true}
+        spec.quotas[].controller.kind: {type: string, required: true}
+        spec.quotas[].controller.namespace: {type: string, required: true}
+        spec.quotas[].controller.name: {type: string, required: true}
+        spec.quotas[].node: {type: string, required: true}
+        spec.quotas[].wanted: {type: integer, required: true}
+        spec.quotas[].requests: {type: object}
+        spec.quotas[].requests.*: {type: string}
+        spec.quotas[].hostPorts: {type: array}
+        spec.quotas[].hostPorts[]: {type: object}
+        spec.quotas[].hostPorts[].port: {type: integer, required: true}
+        spec.quotas[].hostPorts[].protocol: {type: string, required: true}
+        spec.quotas[].hostPorts[].address: {type: string, required: true}
+        spec.quotas[].priority: {type: integer}
+        spec.headcounts: {type: array}
+        spec.headcounts[]: {type: object}
+        spec.headcounts[].controller: {type: object, required: true}
+        spec.headcounts[].controller.kind: {type: string, required: true}
+        spec.headcounts[].controller.namespace: {type: string, required: true}
+        spec.headcounts[].controller.name: {type: string, required: true}
+        spec.headcounts[].requests: {type: object}
+        spec.headcounts[].requests.*: {type: string}
+        spec.headcounts[].unplaced: {type: integer, required: true}
+        spec.headcounts[].replicas: {type: integer}
+        spec.headcounts[].orSmaller: {type: boolean}
+        spec.vector: {type: object}
+        spec.vector.*: {type: integer}
+        spec.writer: {type: string}
+        spec.policyHash: {type: string}
+        status: {type: object}
+        status.phase: {type: string}
+        status.reason: {type: string}
+        status.placed: {type: string}
+        status.moved: {type: string}
+        status.evicted: {type: string}
+        status.finishedAt: {type: string}
+        status.conditions: {type: array}
+        status.conditions[]: {type: object}
+        status.conditions[].type: {type: string, required: true}
+        status.conditions[].status: {type: string, required: true}
+        status.conditions[].reason: {type: string}
+        status.conditions[].message: {type: string}
+        status.conditions[].lastTransitionTime: {type: string, required: true}
+  CustomResourceDefinition planslots.bayplan.dev: &id713
+    names: {plural: planslots, singular: planslot, kind: PlanSlot, listKind: PlanSlotList}
+    scope: Namespaced
+    versions:
+      v1alpha1:
+        apiVersion: {type: string}
+        kind: {type: string}
+        metadata: {type: object}
+        spec: {type: object, required: true}
+        spec.plan: {type: string}
+        spec.planUID: {type: string}
+        spec.revision: {type: integer}
+        spec.holder: {type: string}
+        spec.renewal: {type: integer}
+  ValidatingAdmissionPolicy bayplan-leases: {}
+  ValidatingAdmissionPolicyBinding bayplan-leases: {}
+  ValidatingAdmissionPolicy bayplan-events: {}
+  ValidatingAdmissionPolicyBinding bayplan-events: {}
+  ServiceAccount bayplan-system/bayplan-descheduler: {}
+  ClusterRole bayplan-descheduler: &id715
+    rules:
+      nodes: [list, watch]
+      pods: [list, watch, get]
+      namespaces: [list, watch]
+      persistentvolumes: [list, watch]
+      persistentvolumeclaims: [list, watch]
+      deployments.apps: [list, watch]
+      replicasets.apps: [list, watch]
+      statefulsets.apps: [list, watch]
+      daemonsets.apps: [list, watch]
+      jobs.batch: [list, watch]
+      poddisruptionbudgets.policy: [list, watch]
+      storageclasses.storage.k8s.io: [list, watch]
+      csinodes.storage.k8s.io: [list, watch]
+      csidrivers.storage.k8s.io: [list, watch]
+      volumeattachments.storage.k8s.io: [list, watch]
+      podgroups.scheduling.k8s.io: [list, watch]
+      podgroups.scheduling.x-k8s.io: [list, watch]
+      deviceclasses.resource.k8s.io: [list, watch]
+      nodes.metrics.k8s.io: [list]
+      pods.metrics.k8s.io: [list]
+      pods/eviction: [create]
+      events: [create, get, patch]
+  ClusterRoleBinding bayplan-descheduler: &id703
+    role: bayplan-descheduler
+    subjects: [bayplan-descheduler]
+  Role bayplan-system/bayplan-descheduler: &id716
+    rules:
+      evictionrecords.bayplan.dev: [get, list, watch, create, patch, delete]
+      deschedulerreports.bayplan.dev: [get, create, update]
+      placementplans.bayplan.dev: [get, list, create, patch, delete]
+      planslots.bayplan.dev: [get, create, update]
+      leases.coordination.k8s.io: [list, create]
+      leases.coordination.k8s.io bayplan-descheduler: [get, update]
+  RoleBinding bayplan-system/bayplan-descheduler: *id703
+  ValidatingAdmissionPolicy bayplan-reach: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach: {}
+  NetworkPolicy bayplan-system/bayplan-deny-ingress: {}
+  NetworkPolicy bayplan-system/bayplan-metrics: {}
+  NetworkPolicy bayplan-system/bayplan-egress: {}
+  FlowSchema bayplan-leases: {}
+  ConfigMap bayplan-system/bayplan-policy: &id717
+    keys: [policy.yaml]
+  ServiceAccount bayplan-system/bayplan-steering: {}
+  Role bayplan-system/bayplan-steering:
+    rules:
+      evictionrecords.bayplan.dev: [list, watch]
+      leases.coordination.k8s.io: [get, create, patch, delete]
+      pods: [get]
+  RoleBinding bayplan-system/bayplan-steering:
+    role: bayplan-steering
+    subjects: [bayplan-steering]
+  ValidatingAdmissionPolicy bayplan-steering-leases: {}
+  ValidatingAdmissionPolicyBinding bayplan-steering-leases: {}
+  ValidatingAdmissionPolicy bayplan-steering-certificates: {}
+  ValidatingAdmissionPolicyBinding bayplan-steering-certificates: {}
+  Role bayplan-system/bayplan-steering-certificates:
+    rules:
+      secrets bayplan-steering-tls: [get, patch]
+  RoleBinding bayplan-system/bayplan-steering-certificates: &id704
+    role: bayplan-steering-certificates
+    subjects: [bayplan-steering]
+  ClusterRole bayplan-steering-certificates:
+    rules:
+      mutatingwebhookconfigurations.admissionregistration.k8s.io zzz-bayplan-steering: [get, patch]
+  ClusterRoleBinding bayplan-steering-certificates: *id704
+  Secret bayplan-system/bayplan-steering-tls: {}
+  Deployment bayplan-system/bayplan-steering:
+    account: bayplan-steering
+    volumes: {policy: configMap name bayplan-policy}
+    containers:
+      steering:
+        command: webhook steer
+        flags: {--host: 0.0.0.0, --port: '10250', --admin-port: '8080', --log-format: json}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name}
+        ports: {webhook: 10250, admin: 8080}
+        probes: {startupProbe: path /healthz port admin, livenessProbe: path /healthz port admin, readinessProbe: path /readyz port admin}
+        mounts: {/etc/bayplan: policy}
+  Service bayplan-system/bayplan-steering: &id709
+    address: null
+    ports: {https: 443}
+  NetworkPolicy bayplan-system/bayplan-steering: {}
+  FlowSchema bayplan-steering: {}
+  MutatingWebhookConfiguration zzz-bayplan-steering: {pods.bayplan.dev: service name bayplan-steering namespace bayplan-system port 443 path /pods failurePolicy Ignore}
+  MutatingWebhookConfiguration bayplan-steering: {}
+  Deployment bayplan-system/bayplan-descheduler: &id718
+    account: bayplan-descheduler
+    volumes: {policy: configMap name bayplan-policy, tmp: emptyDir sizeLimit 16Mi, failed-solves: emptyDir sizeLimit 80Mi}
+    containers:
+      descheduler:
+        command: descheduler run
+        flags: {--host: 0.0.0.0, --port: '8889', --log-format: json, --failed-solves: /failed-solves}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name, NODE_NAME: fieldRef fieldPath spec.nodeName,
+          BAYPLAN_DIAGNOSTICS_ACCESS: loopback}
+        ports: {admin: 8889}
+        probes: {startupProbe: path /healthz port admin, livenessProbe: path /healthz port admin, readinessProbe: path /readyz port admin}
+        mounts: {/etc/bayplan: policy, /tmp: tmp, /failed-solves: failed-solves}
+  ValidatingAdmissionPolicy bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach-surge: {}
+  ClusterRole bayplan-surge: &id719
+    rules:
+      pods: [patch]
+      services: [list]
+      resourcequotas: [list]
+      networkpolicies.networking.k8s.io: [list]
+  ClusterRoleBinding bayplan-surge: &id720
+    role: bayplan-surge
+    subjects: [bayplan-descheduler]
+  ServiceAccount bayplan-system/bayplan-extender: {}
+  ClusterRole bayplan-extender: &id714
+    rules:
+      nodes: [list, watch]
+      pods: [list, watch, get]
+      nodes.metrics.k8s.io: [list]
+      pods.metrics.k8s.io: [list]
+  ClusterRoleBinding bayplan-extender: &id705
+    role: bayplan-extender
+    subjects: [bayplan-extender]
+  Role bayplan-system/bayplan-extender:
+    rules:
+      evictionrecords.bayplan.dev: [list, watch]
+      deschedulerreports.bayplan.dev: [list, watch]
+      placementplans.bayplan.dev: [list, watch]
+      planslots.bayplan.dev: [list, watch]
+      leases.coordination.k8s.io bayplan-descheduler: [list, watch]
+  RoleBinding bayplan-system/bayplan-extender: *id705
+  Deployment bayplan-system/bayplan-page:
+    account: bayplan-extender
+    volumes: {policy: configMap name bayplan-policy, tmp: emptyDir sizeLimit 16Mi}
+    containers:
+      page:
+        command: extender run
+        flags: {--page: given, --host: 127.0.0.1, --admin-host: 0.0.0.0, --admin-port: '8889', --log-format: json}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name, NODE_NAME: fieldRef fieldPath spec.nodeName,
+          BAYPLAN_DIAGNOSTICS_ACCESS: loopback}
+        ports: {admin: 8889}
+        probes: {startupProbe: path /healthz port admin, livenessProbe: path /healthz port admin, readinessProbe: path /readyz port admin}
+        mounts: {/etc/bayplan: policy, /tmp: tmp}
+  NetworkPolicy bayplan-system/bayplan-page: {}
+  ConfigMap bayplan-lists: &id721
+    keys: [hint, defaults, blank, text, enforced, drained]
+  ClusterRole bayplan-surge-extended: &id722
+    rules:
+      pods: [delete]
+      horizontalpodautoscalers.autoscaling: [list]
+      rollouts.argoproj.io: [list]
+  ClusterRoleBinding bayplan-surge-extended: &id723
+    role: bayplan-surge-extended
+    subjects: [bayplan-descheduler]
+  ClusterRole bayplan-surge-fence: &id724
+    rules:
+      validatingadmissionpolicies.admissionregistration.k8s.io bayplan-surge: [get]
+  ClusterRoleBinding bayplan-surge-fence: &id725
+    role: bayplan-surge-fence
+    subjects: [bayplan-descheduler]
+  CustomResourceDefinition evictionholds.bayplan.dev: &id726
+    names: {plural: evictionholds, singular: evictionhold, kind: EvictionHold, listKind: EvictionHoldList}
+    scope: Namespaced
+    versions:
+      v1alpha1:
+        apiVersion: {type: string}
+        kind: {type: string}
+        metadata: {type: object}
+        spec: {type: object, required: true}
+        spec.pod: {type: object, required: true}
+        spec.pod.namespace: {type: string, required: true}
+        spec.pod.name: {type: string, required: true}
+        spec.node: {type: string, required: true}
+        spec.workload: {type: object}
+        spec.workload.kind: {type: string, required: true}
+        spec.workload.namespace: {type: string, required: true}
+        spec.workload.name: {type: string, required: true}
+        spec.caller: {type: string}
+        spec.requestedAt: {type: number, required: true}
+        spec.retriedAt: {type: number}
+        spec.attempt: {type: integer}
+        spec.releaseBy: {type: number}
+        spec.impatient: {type: boolean}
+        spec.stranded: {type: string}
+        spec.mode:
+          type: enum
+          choices: [observe, enforce]
+        status: {type: object}
+        status.phase: {type: string}
+        status.changedAt: {type: number}
+        status.drainer: {type: string}
+        status.deadline: {type: number}
+        status.cause: {type: string}
+        status.message: {type: string}
+        status.waitCause: {type: string}
+        status.startedAt: {type: number}
+        status.slowdown: {type: integer}
+        status.vetoUntil: {type: number}
+        status.replicas: {type: integer}
+        status.earlierPods: {type: array}
+        status.earlierPods[]: {type: string}
+        status.replacement: {type: object}
+        status.replacement.name: {type: string}
+        status.replacement.uid: {type: string}
+        status.gapSeconds: {type: number}
+  ValidatingAdmissionPolicy bayplan-webhook-holds: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-holds: {}
+  ServiceAccount bayplan-system/bayplan-webhook: {}
+  ClusterRole bayplan-webhook: &id727
+    rules:
+      nodes: [list, watch]
+      pods: [list, watch]
+      namespaces: [list, watch]
+      persistentvolumeclaims: [list, watch]
+      deployments.apps: [list, watch]
+      replicasets.apps: [list, watch]
+      poddisruptionbudgets.policy: [list, watch]
+  ClusterRoleBinding bayplan-webhook: &id706
+    role: bayplan-webhook
+    subjects: [bayplan-webhook]
+  Role bayplan-system/bayplan-webhook: &id728
+    rules:
+      evictionholds.bayplan.dev: [get, list, watch, create, patch]
+      leases.coordination.k8s.io: [list, watch]
+  RoleBinding bayplan-system/bayplan-webhook: *id706
+  ClusterRole bayplan-drains: &id729
+    rules:
+      nodes: [get]
+  ClusterRoleBinding bayplan-drains: &id707
+    role: bayplan-drains
+    subjects: [bayplan-descheduler]
+  Role bayplan-system/bayplan-drains: &id730
+    rules:
+      evictionholds.bayplan.dev: [get, list, watch, patch, delete]
+  RoleBinding bayplan-system/bayplan-drains: *id707
+  Role bayplan-system/bayplan-drains-page: &id731
+    rules:
+      evictionholds.bayplan.dev: [list, watch]
+  RoleBinding bayplan-system/bayplan-drains-page: &id732
+    role: bayplan-drains-page
+    subjects: [bayplan-extender, bayplan-scheduler]
+  ValidatingAdmissionPolicy bayplan-webhook-certificates: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-certificates: {}
+  Role bayplan-system/bayplan-webhook-certificates: &id733
+    rules:
+      secrets bayplan-webhook-tls: [get, patch]
+  RoleBinding bayplan-system/bayplan-webhook-certificates: &id708
+    role: bayplan-webhook-certificates
+    subjects: [bayplan-webhook]
+  ClusterRole bayplan-webhook-certificates: &id734
+    rules:
+      validatingwebhookconfigurations.admissionregistration.k8s.io bayplan-drains: [get, patch]
+  ClusterRoleBinding bayplan-webhook-certificates: *id708
+  Secret bayplan-system/bayplan-webhook-tls: {}
+  Deployment bayplan-system/bayplan-webhook: &id735
+    account: bayplan-webhook
+    volumes: {policy: configMap name bayplan-policy}
+    containers:
+      webhook:
+        command: webhook serve
+        flags: {--host: 0.0.0.0, --port: '10250', --admin-port: '8080', --log-format: json}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name}
+        ports: {webhook: 10250, admin: 8080}
+        probes: {startupProbe: path /healthz port admin, livenessProbe: path /healthz port admin, readinessProbe: path /readyz port admin}
+        mounts: {/etc/bayplan: policy}
+  PodDisruptionBudget bayplan-system/bayplan-webhook: {}
+  Service bayplan-system/bayplan-webhook: *id709
+  NetworkPolicy bayplan-system/bayplan-webhook: {}
+  FlowSchema bayplan-drains: {}
+  ValidatingWebhookConfiguration bayplan-drains: &id736 {evictions.bayplan.dev: service name bayplan-webhook namespace bayplan-system port 443 path /evictions failurePolicy
+      Ignore}
+  ClusterRole bayplan-devices: &id737
+    rules:
+      resourceslices.resource.k8s.io: [list, watch]
+      resourceclaims.resource.k8s.io: [list, watch]
+      resourceclaimtemplates.resource.k8s.io: [list, watch]
+      devicetaintrules.resource.k8s.io: [list, watch]
+  ClusterRoleBinding bayplan-devices: &id738
+    role: bayplan-devices
+    subjects: [bayplan-descheduler]
+  ClusterRole bayplan-plan-autoscalers: &id739
+    rules:
+      configmaps cluster-autoscaler-status: [get]
+      nodepools.karpenter.sh: [list]
+      nodeclaims.karpenter.sh: [list]
+  ClusterRoleBinding bayplan-plan-autoscalers: &id740
+    role: bayplan-plan-autoscalers
+    subjects: [bayplan-descheduler]
+  ClusterRole bayplan-plan-autoscaler-events: &id741
+    rules:
+      events: [list]
+  ClusterRoleBinding bayplan-plan-autoscaler-events: &id742
+    role: bayplan-plan-autoscaler-events
+    subjects: [bayplan-descheduler]
+  Role bayplan-system/bayplan-page: &id743
+    rules:
+      pods: [list]
+      pods/portforward: [get, create]
+overlays/recommended-v2-control-plane-host:
+  Namespace bayplan-system: {}
+  CustomResourceDefinition evictionrecords.bayplan.dev: *id710
+  CustomResourceDefinition deschedulerreports.bayplan.dev: *id711
+  CustomResourceDefinition placementplans.bayplan.dev: *id712
+  CustomResourceDefinition planslots.bayplan.dev: *id713
+  ValidatingAdmissionPolicy bayplan-leases: {}
+  ValidatingAdmissionPolicyBinding bayplan-leases: {}
+  ValidatingAdmissionPolicy bayplan-events: {}
+  ValidatingAdmissionPolicyBinding bayplan-events: {}
+  ValidatingAdmissionPolicy bayplan-extender: {}
+  ValidatingAdmissionPolicyBinding bayplan-extender: {}
+  ServiceAccount bayplan-system/bayplan-extender: {}
+  ClusterRole bayplan-extender: *id714
+  ClusterRoleBinding bayplan-extender: *id705
+  Role bayplan-system/bayplan-extender: &id744
+    rules:
+      evictionrecords.bayplan.dev: [list, watch]
+      deschedulerreports.bayplan.dev: [list, watch]
+      placementplans.bayplan.dev: [list, watch]
+      planslots.bayplan.dev: [list, watch]
+      leases.coordination.k8s.io bayplan-descheduler: [list, watch]
+      leases.coordination.k8s.io: [create, patch, delete]
+      pods: [patch]
+  RoleBinding bayplan-system/bayplan-extender: *id705
+  ServiceAccount bayplan-system/bayplan-descheduler: {}
+  ClusterRole bayplan-descheduler: *id715
+  ClusterRoleBinding bayplan-descheduler: *id703
+  Role bayplan-system/bayplan-descheduler: *id716
+  RoleBinding bayplan-system/bayplan-descheduler: *id703
+  ValidatingAdmissionPolicy bayplan-reach: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach: {}
+  NetworkPolicy bayplan-system/bayplan-deny-ingress: {}
+  NetworkPolicy bayplan-system/bayplan-metrics: {}
+  NetworkPolicy bayplan-system/bayplan-egress: {}
+  FlowSchema bayplan-leases: {}
+  ConfigMap bayplan-system/bayplan-policy: *id717
+  DaemonSet bayplan-system/bayplan-extender:
+    account: bayplan-extender
+    volumes: {policy: configMap name bayplan-policy, tmp: emptyDir sizeLimit 16Mi}
+    containers:
+      extender:
+        command: extender run
+        flags: {--host: 127.0.0.1, --port: '8888', --admin-host: 127.0.0.1, --admin-port: '8889', --log-format: json}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name, NODE_NAME: fieldRef fieldPath spec.nodeName,
+          BAYPLAN_DIAGNOSTICS_ACCESS: loopback}
+        ports: {webhook: 8888, admin: 8889}
+        probes: {startupProbe: path /healthz port admin host 127.0.0.1, livenessProbe: path /healthz port admin host 127.0.0.1, readinessProbe: path /readyz port
+            admin host 127.0.0.1}
+        mounts: {/etc/bayplan: policy, /tmp: tmp}
+  Deployment bayplan-system/bayplan-descheduler: *id718
+  ValidatingAdmissionPolicy bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach-surge: {}
+  ClusterRole bayplan-surge: *id719
+  ClusterRoleBinding bayplan-surge: *id720
+  ConfigMap bayplan-lists: *id721
+  ClusterRole bayplan-surge-extended: *id722
+  ClusterRoleBinding bayplan-surge-extended: *id723
+  ClusterRole bayplan-surge-fence: *id724
+  ClusterRoleBinding bayplan-surge-fence: *id725
+  CustomResourceDefinition evictionholds.bayplan.dev: *id726
+  ValidatingAdmissionPolicy bayplan-webhook-holds: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-holds: {}
+  ServiceAccount bayplan-system/bayplan-webhook: {}
+  ClusterRole bayplan-webhook: *id727
+  ClusterRoleBinding bayplan-webhook: *id706
+  Role bayplan-system/bayplan-webhook: *id728
+  RoleBinding bayplan-system/bayplan-webhook: *id706
+  ClusterRole bayplan-drains: *id729
+  ClusterRoleBinding bayplan-drains: *id707
+  Role bayplan-system/bayplan-drains: *id730
+  RoleBinding bayplan-system/bayplan-drains: *id707
+  Role bayplan-system/bayplan-drains-page: *id731
+  RoleBinding bayplan-system/bayplan-drains-page: *id732
+  ValidatingAdmissionPolicy bayplan-webhook-certificates: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-certificates: {}
+  Role bayplan-system/bayplan-webhook-certificates: *id733
+  RoleBinding bayplan-system/bayplan-webhook-certificates: *id708
+  ClusterRole bayplan-webhook-certificates: *id734
+  ClusterRoleBinding bayplan-webhook-certificates: *id708
+  Secret bayplan-system/bayplan-webhook-tls: {}
+  Deployment bayplan-system/bayplan-webhook: *id735
+  PodDisruptionBudget bayplan-system/bayplan-webhook: {}
+  Service bayplan-system/bayplan-webhook: *id709
+  NetworkPolicy bayplan-system/bayplan-webhook: {}
+  FlowSchema bayplan-drains: {}
+  ValidatingWebhookConfiguration bayplan-drains: *id736
+  ClusterRole bayplan-devices: *id737
+  ClusterRoleBinding bayplan-devices: *id738
+  ClusterRole bayplan-plan-autoscalers: *id739
+  ClusterRoleBinding bayplan-plan-autoscalers: *id740
+  ClusterRole bayplan-plan-autoscaler-events: *id741
+  ClusterRoleBinding bayplan-plan-autoscaler-events: *id742
+  Role bayplan-system/bayplan-page: *id743
+overlays/recommended-v2-service:
+  Namespace bayplan-system: {}
+  CustomResourceDefinition evictionrecords.bayplan.dev: *id710
+  CustomResourceDefinition deschedulerreports.bayplan.dev: *id711
+  CustomResourceDefinition placementplans.bayplan.dev: *id712
+  CustomResourceDefinition planslots.bayplan.dev: *id713
+  ValidatingAdmissionPolicy bayplan-leases: {}
+  ValidatingAdmissionPolicyBinding bayplan-leases: {}
+  ValidatingAdmissionPolicy bayplan-events: {}
+  ValidatingAdmissionPolicyBinding bayplan-events: {}
+  ValidatingAdmissionPolicy bayplan-extender: {}
+  ValidatingAdmissionPolicyBinding bayplan-extender: {}
+  ServiceAccount bayplan-system/bayplan-extender: {}
+  ClusterRole bayplan-extender: *id714
+  ClusterRoleBinding bayplan-extender: *id705
+  Role bayplan-system/bayplan-extender: *id744
+  RoleBinding bayplan-system/bayplan-extender: *id705
+  ServiceAccount bayplan-system/bayplan-descheduler: {}
+  ClusterRole bayplan-descheduler: *id715
+  ClusterRoleBinding bayplan-descheduler: *id703
+  Role bayplan-system/bayplan-descheduler: *id716
+  RoleBinding bayplan-system/bayplan-descheduler: *id703
+  ValidatingAdmissionPolicy bayplan-reach: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach: {}
+  NetworkPolicy bayplan-system/bayplan-deny-ingress: {}
+  NetworkPolicy bayplan-system/bayplan-metrics: {}
+  NetworkPolicy bayplan-system/bayplan-egress: {}
+  FlowSchema bayplan-leases: {}
+  ConfigMap bayplan-system/bayplan-policy: *id717
+  Deployment bayplan-system/bayplan-extender:
+    account: bayplan-extender
+    volumes: {policy: configMap name bayplan-policy, tls: secret secretName bayplan-extender-tls, tmp: emptyDir sizeLimit 16Mi}
+    containers:
+      extender:
+        command: extender run
+        flags: {--host: 0.0.0.0, --port: '8443', --tls-certificate: /etc/bayplan-tls/tls.crt, --tls-key: /etc/bayplan-tls/tls.key, --tls-client-ca: /etc/bayplan-tls/ca.crt,
+          --admin-host: 0.0.0.0, --admin-port: '8889', --log-format: json}
+        variables: {BAYPLAN_NAMESPACE: fieldRef fieldPath metadata.namespace, POD_NAME: fieldRef fieldPath metadata.name, NODE_NAME: fieldRef fieldPath spec.nodeName,
+          BAYPLAN_DIAGNOSTICS_ACCESS: loopback}
+        ports: {webhook: 8443, admin: 8889}
+        probes: {startupProbe: path /healthz port admin, livenessProbe: path /healthz port admin, readinessProbe: path /readyz port admin}
+        mounts: {/etc/bayplan: policy, /etc/bayplan-tls: tls, /tmp: tmp}
+  PodDisruptionBudget bayplan-system/bayplan-extender: {}
+  Service bayplan-system/bayplan-extender:
+    address: 10.96.99.99
+    ports: {webhook: 8443}
+  NetworkPolicy bayplan-system/bayplan-extender-webhook: {}
+  Deployment bayplan-system/bayplan-descheduler: *id718
+  ValidatingAdmissionPolicy bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-surge: {}
+  ValidatingAdmissionPolicyBinding bayplan-reach-surge: {}
+  ClusterRole bayplan-surge: *id719
+  ClusterRoleBinding bayplan-surge: *id720
+  ConfigMap bayplan-lists: *id721
+  ClusterRole bayplan-surge-extended: *id722
+  ClusterRoleBinding bayplan-surge-extended: *id723
+  ClusterRole bayplan-surge-fence: *id724
+  ClusterRoleBinding bayplan-surge-fence: *id725
+  CustomResourceDefinition evictionholds.bayplan.dev: *id726
+  ValidatingAdmissionPolicy bayplan-webhook-holds: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-holds: {}
+  ServiceAccount bayplan-system/bayplan-webhook: {}
+  ClusterRole bayplan-webhook: *id727
+  ClusterRoleBinding bayplan-webhook: *id706
+  Role bayplan-system/bayplan-webhook: *id728
+  RoleBinding bayplan-system/bayplan-webhook: *id706
+  ClusterRole bayplan-drains: *id729
+  ClusterRoleBinding bayplan-drains: *id707
+  Role bayplan-system/bayplan-drains: *id730
+  RoleBinding bayplan-system/bayplan-drains: *id707
+  Role bayplan-system/bayplan-drains-page: *id731
+  RoleBinding bayplan-system/bayplan-drains-page: *id732
+  ValidatingAdmissionPolicy bayplan-webhook-certificates: {}
+  ValidatingAdmissionPolicyBinding bayplan-webhook-certificates: {}
+  Role bayplan-system/bayplan-webhook-certificates: *id733
+  RoleBinding bayplan-system/bayplan-webhook-certificates: *id708
+  ClusterRole bayplan-webhook-certificates: *id734
+  ClusterRoleBinding bayplan-webhook-certificates: *id708
+  Secret bayplan-system/bayplan-webhook-tls: {}
+  Deployment bayplan-system/bayplan-webhook: *id735
+  PodDisruptionBudget bayplan-system/bayplan-webhook: {}
+  Service bayplan-system/bayplan-webhook: *id709
+  NetworkPolicy bayplan-system/bayplan-webhook: {}
+  FlowSchema bayplan-drains: {}
+  ValidatingWebhookConfiguration bayplan-drains: *id736
+  ClusterRole bayplan-devices: *id737
+  ClusterRoleBinding bayplan-devices: *id738
+  ClusterRole bayplan-plan-autoscalers: *id739
+  ClusterRoleBinding bayplan-plan-autoscalers: *id740
+  ClusterRole bayplan-plan-autoscaler-events: *id741
+  ClusterRoleBinding bayplan-plan-autoscaler-events: *id742
+  Role bayplan-system/bayplan-page: *id743
