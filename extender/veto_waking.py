@@ -98,6 +98,9 @@ class VetoWaker:
             current = self._api.request("GET", path, timeout=_TIMEOUT).body
             is_placed = current["spec"].get("nodeName") or (current.get("status") or {}).get("nominatedNodeName")
             if current["metadata"]["uid"] == pod.uid and not is_placed:
+                # If the write succeeds but its answer is lost, the nomination must still be taken back.
+                expected_status = {**(current.get("status") or {}), "nominatedNodeName": node}
+                self._nomination = _Nomination(path, {**current, "status": expected_status})
                 self._nomination = _Nomination(path, self._write(path, current, node=node))
         self._memory.vetoes.forget(pod.uid)
 

@@ -103,6 +103,16 @@ def test_nomination_is_taken_back_after_a_failed_try(scene):
     assert "nominatedNodeName" not in scene.pod()["status"]
 
 
+def test_nomination_is_taken_back_if_its_answer_was_lost(scene):
+    scene.server.faults.add(faults.LostAnswer(), method="PATCH")
+    scene.node = "n1"
+
+    scene.run()
+
+    assert scene.nominations()[:2] == ["n1", None]
+    assert "nominatedNodeName" not in scene.pod()["status"]
+
+
 def test_nomination_is_taken_back_although_somebody_annotates_the_pod(scene):
     def annotate():
         body = {"metadata": {"annotations": {"note": "hello"}}}
