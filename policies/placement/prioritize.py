@@ -16,7 +16,7 @@ from typing import Final
 from policies.placement.filter import PlacementView, special_nodes
 from policies.placement.gathering import CHOSEN_SCORE, choose_pinned_node
 from policies.placement.packing import choose_fullest_node
-from policies.placement.siblings import SiblingsOf, spread_among
+from policies.placement.siblings import SiblingsOf, siblings_to_avoid, spread_among
 from policies.scoring.node_scores import HIGHEST_SCORE, median_of_counts
 from policies.scoring.ranking import Ratings, RiskRanking
 from policies.scoring.risk_scores import Counts, Scores, Spread
@@ -60,7 +60,7 @@ def ranked_scores(pod: Pod, rows: Counts, ranking: RiskRanking, *, ratings: Rati
     """Return the pod's score by risk for each of the nodes, which are given as rows of the ranking."""
 
     def find_spread() -> Spread:
-        return spread_among(pod, siblings_of(pod), ranking, rows)
+        return spread_among(pod, siblings_to_avoid(pod, siblings_of), ranking, rows)
 
     return ranking.scores(pod, rows, find_spread=find_spread, filtered_out=bool(ratings.below))
 

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from policies.placement.filter import PlacementView
-from policies.placement.siblings import spread_among
+from policies.placement.siblings import siblings_to_avoid, spread_among
 from policies.scoring.node_scores import HIGHEST_SCORE
 from policies.scoring.risk_scores import Danger, scores_by_risk
 from policies.values.pods import Pod
@@ -24,7 +24,7 @@ def explain_scores(pod: Pod, names: Sequence[str], view: PlacementView) -> dict[
         return {}
     rows = ranking.rows_of(names)
     risks = ranking.risks(pod, rows)
-    spread = spread_among(pod, view.siblings_of(pod), ranking, rows)
+    spread = spread_among(pod, siblings_to_avoid(pod, view.siblings_of), ranking, rows)
     scores = scores_by_risk(risks, lambda: spread, filtered_out=bool(view.ratings.below))
     best = scores.argmax()
 

@@ -16,6 +16,7 @@ from policies.scoring.resource_scores import Flags
 from policies.scoring.risk_scores import NO_ZONE, Counts, Spread
 from policies.values.pods import Pod
 from policies.values.resources import LabelSelector
+from policies.values.workload_kinds import traits_of
 
 
 class Siblings(NamedTuple):
@@ -44,6 +45,18 @@ def sibling_nodes(pod: Pod, others: Iterable[Pod]) -> list[str]:
         if other.owner == owner and other.namespace == pod.namespace and other.uid != pod.uid
         if other.node is not None and not other.terminating and not other.ended
     ]
+
+
+def siblings_to_avoid(pod: Pod, siblings_of: SiblingsOf) -> Siblings:
+    """Return the siblings that a pod should stay away from.
+
+    kube-scheduler spreads a Job's pods only if they ask for it. Otherwise there is no spread to keep, and load decides.
+    """
+    preferences = preferences_of(pod)
+    asks_for_spread = bool(preferences.spread or preferences.pods)
+    if traits_of(pod.owner).finishes and not asks_for_spread:
+        return Siblings()
+    return siblings_of(pod)
 
 
 def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Counts) -> Spread:

@@ -6,7 +6,7 @@ import pytest
 
 from policies.feasibility.preferences import ZONE
 from policies.feasibility.scheduler_scores import HOSTNAME
-from policies.placement.siblings import Siblings, sibling_nodes, spread_among
+from policies.placement.siblings import Siblings, sibling_nodes, siblings_to_avoid, spread_among
 from policies.values.cluster import Taint
 from policies.values.pods import Owner
 from sources.kube.decode_fields import pod_constraints
@@ -53,6 +53,24 @@ def test_siblings_count_by_node_and_zone_and_an_unknown_node_has_none():
     assert spread.on_node.tolist() == [2, 0, 0, 1, 0]
     assert spread.in_zone.tolist() == [2, 2, 0, 0, 0]
     assert spread.bound == 4
+
+
+@pytest.mark.parametrize(
+    ("kind", "spec", "is_spread"),
+    [
+        ("ReplicaSet", {}, True),
+        ("Job", {}, False),
+        ("Job", soft_spread(ZONE), True),
+        ("Job", preferred("podAntiAffinity", OWN), True),
+    ],
+)
+def test_a_jobs_pod_avoids_its_siblings_only_if_it_asks_to(kind, spec, is_spread):
+    constraints = pod_constraints({"containers": [], **spec}, namespace="default", labels={"app": "shop"})
+    pod = make_pod("new", owner=Owner(kind, "shop"), constraints=constraints)
+
+    siblings = siblings_to_avoid(pod, lambda _pod: Siblings(nodes=["n1"]))
+
+    assert [*siblings.nodes] == (["n1"] if is_spread else [])
 
 
 def test_soft_taint_is_avoided_unless_it_is_tolerated():
