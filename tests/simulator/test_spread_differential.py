@@ -126,10 +126,20 @@ def test_a_figure_beyond_that_range_passes_only_in_a_busy_cluster_with_a_risk(sc
     assert all(finding.startswith("node-hours: 3, but at most 0 without Bayplan") for finding in findings)
 
 
-def test_a_calm_cluster_counts_as_busy_if_kube_scheduler_alone_overloads_a_node():
-    run = bayplan_run(node_hours=3.0, was_any_node_at_risk=True)
+@pytest.mark.parametrize("figure", [Figure.PENDING, Figure.OVERLOADED_MINUTES])
+def test_neither_a_risk_nor_a_delayed_drain_excuses_pending_pods_or_more_overload(figure):
+    run = replace(bayplan_run(was_any_node_at_risk=True), figures=NO_COST | {figure: 1})
 
-    assert judge(CALM, run, [NO_COST | {Figure.OVERLOADED_MINUTES: 1}]).findings == []
+    assert len(judge(BUSY, run, [NO_COST], undelayed=bayplan_run()).findings) == 1
+
+
+@pytest.mark.parametrize(("node_hours", "fails"), [(0.02, False), (0.03, True)])
+def test_a_delayed_drain_may_keep_its_node_for_90_seconds(node_hours, fails):
+    scene = replace(CALM, min_nodes=CALM.nodes)
+
+    judgement = judge(scene, bayplan_run(node_hours=node_hours), [NO_COST], undelayed=bayplan_run())
+
+    assert bool(judgement.findings) == fails
 
 
 @pytest.mark.parametrize(

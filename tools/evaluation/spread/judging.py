@@ -11,6 +11,8 @@ from evaluation.spread.runs import BayplanRun, play_bayplan, play_stock
 from evaluation.spread.scenes import Scene
 
 _STOCK_VARIANTS: Final = 20  # the range without Bayplan is that of so many ways to break ties
+_LONGEST_DELAY_HOURS: Final = 90 / 3600  # for which Bayplan delays a drain by Cluster Autoscaler
+_NEVER_WORSE: Final = frozenset({Figure.PENDING, Figure.OVERLOADED_MINUTES})
 _ROUNDING: Final = 1e-9
 
 
@@ -40,10 +42,10 @@ def judge_scene(scene: Scene) -> Judgement:
     # Bayplan delays a drain until the replacements are Ready. The node then runs longer, and later pods find other
     # nodes than in any run without Bayplan. So the final figures are compared in a run without those delays.
     undelayed = bayplan
-    if scene.has_drain_webhook and _figures_out_of_range(scene, bayplan, stock_runs):
+    if scene.has_drain_webhook and _worse_figures(scene, bayplan, bayplan, stock_runs):
         undelayed = play_bayplan(replace(scene, has_drain_webhook=False))
     # Further variants can only widen the range, so they are played only while Bayplan is outside it.
-    while len(stock_runs) < _STOCK_VARIANTS and _figures_out_of_range(scene, undelayed, stock_runs):
+    while len(stock_runs) < _STOCK_VARIANTS and _worse_figures(scene, bayplan, undelayed, stock_runs):
         stock_runs.append(play_stock(scene, variant=len(stock_runs)))
     return judge(scene, bayplan, stock_runs, undelayed=undelayed)
 
@@ -54,28 +56,39 @@ def judge(
     """Judge each decision of a run, and its final figures, or those of the same run with `undelayed` drains."""
     losses = [*find_losses(bayplan.placements, bayplan.moves)]
     findings = [
-        *_figures_out_of_range(scene, undelayed or bayplan, stock_runs),
+        *_worse_figures(scene, bayplan, undelayed or bayplan, stock_runs),
         *_needless_moves(scene, bayplan),
         *(loss.text for loss in losses if not loss.is_justified),
     ]
     return Judgement(scene=scene, stock=stock_runs[0], bayplan=bayplan, losses=losses, findings=findings)
 
 
-def _figures_out_of_range(scene: Scene, bayplan: BayplanRun, stock_runs: Sequence[Figures]) -> list[str]:
+def _worse_figures(
+    scene: Scene, bayplan: BayplanRun, undelayed: BayplanRun, stock_runs: Sequence[Figures]
+) -> list[str]:
     """Describe each figure that is worse than in all of kube-scheduler's own runs."""
     # In a busy cluster, avoiding a node at risk may cost something. There, each loss is judged by its reason.
-    # `MostAllocated` can overload a node even in a calm cluster, which then counts as busy.
-    is_busy = not scene.is_calm or stock_runs[0][Figure.OVERLOADED_MINUTES] > 0
-    if is_busy and bayplan.was_any_node_at_risk:
-        return []
+    may_pay_for_safety = not scene.is_calm and bayplan.was_any_node_at_risk
     remark = " (a node was at risk)" if bayplan.was_any_node_at_risk else ""
     findings = []
     for figure in Figure:
+        if may_pay_for_safety and figure not in _NEVER_WORSE:
+            continue
         worst = max(run[figure] for run in stock_runs)
-        found = bayplan.figures[figure]
+        found = (bayplan if figure in _NEVER_WORSE else undelayed).figures[figure]
+        if figure is Figure.NODE_HOURS:
+            found = max(found, bayplan.figures[figure] - _cost_of_delays(scene))
         if found > worst + _ROUNDING:
             findings.append(f"{figure}: {found:.4g}, but at most {worst:.4g} without Bayplan{remark}")
     return findings
+
+
+def _cost_of_delays(scene: Scene) -> float:
+    """Return the most node-hours that delayed drains can add. Nodes go in turn, so each waits for those before it."""
+    if scene.min_nodes is None:
+        return 0.0
+    removable_nodes = scene.nodes + 1 - scene.min_nodes  # one joins
+    return _LONGEST_DELAY_HOURS * sum(range(1, removable_nodes + 1))
 
 
 def _needless_moves(scene: Scene, bayplan: BayplanRun) -> list[str]:
