@@ -75,19 +75,21 @@ site: $(UV) ## build the manual's site into build/site; a broken link or an unli
 	build/sphinx/bin/sphinx-build --quiet --fail-on-warning --nitpicky --fresh-env --conf-dir docs --doctree-dir build/sphinx/doctrees . build/site
 
 .PHONY: test-long
-test-long: ## SUITE=NAME: run a longer test that needs no cluster; without SUITE, list them
+test-long: ## SUITE=NAME: run a longer test that needs no cluster
 	@+$(call run-named,$(SUITE))
 
 .PHONY: e2e
 e2e: ## run the end-to-end tests on a real control plane, or another SUITE=NAME (needs root)
-ifeq ($(SUITE),)
-	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped e2e-older
-else
+ifneq ($(SUITE)$(STEP),)
 	@+$(call run-named,$(SUITE))
+else ifneq ($(ONLY),)
+	@$(MAKE) --no-print-directory e2e-features
+else
+	@$(MAKE) --no-print-directory -j1 --keep-going e2e-features e2e-as-shipped e2e-older
 endif
 
 .PHONY: measure
-measure: ## SUITE=NAME: measure the manual's figures or take its pictures; without SUITE, list them
+measure: ## SUITE=NAME: measure the manual's figures or take its pictures
 	@+$(call run-named,$(SUITE))
 
 .PHONY: push
@@ -95,7 +97,7 @@ push: ## build both images and push them to REGISTRY=HOST/PATH (PLATFORMS=linux/
 	deploy/images/push '$(REGISTRY)' $(ARGS)
 
 .PHONY: release
-release: ## STEP=NAME: build or check a part of a release; without STEP, list them
+release: ## STEP=NAME: build or check a part of a release
 	@+$(call run-named,$(STEP))
 
 .PHONY: clean
@@ -104,7 +106,7 @@ clean: ## remove the virtual environment and build output (keeps the cached cont
 	find . -name __pycache__ -type d -prune -exec rm -rf {} +
 
 .PHONY: help-all
-help-all: ## list every suite, step and other target
+help-all: ## list every NAME for SUITE and STEP, and the other targets
 	@$(TARGETS) help-all
 
 ##@ Parts of `make test`
@@ -202,9 +204,10 @@ AS_SHIPPED := $(addprefix tests/e2e/test_,as_shipped.py assess_commands.py)
 e2e-features e2e-as-shipped e2e-older e2e-installations: export GOGC = 300
 
 .PHONY: e2e-features
-e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the tests of each feature, three at a time (WORKERS=3)
+e2e-features: $(INSTALLED) $(HELM) debian-packages chromium build-control-plane ## run the tests of each feature, three at a time (WORKERS=3, ONLY=WORD)
 	@# Several at a time, except those marked `alone` (tests/e2e/schedule.py).
-	$(PYTEST_RETRYING) -m e2e -n $(or $(WORKERS),3) --dist loadgroup --no-loadscope-reorder --durations=30 $(AS_SHIPPED:%=--ignore=%) tests/e2e
+	$(PYTEST_RETRYING) -m e2e -n $(or $(WORKERS),3) --dist loadgroup --no-loadscope-reorder --durations=30 \
+		-k '$(ONLY)' $(ARGS) $(AS_SHIPPED:%=--ignore=%) tests/e2e
 
 .PHONY: e2e-as-shipped
 e2e-as-shipped: $(INSTALLED) $(HELM) debian-packages build-control-plane ## install as the README says, in the layouts webhook and control-plane-host
@@ -215,7 +218,8 @@ VERSIONS ?= $(shell $(BIN)/python -c 'from controlplane.versions import VERSIONS
 
 .PHONY: e2e-older
 e2e-older: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run one installation that an earlier release taught, chosen by the commit (COMMIT=HASH)
-	E2E_CHOOSE_BY=$(or $(COMMIT),$$(git rev-parse HEAD)) $(PYTEST_RETRYING) -m 'e2e and older_installation' $(INSTALLATIONS)
+	E2E_CHOOSE_BY=$$(git rev-parse --verify $(or $(COMMIT),HEAD)) && \
+	export E2E_CHOOSE_BY && $(PYTEST_RETRYING) -m 'e2e and older_installation' $(INSTALLATIONS)
 
 .PHONY: e2e-installations
 e2e-installations: $(INSTALLED) $(HELM) debian-packages build-control-plane ## run every installation on one version (KUBERNETES=1.32, IP_FAMILY=IPv6, ONLY=WORD)

@@ -92,15 +92,7 @@ def test_works_as_shipped(way, subtests):
             check_fresh(installation, way)
     if way.source == "kubelet":
         assert cluster.kubelets.callers == {"bayplan-kubelet-stats"}
-    if isinstance(way, Webhook):
-        with subtests.test("a pod that is no replacement is not changed"):
-            steered.check_left_alone(cluster, "new")
-    elif isinstance(way, QuickStartWithExtender):
-        with subtests.test("while the shop is only observed, kube-scheduler places its pods alone"):
-            assert node_of_large_pod(cluster, "observed") not in COOL
-    elif way.source:
-        with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
-            check_placement(installation)
+    check_new_pod_while_observing(installation, way, subtests)
     with subtests.test("the commands and the page agree"):
         check_agreement(installation, way, leaving)
 
@@ -129,6 +121,18 @@ def test_works_as_shipped(way, subtests):
     if isinstance(way, QuickStart | QuickStartWithExtender | SecondScheduler):  # it has a loop, whose Lease outlives it
         way.checkout.run(command(REMOVE, "helm uninstall"))
         assert "not installed" in installation.run("status").output
+
+
+def check_new_pod_while_observing(installation, way, subtests):
+    if isinstance(way, Webhook):
+        with subtests.test("a pod that is no replacement is not changed"):
+            steered.check_left_alone(way.cluster, "new")
+    elif isinstance(way, QuickStartWithExtender):
+        with subtests.test("while the shop is only observed, kube-scheduler places its pods alone"):
+            assert node_of_large_pod(way.cluster, "observed") not in COOL
+    elif way.source:
+        with subtests.test("overloaded nodes are refused, and kube-scheduler chooses among the safe ones"):
+            check_placement(installation)
 
 
 def enforce(installation, way):

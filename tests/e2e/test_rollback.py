@@ -18,7 +18,7 @@ from tests.nodes import guide
 
 pytestmark = [pytest.mark.long_installation, pytest.mark.needs(ENROLMENT), pytest.mark.timeout(600)]
 
-RELEASES = ("7c76374b", "4ea31606")  # the last two
+RELEASES = ("119573ae", "7c76374b", "4ea31606")  # from the last one without the extended fence to the newest
 GREETING = "this is the released code"
 RELEASE = "released"  # its folder, and its images' tag
 PODS = f"/api/v1/namespaces/{SHOP}/pods"
@@ -27,7 +27,7 @@ INSTALL = (
     f"--set image.tag={RELEASE},extender.replicas=1,descheduler.replicas=1 "
     "--set policy.eviction.mode=enforce --set 'policy.scope.namespaces.include={shop}'"
 )
-# The changelog asks for the extended fence.
+# The changelog asks for the extended fence, whose pods 119573ae cannot give back.
 UPGRADE = guide.command(guide.UPGRADE, "helm upgrade").replace("NEW_TAG", "new") + " --set surge.fence=extended"
 
 
@@ -40,7 +40,8 @@ def installation(binaries, tmp_path, request):
         source.write(f"import sys; print({GREETING!r}, file=sys.stderr)\n")
     with hosted_cluster(binaries) as cluster, cluster.shop():
         cluster.kubelets.releases[RELEASE] = folder
-        cluster.kubelets.grace_seconds = 0  # on SIGTERM a release undoes its surges, which would leave none to finish
+        if request.param != "119573ae":  # later ones undo their surges on SIGTERM, which would leave none to finish
+            cluster.kubelets.grace_seconds = 0
         cluster.plane.kubectl("label", "namespace", SHOP, "bayplan.dev/enroll=true")
         cluster.plane.kubectl("taint", "node", TAINTED, "example.com/gpu-")
         yield Installation(cluster, guide.Checkout(tmp_path, cluster.plane))
