@@ -6,6 +6,7 @@ from collections.abc import Container
 from typing import Final, NamedTuple, TypeAlias
 
 from extender.state import PodAndNodeCache
+from policies.drains.notices import is_draining
 from policies.placement.preempt import averts_outage
 from policies.values.pods import Pod
 from policies.values.workload_kinds import kind_by_hash, traits_of
@@ -56,12 +57,13 @@ class ReplicaTracker:
             return averts_outage(pod, replicas, self._cache.nodes, evicted=evicted, now=now)
 
     def bound_replicas(self, pod: Pod) -> list[Pod]:
-        """Return the bound pods of a pod's workload, of all its revisions, or those of its Job."""
+        """Return the bound pods of a pod's workload or Job, of all revisions, except those on draining nodes."""
         if (workload := _group_of(pod)) is None:
             return []
         with self._lock:
             residents = self._cache.residents(self._bound.get(workload, ()))
-        return [resident.pod for resident in residents if resident is not None]
+        replicas = [resident.pod for resident in residents if resident is not None]
+        return [replica for replica in replicas if not self._is_being_drained(replica)]
 
     def found_place(self, pod: Pod, *, preempts: bool, now: float) -> None:
         """Note that such a pod has a node, or preempts for one. The watch would show that after its siblings ask."""
@@ -72,6 +74,10 @@ class ReplicaTracker:
                     return
                 self._first = {key: one for key, one in self._first.items() if self._is_on_its_way(one, now)}
                 self._first[workload] = _FirstReplacement(pod.uid, now, preempts)
+
+    def _is_being_drained(self, pod: Pod) -> bool:
+        node = self._cache.nodes.get(pod.node or "")
+        return node is not None and is_draining(node)
 
     def _is_on_its_way(self, first: _FirstReplacement, now: float) -> bool:
         awaits_victims = first.preempts and self._cache.waits(first.uid)

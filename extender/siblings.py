@@ -14,7 +14,7 @@ from policies.values.pods import Owner, Pod
 
 _BOUND_WITHIN: Final = 10.0  # seconds; after that, the pod's scheduling attempt has failed
 _LONGEST_WAIT: Final = 0.05  # seconds; a tenth of the time that kube-scheduler gives a call
-_Controller: TypeAlias = tuple[str, Owner]  # with its namespace
+_Controller: TypeAlias = tuple[str, Owner | None]  # with its namespace
 
 
 class _Placement(NamedTuple):
@@ -37,8 +37,6 @@ class SiblingTracker:
 
     def passed_filter(self, pod: Pod, *, now: float) -> None:
         """Note that kube-scheduler is about to choose a node for a pod."""
-        if pod.owner is None:
-            return
         controller = (pod.namespace, pod.owner)
         with self._lock:
             self._expire(now)
@@ -58,7 +56,9 @@ class SiblingTracker:
         with self._lock:
             self._expire(now)
             unseen = self._count_unseen(pod)
-        return Siblings(nodes=sibling_nodes(pod, self._replicas.bound_replicas(pod)), unseen=unseen)
+            in_flight = len(self._unseen) - (pod.uid in self._unseen)
+        nodes = sibling_nodes(pod, self._replicas.bound_replicas(pod))
+        return Siblings(nodes=nodes, unseen=unseen, in_flight=in_flight)
 
     def siblings_after_wait(self, pod: Pod, *, now: float) -> Siblings:
         """Do as `siblings_of`, but let a controller's second pod wait a moment to learn where the first one went.

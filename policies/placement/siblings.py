@@ -20,10 +20,14 @@ from policies.values.workload_kinds import traits_of
 
 
 class Siblings(NamedTuple):
-    """The node of each bound sibling, and the number of siblings that were placed too recently to be seen bound."""
+    """The node of each bound sibling, and the number of siblings that were placed too recently to be seen bound.
+
+    `in_flight` counts such recent pods of all workloads.
+    """
 
     nodes: Sequence[str] = ()
     unseen: int = 0
+    in_flight: int = 0
 
 
 SiblingsOf: TypeAlias = Callable[[Pod], Siblings]
@@ -52,11 +56,12 @@ def siblings_to_avoid(pod: Pod, siblings_of: SiblingsOf) -> Siblings:
 
     kube-scheduler spreads a Job's pods only if they ask for it. Otherwise there is no spread to keep, and load decides.
     """
+    siblings = siblings_of(pod)
     preferences = preferences_of(pod)
     asks_for_spread = bool(preferences.spread or preferences.pods)
     if traits_of(pod.owner).finishes and not asks_for_spread:
-        return Siblings()
-    return siblings_of(pod)
+        return Siblings(in_flight=siblings.in_flight)
+    return siblings
 
 
 def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Counts) -> Spread:
@@ -75,6 +80,7 @@ def spread_among(pod: Pod, siblings: Siblings, ranking: RiskRanking, rows: Count
         zone=candidate_zones,
         bound=len(siblings.nodes),
         unseen=siblings.unseen,
+        in_flight=siblings.in_flight,
         avoided=_avoided_nodes(pod, ranking.layout).take(rows),
         node_preference=_node_preference(pod, ranking.layout).take(rows),
         has_pod_preferences=_has_pod_preferences(pod),

@@ -70,6 +70,7 @@ class Spread:
         zone: a number for the node's zone, or `NO_ZONE`.
         bound: all siblings that have a node, also those on other nodes than the candidates.
         unseen: the siblings that kube-scheduler has just placed, on nodes that are not known yet.
+        in_flight: the same count for the pods of all workloads.
         avoided: whether the node has a `PreferNoSchedule` taint that the pod does not tolerate.
         node_preference: the sum of the weights of the preferred node affinity terms that the node meets.
         has_pod_preferences: whether the pod prefers to be near or away from other pods than its own replicas.
@@ -81,6 +82,7 @@ class Spread:
     zone: Counts
     bound: int
     unseen: int = 0
+    in_flight: int = 0
     avoided: Flags
     node_preference: Counts
     has_pod_preferences: bool = False
@@ -135,7 +137,10 @@ def scores_by_risk(risks: NodeRisks, find_spread: Callable[[], Spread], *, filte
     prefers_some_nodes = spread.has_pod_preferences or _differ(spread.node_preference, among=usable)
     # In a burst, only kube-scheduler knows which nodes keep the spread.
     if not prefers_some_nodes and not spread.unseen:
-        scores = _scores_by_cost(risks.cost, spread, among=wanted)
+        by_cost = _scores_by_cost(risks.cost, spread, among=wanted)
+        # The costs lack the pods in flight. If few nodes lead, a whole burst would follow the same advice to them.
+        if np.count_nonzero(by_cost == HIGHEST_SCORE) > spread.in_flight:
+            scores = by_cost
     if rules_out_nodes and not spread.seeks_other_pods:
         piled = _single_points_of_failure(spread, among=wanted)
         if piled.any():

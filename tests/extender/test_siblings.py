@@ -14,7 +14,7 @@ from policies.values.pods import Owner
 from simulator.cluster import deployment
 from sources.kube.informers import ObjectChange
 from sources.runtime import SystemClock
-from tests.builders import make_pod
+from tests.builders import make_node, make_pod
 from tests.policies.placement.test_siblings import prefers_spot
 
 OWNER = Owner("StatefulSet", "shop")
@@ -42,8 +42,8 @@ def test_pod_that_passed_the_filter_is_unseen_to_its_siblings_only(memory):
     memory.siblings.passed_filter(FIRST, now=1.0)
     stranger = make_pod("cart-0", node=None, owner=Owner("StatefulSet", "cart"))
 
-    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1)
-    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0)
+    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=1)
+    assert memory.siblings.siblings_of(stranger, now=1.0) == Siblings(nodes=[], unseen=0, in_flight=2)
 
 
 def test_bound_sibling_counts_on_its_node(memory):
@@ -60,6 +60,13 @@ def test_bound_pod_of_a_job_counts_on_its_node():
     siblings = memory.siblings.siblings_of(make_pod("report-b", node=None, owner=owner), now=1.0)
 
     assert siblings == Siblings(nodes=["n1"], unseen=0)
+
+
+def test_sibling_on_a_node_that_is_drained_does_not_count(memory):
+    memory.cache.nodes["n1"] = make_node("n1", cordoned=True)
+    change(memory, FIRST, replace(FIRST, node="n1"))
+
+    assert memory.siblings.siblings_of(SECOND, now=1.0) == Siblings(nodes=[], unseen=0)
 
 
 def test_deleted_sibling_stops_counting(memory):
@@ -84,7 +91,7 @@ def test_second_pod_waits_for_the_binding_of_the_first(memory, monkeypatch):
 
 
 def test_second_pod_goes_on_if_the_first_is_not_bound_soon(memory):
-    assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1)
+    assert memory.siblings.siblings_after_wait(SECOND, now=1.0) == Siblings(nodes=[], unseen=1, in_flight=1)
 
 
 def test_later_pods_of_a_burst_do_not_wait(memory):

@@ -127,6 +127,11 @@ def test_pod_with_unseen_siblings_only_avoids_unsafe_nodes():
     assert scores([0, 0, 1.0, UNSAFE], siblings=[1, 0, 0, 0], unseen=1) == [4, 4, 4, 0]
 
 
+@pytest.mark.parametrize(("in_flight", "expected"), [(0, [4, 4, 1]), (1, [4, 4, 1]), (2, [4, 4, 4])])
+def test_a_burst_of_other_workloads_is_not_sent_to_a_few_leading_nodes(in_flight, expected):
+    assert scores([0, 0, 1.0], in_flight=in_flight) == expected
+
+
 def test_cost_does_not_choose_among_the_nodes_that_spread_worse():
     assert scores([0, 1.0, 0], siblings=[1, 0, 0], zones="aab") == [4, 4, 4]
 
