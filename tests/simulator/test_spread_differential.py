@@ -215,7 +215,8 @@ def test_nothing_is_found_if_bayplan_acts_in_another_namespace(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 7, 8, 17, 21])  # in the last two, an HPA has added replicas
+# In 17 and 21, an HPA has added replicas. In 24, a drain sends pods of four workloads at once.
+@pytest.mark.parametrize("seed", [2, 3, 4, 5, 6, 7, 8, 17, 21, 24])
 def test_bayplan_places_no_worse_than_kube_scheduler_alone(seed):
     assert judge_seed(seed).findings == []
 
