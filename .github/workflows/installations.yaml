@@ -4,7 +4,7 @@ on:
   schedule:
   - cron: "23 2 * * *"
   pull_request:
-    paths: ["deploy/**"]
+    paths: ["deploy/**", "docs/jobs/**", README.md]  # the tests type the commands of these pages
   workflow_call:
   workflow_dispatch:
 permissions:

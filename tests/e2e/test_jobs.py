@@ -40,6 +40,7 @@ def reader(binaries, tmp_path):
         yield Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)))
 
 
+@pytest.mark.long_installation
 def test_placement_overload_and_a_drain_in_turn(reader):
     reader.do(guide.MEND)
     reader.do(guide.RELIEVE)
@@ -56,6 +57,7 @@ def test_fewer_nodes_need_no_other_job(reader):
     reader.do(guide.FEWER_NODES)
 
 
+@pytest.mark.long_installation
 def test_a_service_is_protected_by_one_annotation(binaries, tmp_path):
     with jobs_cluster(binaries, monitored=True) as cluster:
         bring_about(cluster, guide.PROTECT)
