@@ -283,6 +283,8 @@ def carry_out_moves(installation, leaving):
     def are_evicted():
         installation.age_sightings()
         records = [one for one in enforced(installation) if "status" in one]
+        surges = [one["status"]["surge"] for one in records if "surge" in one["status"]]
+        assert [surge for surge in surges if surge.get("cause")] == [], "a move was rolled back"
         landed = [one["status"] for one in records if one["status"].get("readyAt") and "surge" in one["status"]]
         for name in {status["replacement"]["name"] for status in landed} - aged:
             back_date(cluster.plane, "Pod", {"metadata": {"namespace": SHOP, "name": name}}, by=60)
