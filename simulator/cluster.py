@@ -21,7 +21,7 @@ from simulator.memory import MemoryModel
 from simulator.prometheus import Scraper
 from simulator.scheduling.extenders import WsgiExtender
 from simulator.scheduling.scheduler import KubeScheduler
-from simulator.services import OWN, SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
+from simulator.services import OWN, Monitoring, SimulatedDescheduler, SimulatedExtender, SolvePace, policy_file
 from simulator.webhooks import SimulatedWebhook
 from sources.policy_file import PolicyFile
 from webhook.routes import STEERING
@@ -131,6 +131,7 @@ class SimulatedCluster:
             server=self.server, loads=self.loads, machine=self.machine, memory=self.memory, seed=self.seed
         )
         self.kube_scheduler = KubeScheduler(self.server, preemption=self.preemption, seed=self.seed, packs=self.packs)
+        self.monitoring: Monitoring | None = None  # set it before `install`
         self.webhooks: WsgiExtender | None = None
         self.extender: SimulatedExtender | None = None
         self.descheduler: SimulatedDescheduler | None = None
@@ -148,7 +149,9 @@ class SimulatedCluster:
         """
         known = policy_file(policy)
         self.install_extender(known, page=page)
-        self.descheduler = SimulatedDescheduler(self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace)
+        self.descheduler = SimulatedDescheduler(
+            self.server, self.scraper, known, seed=self.seed, pace=self.solve_pace, monitoring=self.monitoring
+        )
         if drained and known.current.policy.drains.enabled:
             self.admission = [SimulatedWebhook(self.server, known, name=f"webhook-{index}") for index in range(2)]
 
@@ -164,7 +167,7 @@ class SimulatedCluster:
         if self._by_webhook:
             self.restart_extender()
             return
-        self.extender = SimulatedExtender(self.server, self.scraper, policy, page=page)
+        self.extender = SimulatedExtender(self.server, self.scraper, policy, page=page, monitoring=self.monitoring)
         self.webhooks = WsgiExtender(app=self.extender.service.app, weight=_EXTENDER_WEIGHT, timeout=_EXTENDER_TIMEOUT)
         self.set_second_scheduler(running=policy.current.policy.enrols)
 
@@ -255,7 +258,7 @@ class SimulatedCluster:
             names = ("steering-0", "steering-1")
             self.steering = [SimulatedWebhook(self.server, self._policy, route=STEERING, name=one) for one in names]
             return
-        self.extender = SimulatedExtender(self.server, self.scraper, self._policy)
+        self.extender = SimulatedExtender(self.server, self.scraper, self._policy, monitoring=self.monitoring)
         webhooks = self._installed()
         webhooks.app, webhooks.down = self.extender.service.app, False
 

@@ -303,8 +303,12 @@ class SimulatedPrometheus:
             found = _newest(moments, values, times, taken=what.age, lookback=what.lookback)
         else:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.window)
-            found = _means(moments, values, times, window=what.window)
+            found = self._rates(moments, values, times, window=what.window)
         return series_of(map(what.labels, objects), times, found)
+
+    def _rates(self, moments: Floats, values: Floats, times: Floats, *, window: float) -> Floats:
+        """Return each object's rate at each time. Unlike in a real Prometheus, one sample is enough for it."""
+        return _means(moments, values, times, window=window)
 
     def _changes(self, signal: str, at: float, *, offset: float) -> Sequence[Series]:
         """Answer a screen with every node's change for the worse. The reader drops the small ones."""

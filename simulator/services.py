@@ -4,9 +4,9 @@ import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Final
+from typing import Final, Protocol
 
-from descheduler.process.service import DeschedulerConfig, Process
+from descheduler.process.service import DeschedulerConfig, OpenSignals, Process
 from descheduler.reporting.decisions import CycleResult
 from descheduler.solver.consolidation.problem import Consolidation, ConsolidationProblem
 from descheduler.solver.consolidation.solving import consolidate
@@ -51,6 +51,18 @@ class SolvePace:
     resident: bool = True
 
 
+class Monitoring(Protocol):
+    """Sources of load that a test puts in place of the simulator's own, such as kubelets or a slow Prometheus."""
+
+    def for_extender(self) -> Callable[[SignalSourceConfig], Sources]:
+        """Return what opens the sources of one extender process."""
+        ...
+
+    def for_descheduler(self, wait: Callable[[float], object]) -> OpenSignals:
+        """Return what opens the readers of one descheduler process. They call `wait` while an answer is under way."""
+        ...
+
+
 def policy_file(text: str) -> PolicyFile:
     """Load a policy from YAML text as a `PolicyFile` that never changes."""
     with tempfile.NamedTemporaryFile("w", suffix=".yaml") as file:
@@ -91,7 +103,14 @@ class SimulatedExtender:
     """One replica of the extender. kube-scheduler calls its `service.app`."""
 
     def __init__(
-        self, server: ApiServer, scraper: Scraper, policy: PolicyFile, *, name: str = "extender-0", page: bool = False
+        self,
+        server: ApiServer,
+        scraper: Scraper,
+        policy: PolicyFile,
+        *,
+        name: str = "extender-0",
+        page: bool = False,
+        monitoring: Monitoring | None = None,
     ) -> None:
         self._scraper, self._trigger = scraper, WatchPollTrigger(server)
         server.put(own_pod(name))
@@ -99,7 +118,7 @@ class SimulatedExtender:
             ExtenderDependencies(
                 api=NonBlockingApi(server, name),
                 policy_file=policy,
-                open_sources=self._open,
+                open_sources=self._open if monitoring is None else monitoring.for_extender(),
                 namespace=OWN,
                 identity=name,
                 close=lambda: None,
@@ -148,6 +167,7 @@ class SimulatedDescheduler:
         pace: SolvePace | None = None,
         name: str = "descheduler",
         rights: Rights | None = None,
+        monitoring: Monitoring | None = None,
     ) -> None:
         self._pace = pace or SolvePace()
         self._clock, self._scraper, self._trigger = server.clock, scraper, WatchPollTrigger(server)
@@ -156,7 +176,7 @@ class SimulatedDescheduler:
             DeschedulerConfig(
                 api=NonBlockingApi(server, name, rights),
                 policy=policy,
-                open_signals=self._open,
+                open_signals=self._open if monitoring is None else monitoring.for_descheduler(self._turns.stop.wait),
                 namespace=OWN,
                 holder=f"{name}-0",
                 clock=server.clock,

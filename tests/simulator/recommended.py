@@ -67,7 +67,9 @@ class RecommendedShop(Shop):
     def restart(self):
         """Replace the descheduler by a new process."""
         self.cluster.descheduler.close()
-        self.cluster.descheduler = SimulatedDescheduler(self.server, self.cluster.scraper, policy_file(self.policy))
+        self.cluster.descheduler = SimulatedDescheduler(
+            self.server, self.cluster.scraper, policy_file(self.policy), monitoring=self.cluster.monitoring
+        )
         self._listen()
 
     def records(self):
