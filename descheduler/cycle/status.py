@@ -1,6 +1,7 @@
 """What a cycle says about the descheduler: its state, the cluster-wide rails that stop it, and its metrics."""
 
 import collections
+import math
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -25,6 +26,7 @@ from policies.model.fields import EVERYWHERE
 from policies.model.policy import Policy
 from policies.scope import opted_in_namespaces
 from policies.scoring.contention import evaluations_over
+from policies.values.cluster import Cluster
 from policies.values.evictions import Outcome, RecordState, Refusal, Scope
 from policies.values.handover import is_being_removed
 from policies.values.messages import cause_of, with_cause
@@ -40,6 +42,7 @@ _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 _KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, "no-history": CauseKind.NO_HISTORY}  # by rail
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
 _MOST_NAMED: Final = 10
+_FIRST_SAMPLES: Final = 180.0  # seconds until a new node's exporters run and have been scraped twice
 _GRANT_HOLDS: Final = 60.0  # seconds for which a granted permission is cached per namespace
 
 
@@ -145,21 +148,29 @@ def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
 
 
 def _history_gaps(analysis: SignalAnalysis) -> Iterator[str]:
-    """Yield a message if none of the currently overloaded nodes has samples for all of `buoyancy.descheduleAfter`.
-
-    Other nodes are not checked, because their history is not read.
-    """
-    contention, saturation, debounce = (
-        analysis.contention,
-        analysis.saturation,
-        analysis.policy.buoyancy.deschedule_after,
-    )
-    if not contention.hot or contention.oversubscribed:
+    """Yield a message if the source lacks the past that any overloaded node needs before it can be relieved."""
+    contention = analysis.contention
+    if contention.oversubscribed:
         return
-    rows = [saturation.row[node] for node in contention.hot]
-    window = saturation.whole[saturation.verified][:, rows, -evaluations_over(debounce, saturation.step) :]
-    if not window.all(axis=(0, 2)).any():
-        yield f"no-history: {contention.hot[0]} is overloaded, but was not measured throughout the last {debounce:g} s"
+    wait = analysis.policy.buoyancy.deschedule_after
+    # A node that has just joined or come back cannot have a past. It waits like any other.
+    settled = [name for name in contention.hot if _ready_for(analysis.cluster, name) > wait + _FIRST_SAMPLES]
+    if settled and not any(_has_past(analysis, name) for name in settled):
+        yield f"no-history: {settled[0]} is overloaded, but was not measured throughout the last {wait:g} s"
+
+
+def _ready_for(cluster: Cluster, name: str) -> float:
+    since = cluster.nodes[name].ready_since
+    return math.inf if since is None else cluster.now - since
+
+
+def _has_past(analysis: SignalAnalysis, node: str) -> bool:
+    """Return whether a node's overloaded resource was measured during the wait. The past of the others is not read."""
+    saturation = analysis.saturation
+    row = saturation.row[node]
+    layer = analysis.contention.contested[row]
+    evaluations = evaluations_over(analysis.policy.buoyancy.deschedule_after, saturation.step)
+    return bool(saturation.whole[layer, row, -evaluations:].all())
 
 
 class EvictionRight:

@@ -16,6 +16,7 @@ from sources.signals.kubelet_reader import KubeletReader
 from sources.signals.metrics_server import MetricsServerReader
 from sources.signals.narrowing import NarrowingReader
 from sources.signals.reader import InventoryProvider, OpenReader
+from sources.signals.retrying import RetryingSource
 from sources.signals.sparing import SparingSource
 from sources.signals.unmeasured import EmptyReader
 
@@ -34,7 +35,7 @@ def open_signals(
     load = open_load(policy, inventory, api=api, clock=clock, past=past)
     if policy.signals.source == "prometheus" or not policy.reads_prometheus or isinstance(load, EmptyReader):
         return load
-    source = PrometheusSource(policy.signals.prometheus, clock=clock)
+    source = RetryingSource(PrometheusSource(policy.signals.prometheus, clock=clock))
     return CombinedReader(policy, load, source, inventory, clock=clock or SystemClock())
 
 
@@ -55,7 +56,7 @@ def open_load(
         ValueError: the source is metrics-server or the kubelets, and no API is given.
     """
     if policy.signals.source == "prometheus":
-        source = PrometheusSource(policy.signals.prometheus, clock=clock)
+        source = RetryingSource(PrometheusSource(policy.signals.prometheus, clock=clock))
         return NarrowingReader(policy, SparingSource(source, policy.signals, inventory), inventory, clock=clock)
     if policy.signals.source == "none":
         return EmptyReader(policy.signals.step)

@@ -1,0 +1,115 @@
+"""A query that fails by chance is sent again, and an outage is not made worse."""
+
+import random
+from contextlib import suppress
+
+import pytest
+
+from sources.prometheus.responses import (
+    AnswerMalformed,
+    AnswerPartial,
+    QueryError,
+    QueryRefused,
+    Series,
+    SourceTimedOut,
+    SourceUnreachable,
+    Span,
+)
+from sources.signals.retrying import RetryingSource
+
+ANSWER = [Series({"node": "n1"}, [0.0], [1.0])]
+BUSY = QueryRefused(503, "busy")
+
+
+class _Server:
+    def __init__(self, next_error):
+        self.next_error = next_error
+        self.requests = 0
+
+    def instant(self, _query, _time):
+        self.requests += 1
+        if error := self.next_error():
+            raise error
+        return ANSWER
+
+    range = instant
+
+
+def failing_with(*errors):
+    remaining = iter(errors)
+    return _Server(lambda: next(remaining, None))
+
+
+def retrying(server):
+    return RetryingSource(server, pause=lambda _: None)
+
+
+def count_answers(source, queries):
+    answers = 0
+    for _ in range(queries):
+        with suppress(QueryError):
+            answers += source.instant("up", 0) == ANSWER
+    return answers
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        *(QueryRefused(status, "") for status in (429, 500, 502, 503, 504)),
+        SourceTimedOut("slow"),
+        SourceUnreachable("connection reset"),
+        AnswerPartial("a store is down"),
+    ],
+    ids=str,
+)
+def test_a_passing_failure_is_not_noticed(error):
+    source = retrying(failing_with(error, None, error))
+
+    assert source.instant("up", 0) == ANSWER
+    assert source.range("up", Span(start=0, end=15, step=15)) == ANSWER
+
+
+@pytest.mark.parametrize(
+    ("error", "requests"),
+    [
+        *((QueryRefused(status, ""), 1) for status in (400, 401, 403, 422)),
+        (AnswerMalformed("a login page"), 1),
+        (SourceTimedOut("slow"), 2),
+        (BUSY, 3),
+    ],
+    ids=str,
+)
+def test_a_lasting_failure_is_reported_after_few_attempts(error, requests):
+    server = _Server(lambda: error)
+
+    with pytest.raises(type(error)):
+        retrying(server).instant("up", 0)
+
+    assert server.requests == requests
+
+
+def test_an_outage_gets_ten_retries_in_all():
+    server = _Server(lambda: BUSY)
+
+    assert count_answers(retrying(server), 1000) == 0
+    assert server.requests == 1010
+
+
+def test_answers_earn_new_retries():
+    server = _Server(lambda: BUSY)
+    source = retrying(server)
+    count_answers(source, 100)
+    server.next_error = lambda: None
+    count_answers(source, 10)
+    server.next_error = failing_with(BUSY, None, BUSY).next_error
+
+    assert [count_answers(source, 1), count_answers(source, 1)] == [1, 0]
+
+
+@pytest.mark.parametrize(("share_failing", "least_answered"), [(0.05, 1998), (0.5, 1000)])
+def test_retries_add_at_most_a_tenth_to_the_load(share_failing, least_answered):
+    dice = random.Random(1)
+    server = _Server(lambda: BUSY if dice.random() < share_failing else None)
+
+    assert count_answers(retrying(server), 2000) >= least_answered
+    assert server.requests <= 2210
