@@ -64,9 +64,12 @@ class CombinedReader:
         more = self._objectives.history(at, span=(len(load.times) - 1) * load.step)
         sensitive = (name for name in more.unmeasured if name in goals and not goal_of(goals[name]).percentile)
         hints = {name: f"{SENSITIVE_NEEDS}: {more.unmeasured[name]}" for name in sensitive}
+        # The objectives are laid over the times of the load, at which their samples are this much older.
+        lag = float(load.times[-1] - more.times[-1])
+        slos = {name: replace(grid, ages=grid.ages + lag) for name, grid in more.slos.items()}
         return replace(
             load,
-            slos={**load.slos, **more.slos},
+            slos={**load.slos, **slos},
             slo_ranges={**load.slo_ranges, **more.slo_ranges},
             unmeasured={**load.unmeasured, **more.unmeasured, **hints},
             failures={**load.failures, **more.failures},

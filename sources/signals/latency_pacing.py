@@ -13,7 +13,7 @@ from policies.model.signals import Signals, samples_wanted
 from policies.scoring.goals import Goals, WorkloadGoal
 from policies.values.signals import Floats
 from sources.signals.grids import Flags
-from sources.signals.latency_readings import AGE, VALUE, GoalReader, Reading, goal_of, rows_of
+from sources.signals.latency_readings import AGE, RANGE, VALUE, GoalReader, Reading, goal_of, rows_of
 
 
 class _Known(NamedTuple):
@@ -39,7 +39,10 @@ class PacedGoalReader:
         self._surveyed_at = -math.inf
 
     def read(self, goals: Goals, times: Floats) -> Mapping[str, Reading]:
-        """Return the readings by workload. The past of those within their objective may be left out."""
+        """Return the readings by workload. The past of those within their objective may be left out.
+
+        The number of `times` may differ from read to read: with the kubelets or metrics-server, it grows after a start.
+        """
         now = times.item(-1)
         known = {
             name: one
@@ -59,7 +62,7 @@ class PacedGoalReader:
         missing = (compress(one.workload.pods.values(), self._missing(one, self._averaged)) for one in found.values())
         self.nodes_with_misses = {pod.node for pods in missing for pod in pods if pod.node}
         readings = {name: one.reading for name, one in found.items()}
-        readings |= {name: self._carried(one, goals[name], now) for name, one in calm.items()}
+        readings |= {name: self._carried(one, goals[name], times) for name, one in calm.items()}
         return {name: readings[name] for name in goals if name in readings}
 
     def _continued(self, known: Mapping[str, _Known], goals: Goals, times: Floats) -> dict[str, _Known]:
@@ -70,23 +73,30 @@ class PacedGoalReader:
         settled = min(_settled_until(one, step) for one in known.values())
         new = min(len(times), max(1, round((now - settled) / step)))
         for name, reading in self._reader.read({name: goals[name] for name in known}, times[-new:], whole=True).items():
-            old, cells = known[name], _cells_of(known[name], goals[name])
             if reading.cells is None:
                 found[name] = _Known(goals[name], reading, now, whole=True)
-            elif cells is not None and cells.shape[1] == len(times) and reading.histogram == old.reading.histogram:
-                if (np.isnan(cells[:, -1:, VALUE]) & ~np.isnan(reading.cells[..., VALUE])).any():
-                    continue  # late samples may have filled the gap
-                cells = np.roll(cells, -round((now - old.at) / step), axis=1)
-                cells[:, -new:] = reading.cells
-                found[name] = _Known(goals[name], replace(reading, cells=cells), now, whole=True)
+                continue
+            old = known[name]
+            old_cells = _cells_of(old, goals[name])
+            if old_cells is None or reading.histogram != old.reading.histogram:
+                continue
+            if (np.isnan(old_cells[:, -1:, VALUE]) & ~np.isnan(reading.cells[..., VALUE])).any():
+                continue  # late samples may have filled the gap
+            steps_since = round((now - old.at) / step)
+            if old_cells.shape[1] + steps_since < len(times):
+                continue  # the history now begins earlier than what was read
+            cells = np.concatenate([old_cells, _unread(len(old_cells), steps_since)], axis=1)
+            cells = _last_columns(cells, len(times))
+            cells[:, -new:] = reading.cells
+            found[name] = _Known(goals[name], replace(reading, cells=cells), now, whole=True)
         return found
 
-    def _carried(self, known: _Known, workload: WorkloadGoal, now: float) -> Reading:
-        """Return a reading's last values, none of which is a miss, as the newest."""
+    def _carried(self, known: _Known, workload: WorkloadGoal, times: Floats) -> Reading:
+        """Return a reading's last values, none of which is a miss, as the newest of `times`."""
         if (cells := _cells_of(known, workload)) is None:
             return known.reading
-        cells[:, : -self._averaged] = np.nan
-        cells[..., AGE] += now - known.at
+        cells = _last_columns(cells[:, -self._averaged :], len(times))
+        cells[..., AGE] += times.item(-1) - known.at
         return replace(known.reading, cells=cells)
 
     @staticmethod
@@ -110,3 +120,13 @@ def _cells_of(known: _Known, workload: WorkloadGoal) -> Floats | None:
         return None
     rows = {pod.uid: row for row, pod in enumerate(known.workload.pods.values())}
     return rows_of((pod.uid for pod in workload.pods.values()), rows, known.reading.cells)
+
+
+def _last_columns(cells: Floats, count: int) -> Floats:
+    """Return the newest `count` columns. If there are fewer, unread ones come first."""
+    lacking = max(0, count - cells.shape[1])
+    return np.concatenate([_unread(len(cells), lacking), cells[:, -count:]], axis=1)
+
+
+def _unread(pods: int, columns: int) -> Floats:
+    return np.full((pods, columns, RANGE + 1), np.nan)

@@ -23,11 +23,11 @@ def read(source):
     policy = policy_with()
     reader = PacedGoalReader(LatencyReader(policy, source, SequentialQueries()), policy.signals)
 
-    def at(seconds, line=LINE, **changes):
+    def at(seconds, line=LINE, *, columns=8, **changes):
         """Return the pod's cells, and the steps of each query for a percentile."""
         source.asked.clear()
         goals = find_goals(annotated({"web": line}, **changes), policy)
-        cells = reader.read(goals, NOW + seconds - 15.0 * np.arange(8)[::-1])["default/web"].cells
+        cells = reader.read(goals, NOW + seconds - 15.0 * np.arange(columns)[::-1])["default/web"].cells
         return None if cells is None else cells[0], [steps for title, _, steps in source.asked if " p" in title]
 
     return at
@@ -90,3 +90,28 @@ def test_no_miss_is_kept_for_moments_whose_samples_were_late(read, source):
     source.latencies["web"], source.late = 100, 0
 
     assert read(15)[0][:, VALUE].tolist() == [0.4] * 4 + [0.1] * 4
+
+
+@pytest.mark.parametrize("columns", [1, 5, 12])
+def test_a_met_objective_fits_a_history_of_another_length(read, columns):
+    read(0, columns=4)
+
+    cells, _ = read(15, columns=columns)
+
+    assert (len(cells), cells[-1, VALUE]) == (columns, 0.1)
+
+
+def test_a_miss_is_continued_while_the_history_grows(read, source):
+    source.latencies["web"] = 400
+    read(0, columns=4)
+
+    cells, steps = read(15, columns=5)
+
+    assert (cells[:, VALUE].tolist(), steps) == ([0.4] * 5, [1])
+
+
+def test_a_miss_is_read_again_if_the_history_begins_earlier(read, source):
+    source.latencies["web"] = 400
+    read(0, columns=4)
+
+    assert read(15, columns=8)[0][:, VALUE].tolist() == [0.4] * 8
