@@ -6,7 +6,7 @@ without locking.
 
 import math
 import threading
-from collections.abc import Iterable, Sequence
+from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import starmap
@@ -19,7 +19,7 @@ from extender.packed_names import NodeTable
 from extender.state import CompiledPolicyCache, PodAndNodeCache
 from policies.eviction.verdict.headroom import lacks_headroom, load_moved_to
 from policies.model.policy import Policy, with_rate_windows
-from policies.model.signals import Signals
+from policies.model.signals import QUERY_FIELDS, Signals
 from policies.placement.preempt import PreemptionOption, VictimRelief
 from policies.scope import left_out_nodes, nodes_with_series, sick_nodes, workload_of
 from policies.scoring.assumed_load import LoadEstimator, WorkloadPod, estimate_use
@@ -108,7 +108,10 @@ class NodeScoreCache:
         """Apply a poll's readings. Where a value could not be fetched, the previous one is kept until it is stale."""
         with self._renewing:
             stale_after = self._policy(self.readings.history).signals.stale_after
-            history = with_last_known(readings.history, self.readings.history, stale_after=stale_after)
+            # A poll that overlaps a reload can bring a resource of the old policy, which no later poll would replace.
+            wanted = self._compiled_policies.current.policy.signals.resources
+            last = _of_resources(self.readings.history, wanted)
+            history = with_last_known(readings.history, last, stale_after=stale_after)
             self.readings = replace(readings, history=history)
             self.age(now=now)
 
@@ -120,13 +123,13 @@ class NodeScoreCache:
             self._compute(history, now=now)
 
     def follow(self, old: Signals, *, now: float) -> None:
-        """Recompute after a policy change, dropping the values of queries that changed or were removed."""
-        new = self._compiled_policies.current.policy.signals
-        same = {name for name in old.resources if name in new.resources and old.queries(name) == new.queries(name)}
+        """Recompute after a policy change. What is known of a resource is dropped, unless it is read as before."""
+        unchanged = _read_alike(old, self._compiled_policies.current.policy.signals)
         with self._renewing:
-            history = self.readings.history
-            kept = {name: one for name, one in history.resources.items() if name in same}
-            self.readings = replace(self.readings, history=replace(history, resources=kept))
+            self.readings = replace(self.readings, history=_of_resources(self.readings.history, unchanged))
+            self.coverage = replace(self.coverage, ever=self.coverage.ever & unchanged)
+            if not unchanged:
+                self._measured = frozenset()
             self.age(now=now)
 
     def expires(self) -> float:
@@ -315,6 +318,31 @@ class NodeScoreCache:
         _enter(self.ratings.capped, node, rating.capped)
         if was_below and rating.below is None:
             self._freed.set()
+
+
+def _read_alike(old: Signals, new: Signals) -> frozenset[str]:
+    """Return the resources that both policies read from the same source, by the same queries."""
+    if old.source != new.source:
+        return frozenset()
+    if new.source == "prometheus" and old.prometheus.url != new.prometheus.url:
+        return frozenset()
+    in_both = old.resources.keys() & new.resources.keys()
+    return frozenset(name for name in in_both if old.queries(name) == new.queries(name))
+
+
+def _of_resources(history: SignalHistory, resources: Container[str]) -> SignalHistory:
+    """Return a history without the values, rate windows and errors of any other resource."""
+
+    def is_kept(query_name: str) -> bool:
+        resource, _, field = query_name.rpartition(".")
+        return resource in resources or field not in QUERY_FIELDS
+
+    return replace(
+        history,
+        resources={name: readings for name, readings in history.resources.items() if name in resources},
+        rate_windows={name: window for name, window in history.rate_windows.items() if is_kept(name)},
+        failures={name: error for name, error in history.failures.items() if is_kept(name)},
+    )
 
 
 def _measured(grid: Grid, node: str) -> ResourceSample:

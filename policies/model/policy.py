@@ -568,7 +568,10 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
 
     The defaults suit a scrape interval of 15 s. For longer windows, `$rateWindow` in queries is adapted. So are
     `staleAfter` and `descheduleAfter`, if they have their default value and are not listed in `signals.pinned`.
+
+    The windows may have been measured under another policy. Those that this one has no use for are ignored.
     """
+    windows = {name: window for name, window in windows.items() if _takes_window(policy, name)}
     longest = max(windows.values(), default=DEFAULT_RATE_WINDOW)
     if longest <= DEFAULT_RATE_WINDOW:
         return policy
@@ -592,6 +595,18 @@ def with_rate_windows(policy: Policy, windows: Mapping[str, float]) -> Policy:
         for slo in policy.slos
     )
     return policy.model_copy(update={"signals": signals.model_copy(update=changed), "buoyancy": buoyancy, "slos": slos})
+
+
+def _takes_window(policy: Policy, query_name: str) -> bool:
+    """Return whether the policy has a query of this name, and leaves its window open."""
+    if any(query_name == f"slo/{slo.name}" for slo in policy.slos):
+        return True
+    signals = policy.signals
+    if signals.source == "kubelet" or "rateWindow" in signals.pinned:
+        return False
+    resource_name, _, field = query_name.rpartition(".")
+    resource = signals.resources.get(resource_name)
+    return resource is not None and resource.rate_window == DEFAULT_RATE_WINDOW and field in resource.queries()
 
 
 def _windows_by_field(resource: str, windows: Mapping[str, float]) -> Iterator[tuple[str, float]]:

@@ -209,6 +209,40 @@ def test_values_of_a_query_that_was_replaced_are_not_judged_by_its_successor(sce
     assert scene.board.ratings.below == {}
 
 
+def change_signals(scene: Scene, **changes: object) -> None:
+    policy = scene.compiled_policies.current.policy.model_copy(update={"signals": SIGNALS.model_copy(update=changes)})
+    scene.compiled_policies.current = CompiledPolicy.of(policy, digest="def", own_namespace="bayplan-system")
+    scene.board.follow(SIGNALS, now=NOW)
+
+
+def test_a_dropped_query_takes_its_rate_window_and_its_error_along(scene: Scene) -> None:
+    history = make_history({"n1": {"cpu": 0.5, "llc": 0.1}})
+    history = replace(history, rate_windows={"cpu.node": 120.0, "llc.node": 240.0}, failures={"llc.pod": "503"})
+    scene.board.take(Readings(history=history), now=NOW)
+
+    change_signals(scene, resources={"cpu": SIGNALS.resources["cpu"]})
+
+    kept = scene.board.readings.history
+    assert (kept.rate_windows, kept.failures, scene.board.coverage.ever) == ({"cpu.node": 120.0}, {}, {"cpu"})
+
+
+def test_the_values_of_another_prometheus_are_dropped(scene: Scene) -> None:
+    scene.read(0.95)
+
+    change_signals(scene, prometheus=SIGNALS.prometheus.model_copy(update={"url": "http://127.0.0.1:1"}))
+
+    assert (scene.board.readings.history.resources, scene.board.ratings.below) == ({}, {})
+
+
+def test_a_late_poll_of_the_old_policy_is_forgotten_at_the_next(scene: Scene) -> None:
+    change_signals(scene, resources={"cpu": SIGNALS.resources["cpu"]})
+    scene.read(0.5)
+
+    scene.board.take(Readings(history=make_history({"n1": {"cpu": 0.5}})), now=NOW)
+
+    assert scene.board.readings.history.resources.keys() == {"cpu"}
+
+
 def test_a_node_without_one_of_its_signals_scores_at_most_neutral(scene: Scene) -> None:
     scene.board.take(Readings(history=make_history({"n1": {"cpu": 0.5}, "n2": {"cpu": 0.1, "llc": 0.1}})), now=NOW)
 

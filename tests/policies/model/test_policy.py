@@ -99,3 +99,18 @@ def test_a_check_names_the_lines_whose_window_is_fixed() -> None:
 
     (found,) = (one for one in warnings if "[$rateWindow]" in one.message)
     assert (found.line, found.path) == (7, "signals.resources.fixed.node")
+
+
+@pytest.mark.parametrize(
+    "signals",
+    [
+        "{source: kubelet}",
+        "{source: none}",
+        "{pinned: [rateWindow]}",
+        "{resources: {cpu: {pressure: off, full: 0.85}, io: off}}",
+    ],
+)
+def test_windows_that_were_measured_for_another_policy_are_ignored(signals: str) -> None:
+    policy = load(f"{{preset: recommended-v2, signals: {signals}}}", file="policy.yaml").policy
+
+    assert with_rate_windows(policy, {"cpu.pressure": 240.0, "io.node": 240.0, "slo/gone": 240.0}) is policy
