@@ -40,7 +40,8 @@ class Answer:
 class KubeletPoller:
     """Polls the kubelets of Ready nodes. `errors` holds the last error of each one that fails. Not thread-safe.
 
-    A kubelet that has failed is retried by threads of its own and is not waited for, so it costs one timeout only.
+    After one failure, a kubelet is asked as usual, so that a lost poll leaves a short gap. If it fails again, it is
+    retried by threads of its own and is not waited for. So a dead kubelet costs two timeouts at most.
     """
 
     def __init__(
@@ -55,6 +56,7 @@ class KubeletPoller:
         self._listed_at = 0.0
         self._no_endpoint = ""
         self._pending: dict[str, Future[Answer]] = {}
+        self._retried: set[str] = set()  # the kubelets in `errors` that have had their second try
         self._threads = ThreadPoolExecutor(_PARALLEL, thread_name_prefix="kubelets")
         self._retries = ThreadPoolExecutor(_RETRIES_AT_ONCE, thread_name_prefix="kubelet-retries")
 
@@ -68,14 +70,18 @@ class KubeletPoller:
             if name not in self._endpoints:
                 self.errors[name] = self._no_endpoint
                 continue
-            threads = self._retries if name in self.errors else self._threads
+            keeps_failing = name in self._retried
+            threads = self._retries if keeps_failing else self._threads
             self._pending[name] = threads.submit(self._ask, self._endpoints[name], at - began)
-            if name not in self.errors:
+            if not keeps_failing:
                 awaited.append(name)
+            if name in self.errors:
+                self._retried.add(name)
         wait([self._pending[name] for name in awaited], timeout=self._timeout)
         answers += self._collect()
         self.errors |= {name: f"no answer within {self._timeout:g} s" for name in awaited if name in self._pending}
         self.errors = {name: words for name, words in self.errors.items() if name in ready}
+        self._retried &= ready.keys()
         return [one for one in answers if one.endpoint.node in nodes]
 
     def close(self) -> None:
@@ -109,4 +115,5 @@ class KubeletPoller:
                 self.errors[name] = str(problem)
             else:
                 self.errors.pop(name, None)
+                self._retried.discard(name)
         return answers

@@ -26,6 +26,7 @@ class UsagePast:
     """Samples, and what follows from the last list of all pods. Users hold `lock`.
 
     Attributes:
+        polled_at: when the nodes were last asked for, by any reader.
         totals: each workload's cores at `listed_at`, summed over so many `replicas`.
         system_memory: the bytes of each node's working set that belonged to no pod then.
         bound: the live pods by UID.
@@ -34,14 +35,19 @@ class UsagePast:
 
     def __init__(self) -> None:
         self.lock = threading.RLock()
-        self.nodes, self.pods, self.workloads = NodeSamples(), PodSamples(), HistoryCache()
+        self.workloads = HistoryCache()
+        self.forget_samples()
+
+    def forget_samples(self) -> None:
+        """Begin anew, but keep the workloads' history."""
+        self.nodes, self.pods = NodeSamples(), PodSamples()
         self.totals: dict[str, float] = {}
         self.replicas: dict[str, int] = {}
         self.system_memory: dict[str, float] = {}
         self._certain_system_memory: dict[str, float] = {}  # when each of the node's pods last had a sample
         self.bound: dict[str, Pod] = {}
         self.left: dict[tuple[str, str], tuple[Pod, float]] = {}
-        self.listed_at = self._tried_at = self._recorded_at = -math.inf
+        self.polled_at = self.listed_at = self._tried_at = self._recorded_at = -math.inf
 
     def is_list_due(self, at: float) -> bool:
         """Return whether all pods should be listed again. The more there are, the longer the pause."""

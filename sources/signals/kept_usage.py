@@ -24,7 +24,7 @@ from sources.metrics_server.lists import list_node_usage
 from sources.metrics_server.past import LONGEST_PAUSE, UsagePast
 from sources.metrics_server.pods import BYTES, CORES, TAKEN
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, TraceScope
-from sources.signals.sample_log import evaluation_times, timed_grid
+from sources.signals.sample_log import evaluation_times, is_clock_set_back, timed_grid
 
 _NODES: Final = "metrics-server nodes"
 _WORKLOADS: Final = f"{CPU}.workload"  # requests stand in for it, so its failure blinds nothing
@@ -169,25 +169,41 @@ class KeptUsageReader:
         """Do nothing, because this reader holds no connections of its own."""
 
     def _poll_nodes(self, nodes: Mapping[str, Node], at: float, span: float) -> None:
+        if is_clock_set_back(at, last_poll=self._past.polled_at, stale_after=self._signals.stale_after):
+            self._past.forget_samples()
         samples, window = self._past.nodes, self._window(CPU)
         samples.follow(nodes)
         if not nodes or abs(at - self._polled_at) < max(self._signals.step, samples.resolution) / _POLLS_PER_STEP:
             return
-        self._polled_at = at
+        self._polled_at = self._past.polled_at = at
         try:
             samples.add(list_node_usage(self._api), at=at, window=window, keep_from=at - span - window)
             self._troubles.tell(_NODES, None)
         except ApiError as problem:
             self._troubles.tell(_NODES, f"{problem}; does `kubectl top nodes` work?")
-        self._adapt(2 * samples.resolution + _LATE)
+        self._adapt(samples.resolution)
 
-    def _adapt(self, window: float) -> None:
-        """Lengthen the windows, and with them `staleAfter` and the debounce, so that one lost scrape is tolerated."""
+    def _adapt(self, resolution: float) -> None:
+        """Adapt the CPU's window, the debounce and `staleAfter` to the seconds between metrics-server's scrapes.
+
+        After a lost scrape, metrics-server leaves the node out twice, because a rate needs two scrapes in a row.
+        So the last sample must stay fresh for three scrapes, and until the poll that finds the next one.
+        """
         signals = self._policy.signals
-        adapts = window > DEFAULT_RATE_WINDOW and "rateWindow" not in signals.pinned
-        names = (name for name, one in signals.resources.items() if adapts and one.rate_window == DEFAULT_RATE_WINDOW)
-        if (windows := {f"{name}.node": window for name in names}) != self._windows:
-            self._windows, self._signals = windows, with_rate_windows(self._policy, windows).signals
+        averaged_over = 2 * resolution + _LATE
+        fresh_for = 3 * resolution + _LATE + max(signals.step, resolution / 2)
+        windows: dict[str, float] = {}
+        for name, resource in signals.resources.items():
+            if resource.rate_window != DEFAULT_RATE_WINDOW or "rateWindow" in signals.pinned:
+                continue
+            if averaged_over > DEFAULT_RATE_WINDOW:
+                windows[f"{name}.node"] = averaged_over
+            if resource.pod is not None:
+                # The longest window becomes `staleAfter`. Unlike that of nodes, that of pods delays no move.
+                windows[f"{name}.pod"] = fresh_for
+        if windows != self._windows:
+            self._windows = windows
+            self._signals = with_rate_windows(self._policy, windows).signals
 
     def _list_pods(self, inventory: Inventory, at: float, span: float) -> None:
         past = self._past

@@ -30,7 +30,7 @@ from sources.kubelet.summary import CPU_PRESSURE, CPU_USAGE, IO_PRESSURE
 from sources.signals.history import HistoryCache
 from sources.signals.latency_readings import goal_of, in_force, pressure_reading, rows_of, with_readings
 from sources.signals.reader import Inventory, InventoryProvider, QueryErrorLog, first_and_count
-from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
+from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
 
 _LOG: Final = logging.getLogger(__name__)
 KUBELETS: Final = "kubelets"  # the name under which failures are reported
@@ -120,16 +120,17 @@ class KubeletReader:
         failures = self.failures()
         lost = "" if (cells[:, -1, -1] <= self._signals.stale_after).any() else failures.get(KUBELETS, "")
         history = SignalHistory(times=times, step=self._signals.step, resources=resources, failures=failures, lost=lost)
-        return self._with_sensitive(history, at, span)
+        return self._with_sensitive(history)
 
-    def _with_sensitive(self, history: SignalHistory, at: float, span: float) -> SignalHistory:
+    def _with_sensitive(self, history: SignalHistory) -> SignalHistory:
         """Add the CPU pressure of the workloads whose objective it is. A summary does not count throttled time."""
         goals = {name: one for name, one in in_force(self._inventory().goals).items() if not goal_of(one).percentile}
         if not goals:
             return history
         wanted = Inventory(pods={pod for one in goals.values() for pod in one.pods})
         limited = Inventory(pods={name for one in goals.values() for name, pod in one.pods.items() if pod.limits[CPU]})
-        waits, use = self._traces(CPU_PRESSURE, at, span, wanted).use, self._traces(CPU_USAGE, at, span, limited).use
+        waits = self._traces(CPU_PRESSURE, history.times, wanted).use
+        use = self._traces(CPU_USAGE, history.times, limited).use
         cells = np.dstack([waits.values, waits.ages, np.full_like(waits.ages, self._window)])
         readings = {
             name: pressure_reading(
@@ -168,14 +169,13 @@ class KubeletReader:
 
     def traces(self, resource: str, at: float, *, span: float) -> Traces:
         """Return pods' past usage of one resource and the nodes that they ran on, also for pods that have left."""
-        return self._traces(_COLUMNS[resource], at, span, self._inventory())
+        return self._traces(_COLUMNS[resource], self._times(at, span), self._inventory())
 
     def pod_pressure(self, at: float, *, span: float) -> Traces:
         """Return pods' past CPU pressure."""
-        return self._traces(CPU_PRESSURE, at, span, self._inventory())
+        return self._traces(CPU_PRESSURE, self._times(at, span), self._inventory())
 
-    def _traces(self, figure: int, at: float, span: float, inventory: Inventory) -> Traces:
-        times = self._times(at, span)
+    def _traces(self, figure: int, times: Floats, inventory: Inventory) -> Traces:
         wanted, scope = inventory.pods, inventory.traces
         cells: defaultdict[str, Floats] = defaultdict(lambda: np.full((len(times), 2), np.nan))
         places: defaultdict[str, set[str]] = defaultdict(set)
@@ -230,6 +230,9 @@ class KubeletReader:
         nodes = self._inventory().nodes
         if self._closed or not nodes or 0 <= at - self._polled_at < self._signals.step / _POLLS_PER_STEP:
             return
+        if is_clock_set_back(at, last_poll=self._polled_at, stale_after=self._signals.stale_after):
+            self._logs = {}
+            self._measured_since = math.inf
         self._polled_at = at
         if len(nodes) > MAX_NODES:
             self._logs, self._windows = {}, {}
@@ -309,7 +312,9 @@ class KubeletReader:
     def _trouble(self, nodes: Mapping[str, Node], at: float) -> str | None:
         """Return why fewer than `minCoverage` of the Ready nodes are measured, or None."""
         ready = sum(node.ready for node in nodes.values())
-        tolerated, errors = (1 - self._signals.min_coverage) * ready + 1e-9, self._poller.errors
+        tolerated = (1 - self._signals.min_coverage) * ready + 1e-9
+        # A lost poll is no trouble while the node's last sample is fresh.
+        errors = {name: error for name, error in self._poller.errors.items() if not self._is_fresh(name, at)}
         if errors and (len(errors) > tolerated or len(errors) == ready):
             why = f"{len(errors)} of {ready} kubelets cannot be read; {min(errors)}: {errors[min(errors)]}"
             return with_cause(why, RemarkCause.KUBELETS_UNREADABLE)
@@ -320,6 +325,10 @@ class KubeletReader:
             return None
         fix = "" if self._signals.estimate_pressure else "; to go by use there, set signals.estimatePressure: true"
         return with_cause(_NO_PSI.format(nodes=first_and_count(lacking)) + fix, RemarkCause.NO_PRESSURE)
+
+    def _is_fresh(self, node: str, at: float) -> bool:
+        log = self._logs.get(node)
+        return log is not None and at - log.newest <= self._signals.stale_after
 
     def _times(self, at: float, span: float) -> Floats:
         return evaluation_times(at, span=min(span, max(0.0, at - self._measured_since)), step=self._signals.step)

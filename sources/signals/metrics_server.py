@@ -20,7 +20,7 @@ from sources.kube.api import ApiError, KubeApi, NotFound
 from sources.kube.decode_fields import MalformedObject, decode_checked, unix_seconds
 from sources.kube.listing import list_raw
 from sources.signals.reader import METRICS_SERVER_PODS, InventoryProvider, QueryErrorLog
-from sources.signals.sample_log import SampleLog, evaluation_times, timed_grid
+from sources.signals.sample_log import SampleLog, evaluation_times, is_clock_set_back, timed_grid
 
 NODES_PATH: Final = "/apis/metrics.k8s.io/v1beta1/nodes"
 PODS_PATH: Final = "/apis/metrics.k8s.io/v1beta1/pods"
@@ -46,6 +46,7 @@ class MetricsServerReader:
         self._inventory = inventory
         self._troubles = QueryErrorLog()
         self._past: dict[str, SampleLog[UsageSample]] = {}
+        self._polled_at = -math.inf
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
@@ -101,6 +102,9 @@ class MetricsServerReader:
         uses = self._read(NODES_PATH, _NODES, _node_use)
         keep_from = at - self._policy.history_span - self._policy.signals.step
         with self._lock:
+            if is_clock_set_back(at, last_poll=self._polled_at, stale_after=self._policy.signals.stale_after):
+                self._past = {}
+            self._polled_at = at
             for use in uses:
                 self._past.setdefault(use.name, SampleLog()).add(use, at=use.at, keep_from=keep_from)
             nodes = self._inventory().nodes

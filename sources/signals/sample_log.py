@@ -51,3 +51,11 @@ def timed_grid(names: tuple[str, ...], cells: Floats, *, stale_after: float) -> 
     states[finite] = Freshness.FRESH
     states[finite & (np.abs(ages) > stale_after)] = Freshness.STALE
     return Grid.of(names, values=values, states=states, ages=ages, verified=True)
+
+
+def is_clock_set_back(at: float, *, last_poll: float, stale_after: float) -> bool:
+    """Return whether a reader must forget its samples, because they seem to lie in the future.
+
+    It would otherwise ignore every new sample, and show the old ones as fresh when their time comes again.
+    """
+    return at < last_poll - stale_after

@@ -248,5 +248,5 @@ def test_a_recording_is_replayed_with_its_history_and_windows(tmp_path):
     recorder.watch(state, seconds=330)
     trial = ReplayTrial(read_recording(tmp_path / "recording"), policy)
 
-    assert (recorder.without_samples, trial.policy.signals.stale_after) == ([], 90)
+    assert (recorder.without_samples, trial.policy.signals.stale_after) == ([], 135)
     assert [one.rule for one in run(trial).evictions] == ["expectedOverload"]

@@ -143,7 +143,7 @@ def test_kept_usage_is_recorded_in_the_units_of_queries(file):
 
     newest = [row(recording, name, "n1", policy)[-1] for name in ("cpu.node", "cpu.pressure", "memory.node")]
     assert newest == pytest.approx([1, 0.3, 2**30])
-    assert {*recording.header.rate_windows.values()} == {150}
+    assert {*recording.header.rate_windows.values()} == {150, 240}  # the nodes' window, and staleAfter
 
 
 def test_recording_stops_at_a_limit_with_a_usable_file(file, monkeypatch):

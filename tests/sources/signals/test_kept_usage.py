@@ -9,7 +9,9 @@ import pytest
 
 from policies.model.document import PolicyErrors
 from policies.model.loading import dump, load, load_preset
+from policies.model.policy import with_rate_windows
 from policies.scoring.assumed_load import estimate_use
+from policies.scoring.node_scores import aged
 from policies.values.pods import Owner, Pod
 from policies.values.resources import Resources
 from sources.kube.api import ApiResponse, ServerError
@@ -38,6 +40,7 @@ class Metrics:
         self.now, self.resolution, self.ahead, self.system = AT, 15, 0, 0
         self.asked, self.failing, self.past = [], "nothing", UsagePast()
         self.wanted, self.others = None, ()  # the pods to read, and idle nodes
+        self.lost_scrapes = ()  # their times
         self.open(POLICY)
 
     def open(self, policy):
@@ -62,11 +65,15 @@ class Metrics:
             "timestamp": rfc3339(self.now - self.now % self.resolution + self.ahead),
             "window": f"{self.resolution}s",
         }
+        # metrics-server has a rate only if its last two scrapes have both worked.
+        if any(0 <= self.now - lost < 2 * self.resolution for lost in self.lost_scrapes):
+            return ApiResponse(200, {"items": []})
         if path.endswith("nodes"):
             usage = {"cpu": str(sum(self.cores.values())), "memory": f"{len(self.cores) + self.system}Gi"}
             nodes = {"n1": usage} | {one: {"cpu": "0", "memory": "0"} for one in self.others}
             return ApiResponse(
-                200, {"items": [head | {"metadata": {"name": one}, "usage": nodes[one]} for one in nodes]}
+                200,
+                {"metadata": {}, "items": [head | {"metadata": {"name": one}, "usage": nodes[one]} for one in nodes]},
             )
         items = [
             head
@@ -195,12 +202,56 @@ def test_slow_scrapes_and_a_fast_clock_leave_no_gap(resolution, ahead):
     assert [metrics.run(15).resources["cpu"].node.newest("n1") for _ in range(12)] == [0.5] * 12
 
 
+@pytest.mark.parametrize("resolution", [15, 30, 60])
+@pytest.mark.parametrize("late", [0, 25])
+def test_one_lost_scrape_leaves_no_gap(resolution, late):
+    metrics = Metrics(web=2)
+    metrics.resolution, metrics.ahead = resolution, -late
+    metrics.lost_scrapes = [AT + 120]
+    metrics.run(60)
+
+    for _ in range(20):
+        history = metrics.run(15)
+
+        # The extender lets a value age until its next poll.
+        stale_after = with_rate_windows(POLICY, history.rate_windows).signals.stale_after
+        before_next_poll = aged(history, at=metrics.now + 14.9, stale_after=stale_after)
+        assert (before_next_poll.resources["cpu"].node.values == 0.5).all()
+        assert history.failures == {}
+
+
+@pytest.mark.parametrize(("resolution", "unmeasured_after", "wait"), [(15, 90, 180), (30, 135, 210), (60, 240, 270)])
+def test_a_node_that_stops_reporting_becomes_unmeasured(resolution, unmeasured_after, wait):
+    metrics = Metrics(web=2)
+    metrics.resolution = resolution
+    metrics.lost_scrapes = range(int(AT) + 60 + resolution, int(AT) + 600, resolution)
+    metrics.run(60)
+
+    last_fresh = metrics.run(unmeasured_after)
+    first_stale = metrics.run(15)
+
+    assert last_fresh.resources["cpu"].node.newest("n1") == 0.5
+    assert first_stale.resources["cpu"].node.newest("n1") is None
+    assert with_rate_windows(POLICY, first_stale.rate_windows).buoyancy.deschedule_after == wait
+
+
+@pytest.mark.parametrize("preset", ["recommended-v2", "recommended"])
+def test_old_samples_are_not_shown_again_after_the_clock_is_set_back(preset):
+    metrics = Metrics(web=4)
+    metrics.open(policy_of(preset))
+    metrics.run(300)
+    metrics.cores["web"] = 1
+    metrics.now -= 180
+
+    assert metrics.run(15).resources["cpu"].node.newest("n1") == 0.25
+
+
 def test_an_outage_ends_the_values_once_they_are_stale():
     metrics = Metrics(web=2)
     metrics.run(15)
     metrics.failing = "nodes"
 
-    assert not metrics.run(60).lost
+    assert not metrics.run(90).lost
     assert "kubectl top nodes" in metrics.run(15).lost
     assert metrics.run(15).resources["cpu"].node.newest("n1") is None
 

@@ -176,6 +176,28 @@ def test_dead_kubelet_goes_stale_with_its_pods_and_their_workloads(site):
     )
 
 
+def test_one_lost_poll_is_no_failure_and_the_next_one_brings_a_sample(site):
+    site.after(60)
+    site.n1.error = "connection reset"
+    site.kubelets.run(15)
+    during = site.after(0)
+    site.n1.error = ""
+    site.kubelets.run(15)
+    afterwards = site.after(0)
+
+    assert (during.failures, during.resources["cpu"].node.newest("n1")) == ({}, 0.5)
+    assert afterwards.resources["cpu"].node.ages[:, -1].max() < 15
+
+
+def test_old_samples_are_not_shown_again_after_the_clock_is_set_back(site):
+    site.after(300)
+    site.n1.pods[WEB].cores = 1.0
+    site.kubelets.run(15)
+    site.kubelets.now -= 180
+
+    assert site.after(0).resources["cpu"].node.newest("n1") == 0.25
+
+
 def test_source_is_lost_when_no_kubelet_answers(site):
     site.n1.error = site.n2.error = "connection refused"
 
