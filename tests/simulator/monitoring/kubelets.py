@@ -11,6 +11,7 @@ from tests.sources.kubelet.fake import Cgroup
 
 _HOUSEKEEPING = 10.0  # seconds between a kubelet's samples
 _LONG_AGO = 3600.0
+_IDLE_CORES = 0.01  # no real node uses nothing, and the kubelet writes 0 for "unknown"
 
 
 class Kubelets:
@@ -54,7 +55,7 @@ class Kubelets:
 
     def _document(self, node, pods, values):
         usage = {
-            "cores": values["cpu.node"][node] * self._truth.machine.cores,
+            "cores": max(_IDLE_CORES, values["cpu.node"][node] * self._truth.machine.cores),
             "waits": values["cpu.pressure"][node],
             "memory": values[f"{WORKING_SET}.node"][node],
             "age": _LONG_AGO,
@@ -82,7 +83,7 @@ class Kubelets:
         cgroup = self._cgroups[name]
         cgroup.cores = cores
         cgroup.waits = waits
-        cgroup.memory = max(1, round(memory))  # the kubelet writes 0 for "unknown"
+        cgroup.memory = max(1, round(memory))
         cgroup.run(_HOUSEKEEPING)
         return cgroup.stats(now, psi=True)
 

@@ -20,7 +20,7 @@ from tests.simulator.monitoring.network import TIMEOUT, Loss
 _PROBE = "vector(1)"
 _PART = re.compile(r'label_replace\((.*?), "bayplan_part", "(\d+)", "", ""\)', re.DOTALL)
 _RANGE = re.compile(rf'"{RANGE_LABEL}", "(\d+)"')
-_NODE_MATCHER = re.compile(r'\{node=~("(?:\\.|[^"\\])*"),')
+_NODE_MATCHER = re.compile(r'\{(?:node|instance)=~("(?:\\.|[^"\\])*"),')
 _KEPT_NODES = re.compile(r'\n, "bayplan_keep", "1", "node", ("(?:\\.|[^"\\])*")\)')
 # By the title of an objective's query: the simulated metric, and its factor.
 _RATES_FOR_OBJECTIVES = {"istio": (LATENCY, 1000.0), "cpu.waits": ("cpu.waits", 1.0), "cpu.use": ("cpu.pod", 1.0)}
