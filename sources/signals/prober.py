@@ -19,6 +19,7 @@ from sources.prometheus.client import PrometheusSource
 from sources.runtime import Clock
 from sources.signals.node_copies import for_signals
 from sources.signals.probing import Report, Targets, probe_prometheus
+from sources.signals.retrying import RetryingSource
 from sources.workers import ParentLine, Worker, WorkerError, WorkerTimeoutError, parent_connection
 
 NOT_YET: Final = with_cause("signals: the queries of this policy have not been checked yet", RemarkCause.UNCHECKED)
@@ -117,7 +118,7 @@ def main() -> None:
         policy, targets, began = connection.recv()
         # The time that this process took to start would look like clock skew.
         targets = replace(targets, at=targets.at + time.monotonic() - began)
-        with closing(PrometheusSource(policy.signals.prometheus)) as source:
+        with closing(RetryingSource(PrometheusSource(policy.signals.prometheus))) as source:
             ParentLine(connection).answer(lambda: probe_prometheus(policy, source, replace(targets, routine=True)))
 
 

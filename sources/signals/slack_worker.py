@@ -40,6 +40,7 @@ from sources.signals.grids import (
     tabulate,
 )
 from sources.signals.prometheus_reader import QuerySource
+from sources.signals.retrying import RetryingSource
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.workers import ParentLine, parent_connection
 
@@ -297,7 +298,7 @@ def main() -> None:
     with parent_connection() as connection:
         settings = connection.recv()
         policy = load(settings["policy"], file="the parent's policy").policy
-        with closing(PrometheusSource(policy.signals.prometheus)) as source:
+        with closing(RetryingSource(PrometheusSource(policy.signals.prometheus))) as source:
             serve_requests(connection, SlackAggregator(policy, source, by_workload=settings["byWorkload"]))
 
 

@@ -67,5 +67,5 @@ def test_a_latency_is_as_old_as_it_was_at_the_time_of_the_load():
         site.after(15)
         history = site.after(67)  # 7 s past a multiple of the step
 
-    (latency,) = (grid for grid in history.slos.values() if "default/web" in grid.row)
+    (latency,) = (history.slos[name] for name in history.slo_ranges if "default/web" in history.slos[name].row)
     assert latency.ages[0, -1] == 7

@@ -165,7 +165,7 @@ def test_remarks_wait_for_the_cluster_and_follow_the_policy():
 @pytest.mark.slow
 def test_a_child_process_reports_and_can_be_stopped():
     fake, stop = HttpFake(), threading.Event()
-    fake.script("/api/v1/query", Reply(status=503), Reply(wait=30))
+    fake.script("/api/v1/query", *[Reply(status=503)] * 3, Reply(wait=30))  # a query is sent three times
     with serve(fake):
         signals = POLICY.signals.model_copy(update={"prometheus": Prometheus(url=fake.url, timeout=30.0)})
         policy = POLICY.model_copy(update={"signals": signals})
