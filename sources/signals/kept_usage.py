@@ -5,8 +5,9 @@ Pressure is estimated from use. Policies on earlier presets are read by `metrics
 
 import math
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Final
 
 import numpy as np
@@ -19,7 +20,7 @@ from policies.values.cluster import Node
 from policies.values.pods import Pod
 from policies.values.resources import CPU, MEMORY
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
-from sources.kube.api import ApiError, KubeApi
+from sources.kube.api import ApiError, KubeApi, ServerError, TimedOut
 from sources.metrics_server.lists import list_node_usage
 from sources.metrics_server.past import LONGEST_PAUSE, UsagePast
 from sources.metrics_server.pods import BYTES, CORES, TAKEN
@@ -73,13 +74,16 @@ class KeptUsageReader:
             if span and inventory.bound is not None:
                 past.follow(inventory.bound(), at=at, keep_from=at - span)
                 self._watch_busy_nodes(resources, at)
-        failures = {name: words for name, words in self.failures().items() if name in {_NODES, _WORKLOADS}}
+        # A failed poll of the nodes is no trouble while their last samples are fresh.
+        is_measured = (ages[:, -1] <= self._signals.stale_after).any()
+        reported = {_WORKLOADS} if is_measured else {_NODES, _WORKLOADS}
+        failures = {name: words for name, words in self.failures().items() if name in reported}
         return SignalHistory(
             times=times,
             step=self._signals.step,
             resources=resources,
             failures=failures,
-            lost="" if (ages[:, -1] <= self._signals.stale_after).any() else failures.get(_NODES, ""),
+            lost=failures.get(_NODES, ""),
             rate_windows=self._windows,
         )
 
@@ -233,7 +237,7 @@ class KeptUsageReader:
             return False
         failure, within = None, every or min(_PODS_EVERY, self._signals.stale_after / 2)
         try:
-            self._past.pods.read(self._api, names, at, unless_within=within)
+            _with_second_try(partial(self._past.pods.read, self._api, names, at, unless_within=within))
         except ApiError as problem:
             failure, self._pods_failed_at = str(problem), at
         if names:
@@ -268,3 +272,11 @@ class KeptUsageReader:
         known = np.asarray(np.isfinite(ages).any(axis=1))
         kept = tuple(name for name, has in zip(names, known.tolist(), strict=True) if has)
         return timed_grid(kept, np.dstack([values, ages])[known], stale_after=self._signals.stale_after)
+
+
+def _with_second_try(read: Callable[[], None]) -> None:
+    """Read again after an error that may pass. No pod can move while the usage of pods is unknown."""
+    try:
+        read()
+    except (ServerError, TimedOut):
+        read()

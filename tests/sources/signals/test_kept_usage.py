@@ -256,6 +256,30 @@ def test_an_outage_ends_the_values_once_they_are_stale():
     assert metrics.run(15).resources["cpu"].node.newest("n1") is None
 
 
+def test_a_failed_poll_of_nodes_is_no_failure_while_their_samples_are_fresh():
+    metrics = Metrics(web=2)
+    metrics.run(15)
+    metrics.failing = "nodes"
+
+    assert metrics.run(90).failures == {}
+    assert metrics.run(15).failures.keys() == {"metrics-server nodes"}
+
+
+def test_pods_are_asked_for_again_after_one_error(monkeypatch):
+    metrics = Metrics(web=1)
+    metrics.wanted = {"default/web"}
+    answer = metrics.request
+
+    def fail_once(*_args, **_more):
+        monkeypatch.setattr(metrics, "request", answer)
+        raise ServerError(503)
+
+    monkeypatch.setattr(metrics, "request", fail_once)
+
+    assert metrics.reader.pods("cpu", AT).newest("default/web") == 1
+    assert metrics.reader.failures() == {}
+
+
 def test_unreadable_pods_stop_moves_but_not_the_nodes_scores():
     metrics = Metrics(web=4)
     metrics.run(15)
