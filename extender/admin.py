@@ -19,6 +19,7 @@ from werkzeug.serving import BaseWSGIServer, WSGIRequestHandler, make_server
 from extender.state import CompiledPolicyCache
 from policies.values.messages import RemarkCause, cause_of
 from sources.listening import listen
+from sources.liveness import Liveness
 from sources.loopback import REMARKS_WITHHELD, is_loopback_request
 from sources.prometheus.usage import METER
 from sources.runtime import Health
@@ -97,11 +98,14 @@ def create_admin_app(
     app = Flask("bayplan-extender-admin", static_folder=None)
     if private_diagnostics:
         app.before_request(_refuse_remote_diagnostics)
+    liveness = Liveness(readiness.health)
 
     @app.get("/healthz")
     def healthz() -> Response:
         """Report liveness, regardless of readiness."""
-        return _json({"ok": True})
+        answer = liveness.check()
+        trusted = not (private_diagnostics and _is_remote())
+        return _json(answer.as_json(with_messages=trusted), status=answer.status)
 
     @app.get("/readyz")
     def readyz() -> Response:

@@ -1,7 +1,8 @@
 """Gauges of the extender's state, computed at scrape time. The number of series is bounded for any cluster size."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
+from functools import partial
 from typing import Final
 
 import numpy as np
@@ -39,29 +40,48 @@ class Gauges(Collector):
 
     def collect(self) -> Iterator[Metric]:
         """Yield the current metrics."""
-        standby = self._standby()
+        for group in self.groups():
+            yield from group()
+
+    def groups(self) -> list[Callable[[], Iterable[Metric]]]:
+        """Return the functions that compute the metrics. If one fails, the others still work."""
+        of_scores = (self._signals, self._nodes, self._standings, self._objectives)
+        return [
+            self._standby_state,
+            *(partial(self._unless_on_standby, group) for group in of_scores),
+            self._pods,
+            UsageCollector("extender").collect,
+            self._plans,
+            self._room,
+            self._pinned_nodes,
+            self._ledger,
+            self._daily_totals,
+            self._descheduler,
+            self._policy,
+        ]
+
+    def _standby_state(self) -> Iterator[Metric]:
         yield GaugeMetricFamily(
-            "bayplan_extender_standby", "1 while no one needs this replica's scores.", value=standby
+            "bayplan_extender_standby", "1 while no one needs this replica's scores.", value=self._standby()
         )
-        if not standby:  # or its stale values would raise alerts
-            yield from self._signals()
-            yield from self._nodes()
-            yield from self._standings()
-            yield from self._objectives()
-        yield from self._pods()
-        yield from UsageCollector("extender").collect()
-        yield from self._plans()
-        yield from self._room()
-        yield self._pinned_nodes()
-        yield from self._ledger()
+
+    def _unless_on_standby(self, group: Callable[[], Iterable[Metric]]) -> Iterable[Metric]:
+        """Leave out a group on standby, because its stale values would raise alerts."""
+        return () if self._standby() else group()
+
+    def _daily_totals(self) -> Iterator[Metric]:
         self._totals.show(self._memory.reports.status.daily, now=self._clock.now())
         yield from self._totals.collect()
+
+    def _descheduler(self) -> Iterator[Metric]:
         yield self._descheduler_state()
         yield GaugeMetricFamily(
             "bayplan_descheduler_namespace_stopped",
             "1 while the descheduler reports a namespace whose pods do not start.",
             value=self._memory.reports.status.cause_kind == CauseKind.NAMESPACE_STOPPED,
         )
+
+    def _policy(self) -> Iterator[Metric]:
         changes = CounterMetricFamily("bayplan_extender_policies", "Policy changes by result.", labels=["result"])
         changes.add_metric(["taken"], self._policy_file.reloaded)
         changes.add_metric(["rejected"], self._policy_file.rejected)
@@ -217,10 +237,10 @@ class Gauges(Collector):
             places.add_metric([str(index), entry.size, "kept"], count)
         yield places
 
-    def _pinned_nodes(self) -> Metric:
+    def _pinned_nodes(self) -> Iterator[Metric]:
         index, text = self._memory.pins.index, "Pinned nodes that are preferred for pods that can never move."
         count = None if index is None else len(index.weights)
-        return GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
+        yield GaugeMetricFamily("bayplan_extender_pinned_nodes", text, value=count)
 
     def _descheduler_state(self) -> Metric:
         states = GaugeMetricFamily(

@@ -43,6 +43,7 @@ from sources.kube.heartbeats import Replica, ReplicaLease
 from sources.kube.informers import ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.listing import LEAN_PODS, WatchedKind
 from sources.policy_file import PolicyFile
+from sources.prometheus.health_metric import CrashCollector, GuardedCollector
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.opening import keeps_reader
 from sources.signals.prober import Prober, RunProbes
@@ -110,7 +111,7 @@ class ExtenderService:
         self._draining = threading.Event()
         self._threads: list[threading.Thread] = []
         self._stepped = False
-        self.health = Health()
+        self.health = Health(around.clock)
         self.memory = ReplicaState.under(self._compile(around.policy_file.current))
         self._clock = ServerTime(around.clock)
         self._api = TimedApi(around.api, self._clock)
@@ -140,9 +141,9 @@ class ExtenderService:
             TimedApi(self._api, server_time), replica, clock=server_time, word=self._make_acknowledgement()
         )
         self.readiness = self._make_readiness()
-        self.memory.metrics.registry.register(
-            Gauges(self.memory, around.policy_file, clock=self._clock, standby=self.readiness.standby)
-        )
+        gauges = Gauges(self.memory, around.policy_file, clock=self._clock, standby=self.readiness.standby)
+        self.memory.metrics.registry.register(GuardedCollector(self.health, *gauges.groups()))
+        self.memory.metrics.registry.register(CrashCollector("extender", self.health))
         self.app: Flask = create_app(self._handler, self.memory.metrics, clock=around.clock, on_call=self._standby.use)
         self.admin = None if around.admin_port is None else self._listen(around.admin_host, around.admin_port)
 

@@ -12,6 +12,8 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final, Protocol
 
+from sources.crashes import Crash, CrashHistory, is_outage
+
 _LOG = logging.getLogger("sources.supervising")
 
 # Linux's monotonic clock stops while the machine or VM is suspended, so a leader could wake up believing that its
@@ -21,6 +23,7 @@ _STEADY: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 _FIRST_PAUSE: Final = 0.5  # arbitrary: short enough that one hiccup goes unnoticed
 _LONGEST_PAUSE: Final = 30.0
 _SETTLED_AFTER: Final = 60.0  # a task that ran this long has recovered: its next failure resets the back-off
+_RETURNED: Final = "the task returned unexpectedly"
 
 _M_TRIM_THRESHOLD, _M_MMAP_THRESHOLD = -1, -3  # glibc's malloc.h
 
@@ -73,8 +76,10 @@ class TaskHealth:
 class Health:
     """A thread-safe registry of the health of background tasks."""
 
-    def __init__(self) -> None:
+    def __init__(self, clock: Clock | None = None) -> None:
+        self.clock = clock or SystemClock()
         self._tasks: dict[str, TaskHealth] = {}
+        self._crashes: dict[str, CrashHistory] = {}
         self._lock = threading.Lock()
 
     def report(self, name: str, state: TaskState, detail: str = "") -> None:
@@ -88,10 +93,37 @@ class Health:
             restarts = self._tasks.get(name, TaskHealth()).restarts + 1
             self._tasks[name] = TaskHealth(state=TaskState.FAILING, restarts=restarts, detail=detail)
 
+    def crashed(self, name: str, error: BaseException, *, retry_in: float = 0.0) -> None:
+        """Record an exception of a task that tries again in `retry_in` seconds. An outage is no crash."""
+        if is_outage(error):
+            return
+        crash = Crash.of(name, error)
+        with self._lock:
+            history = self._crashes.setdefault(name, CrashHistory())
+            history.add(crash, now=self.clock.monotonic(), retry_in=retry_in)
+
+    def failing(self) -> tuple[Crash, ...]:
+        """Return the latest crash of each task that keeps failing, by the rule in `sources.crashes`."""
+        with self._lock:
+            now = self.clock.monotonic()
+            crashes = [self._crashes[name].lasting_crash(now) for name in sorted(self._crashes)]
+        return tuple(crash for crash in crashes if crash is not None)
+
+    def crash_counts(self) -> Mapping[str, int]:
+        """Return how often each task has crashed, if it ever has."""
+        with self._lock:
+            return {name: history.total for name, history in self._crashes.items()}
+
     def tasks(self) -> Mapping[str, TaskHealth]:
         """Return the current health of each task, by name."""
         with self._lock:
-            return dict(self._tasks)
+            tasks = dict(self._tasks)
+        # A task that keeps failing runs between its crashes, but must not look healthy then.
+        for crash in self.failing():
+            task = tasks.get(crash.task, TaskHealth())
+            if task.state is not TaskState.STOPPED:
+                tasks[crash.task] = replace(task, state=TaskState.FAILING, detail=str(crash))
+        return tasks
 
     def troubles(self) -> tuple[str, ...]:
         """Return a message for each task that is not running normally."""
@@ -119,22 +151,29 @@ def supervise(
     while not stop.is_set():
         health.report(name, TaskState.RUNNING)
         began = clock.monotonic()
-        detail = _run_once(name, run)
+        error = _run_once(name, run)
         if stop.is_set():
             break
         failures = 1 if clock.monotonic() - began > _SETTLED_AFTER else failures + 1
-        health.restarted(name, detail)
+        if error is None:
+            _LOG.error("task %s returned and will be restarted", name)
+            health.restarted(name, _RETURNED)
+            health.crashed(name, RuntimeError(_RETURNED))
+        else:
+            health.restarted(name, f"{type(error).__name__}: {error}")
+            health.crashed(name, error)
+        del error  # its traceback would keep the failed run's objects alive during the next run
         stop.wait(_pause(failures))
     health.report(name, TaskState.STOPPED)
 
 
-def _run_once(name: str, run: Callable[[], None]) -> str:
+def _run_once(name: str, run: Callable[[], None]) -> Exception | None:
     try:
         run()
     except Exception as problem:  # noqa: BLE001  # no task may die silently
         _LOG.exception("task %s failed and will be restarted", name)
-        return f"{type(problem).__name__}: {problem}"
-    return "the task returned unexpectedly"
+        return problem
+    return None
 
 
 def _pause(failures: int) -> float:

@@ -16,6 +16,7 @@ from aiohttp import web
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 
 from sources.listening import is_wildcard, listen
+from sources.loopback import is_loopback_request
 from webhook.connections import Connection, IdleCloser
 from webhook.pauses import keep_pauses_short
 from webhook.service import WebhookService
@@ -122,9 +123,24 @@ async def _review(service: WebhookService, listeners: Listeners, request: web.Ba
 
 
 async def _report(service: WebhookService, request: web.BaseRequest) -> web.Response:
+    """Answer a request on the admin port."""
+    try:
+        return _admin_page(service, request)
+    except web.HTTPException:
+        raise
+    except Exception:  # noqa: BLE001  # commands tell our errors from those of the API server's proxy by their JSON
+        _LOG.exception("failed to answer a request on the admin port")
+        return web.json_response({"error": "500 Internal Server Error"}, status=HTTPStatus.INTERNAL_SERVER_ERROR)
+
+
+def _admin_page(service: WebhookService, request: web.BaseRequest) -> web.Response:
     match request.path:
         case "/healthz":
-            return web.Response(text="ok\n")
+            answer = service.liveness.check()
+            if not answer.failing:
+                return web.Response(text="ok\n")
+            trusted = is_loopback_request(request.remote, request.headers.get("Host", ""))
+            return web.json_response(answer.as_json(with_messages=trusted), status=answer.status)
         case "/readyz":
             why = service.why_unready()
             state = {

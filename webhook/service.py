@@ -10,7 +10,9 @@ from pathlib import Path
 from typing import Final
 
 from sources.kube.api import ApiError, KubeApi, TimedApi
+from sources.liveness import Liveness
 from sources.policy_file import PolicyFile
+from sources.prometheus.health_metric import CrashCollector, GuardedCollector
 from sources.runtime import Clock, Health, SystemClock, supervise
 from webhook.callers import RecentCallers
 from webhook.metrics import StateCollector, WebhookMetrics
@@ -47,7 +49,8 @@ class WebhookService:
         self.metrics = WebhookMetrics()
         self.tls = ServerTls(settings.client_ca)
         self._policy = policy
-        self._health = Health()
+        self._health = Health(settings.clock)
+        self.liveness = Liveness(self._health)
         self._stop = threading.Event()
         self._writers: list[threading.Thread] = []
         self.route = route = settings.route
@@ -65,7 +68,9 @@ class WebhookService:
         self._certificates = self._choose_certificates(api, settings)
         self._certificate_trouble = ""
         self.endpoint = ReviewEndpoint(route, reviewer, self.metrics)
-        self.metrics.registry.register(StateCollector(self.tls, route.path, reviewer, lambda: not self.why_unready()))
+        state = StateCollector(self.tls, route.path, reviewer, lambda: not self.why_unready())
+        self.metrics.registry.register(GuardedCollector(self._health, state.collect))
+        self.metrics.registry.register(CrashCollector("webhook", self._health))
 
     @property
     def policy_hash(self) -> str:

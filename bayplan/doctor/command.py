@@ -38,6 +38,7 @@ from bayplan.doctor import (
     steered_pods,
     steering,
     surge,
+    tasks,
     versions,
     webhook_callers,
 )
@@ -59,6 +60,8 @@ from sources.kube.extender_proxy import get_page
 Step: TypeAlias = Callable[[InstallationReader], Iterator[Finding]]
 
 _OF_THE_WEBHOOK: Final = (
+    partial(tasks.check_tasks, service=STEERING),
+    partial(tasks.check_tasks, service=PAGE),
     steering.check_replicas,
     steering.check_fences,
     steering.check_calls,
@@ -88,7 +91,7 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
     ),
     "size": (sizes.check_sizes,),
     "steering": (steering.check_policy, *_OF_THE_WEBHOOK, steered_pods.check_gates),
-    "extender": (services.check_extender, services.check_extender_policy),
+    "extender": (partial(tasks.check_tasks, service=EXTENDER), services.check_extender, services.check_extender_policy),
     "scheduler": (
         scheduler.check_entries,
         scheduler.check_calls,
@@ -129,8 +132,14 @@ CHECKS: Final[Mapping[str, tuple[Step, ...]]] = {
         rules.check_rule_scopes,
         devices.check_devices,
     ),
-    "descheduler": (services.check_descheduler, services.check_last_run, state.check_state),
+    "descheduler": (
+        partial(tasks.check_tasks, service=DESCHEDULER),
+        services.check_descheduler,
+        services.check_last_run,
+        state.check_state,
+    ),
     "drains": (
+        partial(tasks.check_tasks, service=WEBHOOK),
         drains.check_component,
         drains.check_fences,
         drain_probe.check_calls,

@@ -11,6 +11,7 @@ from bayplan.exits import Exit
 from bayplan.schedulers import FoundScheduler
 from policies.values.formatting import name_some
 
+OWN_FAULT: Final = "this is a fault of Bayplan, not of your set-up; please report it with the traceback from the log"
 _NAME: Final = re.compile(r"[\w-]+")
 
 

@@ -136,7 +136,7 @@ class InstallationReader:
         scheduler_config: Path | None = None,
         prometheus_url: str | None = None,
     ) -> None:
-        self._get_page = get_page
+        self.get_page = get_page
         self.clock = ServerTime()
         self.api = TimedApi(api, self.clock)
         self.untimed_api = api  # for proxied requests, whose Date header is not the API server's
@@ -226,7 +226,7 @@ class InstallationReader:
     def replicas(self) -> list[ReplicaStatus]:
         """The status that each running extender replica reports."""
         pods = [one for one in find_replicas(self.api, self.namespace) if one.phase == "Running"]
-        return read_replicas(self._get_page, pods)
+        return read_replicas(self.get_page, pods)
 
     @cached_property
     def measuring(self) -> list[ReplicaStatus]:
@@ -234,7 +234,7 @@ class InstallationReader:
         if not self.steers_by_webhook:
             return [one for one in self.replicas if not one.readyz.get("standby")]
         pods = [one for one in find_replicas(self.api, self.namespace, service=DESCHEDULER) if one.ready]
-        return read_deschedulers(self._get_page, pods)
+        return read_deschedulers(self.get_page, pods)
 
     def readiness_of(self, service: str) -> dict[str, Mapping[str, Any]]:
         """Return the `/readyz` of a service's running pods by name. It is empty for a pod that does not answer."""
@@ -245,7 +245,7 @@ class InstallationReader:
     def pages_of(self, service: str, path: str) -> dict[str, Mapping[str, Any]]:
         """Return an admin page of a service's running pods by name. It is empty for a pod that does not answer."""
         pods = find_replicas(self.api, self.namespace, service=service)
-        return read_readiness(self._get_page, [one for one in pods if one.phase == "Running"], path)
+        return read_readiness(self.get_page, [one for one in pods if one.phase == "Running"], path)
 
     def mounted(self, container: InstalledContainer, path: str) -> MountedFile | None:
         """Return a container's file, or None if it does not come from a ConfigMap."""

@@ -114,6 +114,8 @@ def _askers(installation: InstallationReader, container: InstalledContainer) -> 
 
 
 def _pod(name: str, readyz: Mapping[str, Any]) -> _Asker:
+    if "error" in readyz:
+        return _Asker(f"pod/{name}", caveat="it answers with an error")
     try:
         counts = readyz["prometheus"]
         usage, seconds = QueryUsage(*(int(counts[one]) for one in QueryUsage._fields)), max(1, int(counts["seconds"]))

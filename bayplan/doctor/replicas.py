@@ -4,6 +4,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 from functools import partial
+from http import HTTPStatus
 from itertools import chain, repeat
 from typing import Any, Final, TypeAlias
 
@@ -24,7 +25,8 @@ class ReplicaStatus:
     """The `/readyz` and `/metrics` responses of one extender replica.
 
     If `failure` is set, `samples` is None and `readyz` may be empty. `remarks_failure` is set if the replica reports
-    problems whose details could not be read.
+    problems whose details could not be read. `is_own_fault` means that the replica was reached, and itself answered
+    with a server error.
     """
 
     name: str
@@ -32,6 +34,7 @@ class ReplicaStatus:
     samples: Sequence[Sample] | None = None
     failure: str = ""
     remarks_failure: str = ""
+    is_own_fault: bool = False
 
     @property
     def remarks(self) -> list[str]:
@@ -68,7 +71,9 @@ def _read_with_remarks(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     if RemarkCause.WITHHELD not in map(cause_of, _decode_remarks(status.readyz)):
         return status
     forwarded = _read(get_page, replace(pod, loopback=True))
-    return replace(status, remarks_failure=forwarded.failure) if forwarded.failure else forwarded
+    if forwarded.failure and not forwarded.is_own_fault:
+        return replace(status, remarks_failure=forwarded.failure)
+    return forwarded
 
 
 def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
@@ -76,7 +81,7 @@ def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     try:
         page = get_page(pod, "/readyz")
         if "policyHash" not in page.json():
-            return ReplicaStatus(name=pod.name, failure=f"/readyz gave {page.status} {page.text[:80]!r}")
+            return _unusable(pod, "/readyz", page)
         readyz, page = page.json(), get_page(pod, "/metrics")
     except ApiError as problem:
         return ReplicaStatus(name=pod.name, readyz=readyz, failure=str(problem))
@@ -85,8 +90,14 @@ def _read(get_page: GetPage, pod: ExtenderPod) -> ReplicaStatus:
     except ValueError:
         samples = []
     if not samples:
-        return ReplicaStatus(name=pod.name, readyz=readyz, failure=f"/metrics gave {page.status} {page.text[:80]!r}")
+        return replace(_unusable(pod, "/metrics", page), readyz=readyz)
     return ReplicaStatus(name=pod.name, readyz=readyz, samples=samples)
+
+
+def _unusable(pod: ExtenderPod, path: str, page: AdminPage) -> ReplicaStatus:
+    """Describe an answer that is not the page. It is the pod's own, since `get_page` raises those of the proxy."""
+    failure = f"{path} gave {page.status} {page.text[:80]!r}"
+    return ReplicaStatus(name=pod.name, failure=failure, is_own_fault=page.status >= HTTPStatus.INTERNAL_SERVER_ERROR)
 
 
 def read_readiness(

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.findings import Finding, error, note, unchecked, warning
+from bayplan.doctor.findings import OWN_FAULT, Finding, error, note, unchecked, warning
 from bayplan.doctor.installation import (
     DESCHEDULER,
     EXTENDER,
@@ -31,6 +31,7 @@ _DAY: Final = 86400.0
 _STARTING: Final = frozenset({"ContainerCreating", "PodInitializing"})
 _OURS: Final = frozenset({EXTENDER, DESCHEDULER, WEBHOOK, STEERING, PAGE})
 _EXIT_CODES: Final[dict[int, str]] = {
+    Exit.INTERNAL: "an unexpected error, probably a fault of Bayplan",
     Exit.USAGE: "wrong arguments, or no solver in the image",
     Exit.BAD_POLICY: "the policy is invalid",
     Exit.NO_LEASE: "another descheduler leads",
@@ -115,7 +116,13 @@ def check_extender(installation: InstallationReader) -> Iterator[Finding]:
             )
     lost = {pod["metadata"]["name"] for pod in installation.pods if _on_lost_node(pod)}
     for replica in installation.replicas:
-        if replica.failure and replica.name not in lost:
+        if replica.is_own_fault:
+            yield error(
+                f"the extender in pod {replica.name} answers with an error: {replica.failure}",
+                f"{OWN_FAULT}: {_logs(installation, replica)}\n"
+                f"to restart it: {installation.kubectl} delete pod {replica.name}",
+            )
+        elif replica.failure and replica.name not in lost:
             yield _silent(installation, replica)
         if replica.remarks_failure:
             yield unchecked(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Final
 
-from bayplan.doctor.findings import Finding, note, warning
+from bayplan.doctor.findings import OWN_FAULT, Finding, note, warning
 from bayplan.doctor.installation import NEW_POLICY, InstallationReader, Raw
 from bayplan.installations import cause_kind
 from descheduler.reporting import reporter
@@ -48,6 +48,9 @@ def check_state(reader: InstallationReader) -> Iterator[Finding]:
         yield note(f"the descheduler {starting}", "no action needed")
     elif state == State.NO_RIGHT_TO_EVICT and reader.awaits_policy(status.get("lastRun") or {}):
         yield NEW_POLICY  # a change to `observe` takes the right away before the policy arrives
+    elif kind is CauseKind.CRASH:
+        logs = f"{reader.kubectl} logs -l app.kubernetes.io/component=descheduler --tail=200"
+        yield warning(f"the descheduler's state is {state}: {cause}", f"{OWN_FAULT}: {logs}")
     elif state in _FIXES and kind is not CauseKind.RUN_ERROR:  # the check of the last run prints its troubles
         yield warning(f"the descheduler's state is {state}: {cause}", _FIXES[state])
     elif kind is CauseKind.NAMESPACE_STOPPED:

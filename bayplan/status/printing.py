@@ -47,6 +47,7 @@ def _lines(status: _Json, most: int, users: int) -> list[str]:
 def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     now = unix_seconds(status["at"])
     yield [*_head(status, now)]
+    yield _faults(status.get("faults") or (), most)
     yield _objectives(status.get("objectives"), most)
     too_early = status.get("starting") and (load := status["load"]) and load["source"] and not load["measured"]
     yield ["Overloaded nodes: not measured yet"] if too_early else _overloaded_nodes(status["load"], most, users)
@@ -57,6 +58,8 @@ def _sections(status: _Json, most: int, users: int) -> Iterator[list[str]]:
     causes: dict[str, list[str]] = {}
     for part, cause in status["missing"].items():
         causes.setdefault(cause, []).append(_PART_TITLES.get(part, part))
+    if unreachable := status.get("unreachablePods"):
+        causes[f"{name_some(unreachable)} cannot be reached"] = ["failing tasks"]
     yield _section("Could not read", [(f"{', '.join(parts)}: {cause}",) for cause, parts in causes.items()], None)
 
 
@@ -103,6 +106,16 @@ def _head(status: _Json, now: float) -> Iterator[str]:
         errors = f"; {format_count(len(failed), 'error')}, such as {': '.join(failed[0])}" if failed else ""
         when = f"{_age(run['at'], now)} ago" if unix_seconds_or_none(run["at"]) else "undated"
         yield f"Last cycle: {when}, {summary}{'' if state == STALE else errors}"
+
+
+def _faults(faults: Sequence[_Json], most: int) -> list[str]:
+    if not faults:
+        return []
+    rows = [(fault["message"],) for fault in faults]
+    advice = f"  Please report this with the traceback from `{faults[0]['logs']}`."
+    if faults[0]["restartedAt"] is None:
+        advice += " The kubelet will restart the container."
+    return [*_section("Faults of Bayplan", rows, most), advice]
 
 
 def _totals(totals: _Json, now: float) -> Iterator[str]:

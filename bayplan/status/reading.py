@@ -25,6 +25,7 @@ from bayplan.explain.load import (
     newest_scores,
     reported_users,
 )
+from bayplan.faults import FaultSearch, find_faults
 from bayplan.holds import HELD_EVICTIONS, read_holds
 from bayplan.installations import has_leader
 from bayplan.powers import powers_of
@@ -89,6 +90,8 @@ class StatusReader:
         installation = self._installation
         # Asked first, so that an unreachable cluster is one error, not one for each part.
         installation.server_version = str(installation.api.request("GET", "/version").body.get("gitVersion", ""))
+        # In the background, because a pod that does not answer takes ten seconds.
+        searching = self._pool.submit(find_faults, installation)
         services = self._part("services", lambda: _services(installation.containers))
         stored = self._part("state", self._report)
         report = None if stored is None else stored.get("status") or {}
@@ -104,7 +107,7 @@ class StatusReader:
         left_out = self._inputs.loaded.left_out_of_single_runs if single else None
         fence = {"onlyUndoing": fenced, "fence": policy and fenced_lists(installation, policy)}
         period, idle = period_in(stored or {}, now=now), find_idle(installation)
-        return {
+        status = {
             "namespace": self._namespace,
             "at": rfc3339(now),
             **state,
@@ -124,8 +127,9 @@ class StatusReader:
             "consolidation": (report or {}).get("consolidation"),
             "budgets": None if policy is None or records is None else _budgets(policy, records, now),
             "refusals": None if report is None else _refusals(report),
-            "missing": self._missing,
         }
+        faults = _describe_faults(self._part("failing tasks", searching.result))
+        return status | faults | {"missing": self._missing}
 
     def read_load(self) -> Json | None:
         """Return only the status' `load`, without top users, or None if it cannot be read."""
@@ -305,6 +309,12 @@ def _objectives(report: Json, policy: Policy | None, records: Sequence[EvictionR
     if policy is not None:
         describer.add_actions(policy, records, (report.get("status") or {}).get("lastRun") or {})
     return describer.overview() | {"services": [*describer.services()]}
+
+
+def _describe_faults(search: FaultSearch | None) -> Json:
+    if search is None:
+        return {"faults": None, "unreachablePods": None}
+    return {"faults": [fault.as_json() for fault in search.faults], "unreachablePods": search.unreachable_pods}
 
 
 def _last_run(run: Json) -> Json:

@@ -105,3 +105,13 @@ spec:
         increase(bayplan_descheduler_drain_gap_seconds_total{outcome=~"deadline|failed"}[1h]) > 0
         or (bayplan_descheduler_drain_gap_seconds_total{outcome=~"deadline|failed"} > 0
         unless bayplan_descheduler_drain_gap_seconds_total offset 1h)
+    - alert: BayplanTaskCrashes
+      annotations: {summary: "A background task crashed by a fault of Bayplan; see the traceback in the pod's log"}
+      labels: {severity: warning}
+      expr: >-
+        increase(bayplan_extender_task_crashes_total[30m]) > 0
+        or (bayplan_extender_task_crashes_total > 0 unless bayplan_extender_task_crashes_total offset 30m)
+        or increase(bayplan_descheduler_task_crashes_total[30m]) > 0
+        or (bayplan_descheduler_task_crashes_total > 0 unless bayplan_descheduler_task_crashes_total offset 30m)
+        or increase(bayplan_webhook_task_crashes_total[30m]) > 0
+        or (bayplan_webhook_task_crashes_total > 0 unless bayplan_webhook_task_crashes_total offset 30m)

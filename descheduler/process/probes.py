@@ -2,18 +2,23 @@
 
 import contextlib
 import json
+import logging
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 
 from prometheus_client import CONTENT_TYPE_LATEST
 
 from sources.listening import listen
+from sources.liveness import LivenessAnswer
 from sources.loopback import is_loopback_request
 
+_LOG: Final = logging.getLogger("descheduler.running")
+_Response: TypeAlias = tuple[HTTPStatus, bytes, str]  # status, body and content type
+_TEXT: Final = "text/plain; charset=utf-8"
 _POLL_SECONDS: Final = 0.5
 # The others are free text, which may name pods.
 _PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode", "resources", "prometheus"})
@@ -21,11 +26,12 @@ _PUBLIC_DETAILS: Final = frozenset({"leading", "policy", "mode", "resources", "p
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProbeCallbacks:
-    """The callbacks that produce the responses of `/metrics`, `/readyz` and `/nodes`."""
+    """The callbacks that produce the responses of `/metrics`, `/readyz`, `/nodes` and `/healthz`."""
 
     metrics: Callable[[], bytes]
     readiness: Callable[[], tuple[bool, dict[str, Any]]]
     nodes: Callable[[], dict[str, Any]] = dict
+    liveness: Callable[[], LivenessAnswer] = lambda: LivenessAnswer(status=HTTPStatus.OK, failing=())
 
 
 class ProbeServer:
@@ -65,6 +71,27 @@ def _nodes(pages: ProbeCallbacks, *, allowed: bool) -> tuple[HTTPStatus, dict[st
     return HTTPStatus.OK if "nodes" in body else HTTPStatus.SERVICE_UNAVAILABLE, body
 
 
+def _json(status: HTTPStatus, body: dict[str, Any]) -> _Response:
+    return status, json.dumps(body).encode(), "application/json"
+
+
+def _respond(pages: ProbeCallbacks, path: str, *, trusted: bool) -> _Response:
+    """Return the response for a path. Only a `trusted` caller gets text that may name pods."""
+    match path:
+        case "/healthz":
+            liveness = pages.liveness()
+            if liveness.failing:
+                return _json(liveness.status, liveness.as_json(with_messages=trusted))
+            return HTTPStatus.OK, b"ok\n", _TEXT
+        case "/readyz":
+            return _json(*_readiness(pages, detailed=trusted))
+        case "/nodes":
+            return _json(*_nodes(pages, allowed=trusted))
+        case "/metrics":
+            return HTTPStatus.OK, pages.metrics(), CONTENT_TYPE_LATEST
+    return HTTPStatus.NOT_FOUND, b"not found: expected /healthz, /readyz, /nodes or /metrics\n", _TEXT
+
+
 def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> type[BaseHTTPRequestHandler]:
     class Handler(BaseHTTPRequestHandler):
         """Answers probes and scrapes."""
@@ -79,20 +106,12 @@ def _handler(pages: ProbeCallbacks, *, private_diagnostics: bool = False) -> typ
         def do_GET(self) -> None:  # the base class finds methods by this name
             """Answer one request."""
             trusted = not private_diagnostics or self._is_loopback()
-            match self.path.split("?")[0]:
-                case "/healthz":
-                    self._answer(HTTPStatus.OK, b"ok\n", "text/plain; charset=utf-8")
-                case "/readyz":
-                    status, body = _readiness(pages, detailed=trusted)
-                    self._answer(status, json.dumps(body).encode(), "application/json")
-                case "/nodes":
-                    status, body = _nodes(pages, allowed=trusted)
-                    self._answer(status, json.dumps(body).encode(), "application/json")
-                case "/metrics":
-                    self._answer(HTTPStatus.OK, pages.metrics(), CONTENT_TYPE_LATEST)
-                case _:
-                    text = b"not found: expected /healthz, /readyz, /nodes or /metrics\n"
-                    self._answer(HTTPStatus.NOT_FOUND, text, "text/plain; charset=utf-8")
+            try:
+                response = _respond(pages, self.path.split("?")[0], trusted=trusted)
+            except Exception:  # noqa: BLE001  # a closed connection would look like a fault of the network
+                _LOG.exception("failed to answer a request on the admin port")
+                response = _json(HTTPStatus.INTERNAL_SERVER_ERROR, {"error": "500 Internal Server Error"})
+            self._answer(*response)
 
         def _is_loopback(self) -> bool:
             return is_loopback_request(self.client_address[0], self.headers.get("Host", ""))

@@ -42,12 +42,15 @@ from policies.values.handover import OpenCause
 from policies.values.messages import RemarkCause, cause_of
 from policies.values.plans import CONSOLIDATION
 from policies.values.status import CauseKind, State, Status
+from sources.crashes import is_outage
 from sources.kube import custom_resources
 from sources.kube.api import KubeApi
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.informers import NOT_LISTED, ClusterWatch, ObjectChange, WatchSettings
 from sources.kube.signal_store import ClusterSignalStore
 from sources.kube.workloads import ScaleReader
+from sources.liveness import Liveness
+from sources.prometheus.health_metric import collecting
 from sources.prometheus.usage import METER
 from sources.runtime import COLLECTOR, Clock, Health, SystemClock, supervise
 from sources.signals.opening import keeps_reader
@@ -72,6 +75,7 @@ _SURGE_WAIT: Final = 150.0
 # Seconds until the kubelets' first rates are known and the extender is up. Their history takes a debounce more.
 _WARM_UP: Final = 120.0
 
+_CYCLES: Final = "cycles"  # the name of the task
 _JOIN_SECONDS: Final = 10.0
 _STANDBY: Final = "signals: nothing is measured until this process leads"
 _UNSYNCED_EVERY: Final = 30.0  # seconds between reports of a loop that cannot list the cluster
@@ -102,6 +106,7 @@ class CycleRunner:
     interval: float | None = None
     listeners: list[Callable[[CycleResult], None]] = field(default_factory=list)
     is_reported: Callable[[str], bool] = lambda _: False
+    health: Health = field(default_factory=Health)
     _standing_by: Event = field(default_factory=Event, init=False)
 
     def stands_by(self) -> bool:
@@ -143,9 +148,10 @@ class CycleRunner:
             return None
         try:
             result = self._run(loaded, patience=max(_RETRY_SECONDS, self._interval(loaded)))
-        except Exception:  # noqa: BLE001  # an error ends this cycle, not the process
+        except Exception as error:  # noqa: BLE001  # an error ends this cycle, not the process
             _LOG.exception("the cycle failed; its remaining evictions are skipped")
             self.metrics.cycles.labels("failed").inc()
+            self.health.crashed(_CYCLES, error, retry_in=self._interval(loaded))
             return None
         finally:
             self._standing_by.clear()
@@ -158,7 +164,8 @@ class CycleRunner:
         try:
             return self.cycle.run(loaded, patience=patience, surge_wait=surge_wait)
         except Exception as error:
-            self.cycle.report_blind(f"the cycle failed: {type(error).__name__}: {error}")
+            kind = CauseKind.OTHER if is_outage(error) else CauseKind.CRASH
+            self.cycle.report_blind(f"the cycle failed: {type(error).__name__}: {error}", kind=kind)
             raise
 
     def once(self) -> CycleResult:
@@ -278,8 +285,8 @@ class Process:
 
     def __init__(self, setting: DeschedulerConfig) -> None:
         self.setting = setting
-        self.metrics = Metrics()
-        self.health = Health()
+        self.health = Health(setting.clock)
+        self.metrics = Metrics(self.health)
         self.elector = Elector(
             setting.api,
             LeaseSettings(namespace=setting.namespace, holder=setting.holder),
@@ -364,7 +371,12 @@ class Process:
         """Run cycles until the stop event is set, then undo what is unfinished and release the Lease."""
         stop, parts = self.setting.stop, self.assemble()
         plans = parts.plans
-        callbacks = ProbeCallbacks(metrics=self.exposition, readiness=self.readiness, nodes=self.describe_nodes)
+        callbacks = ProbeCallbacks(
+            metrics=self.exposition,
+            readiness=self.readiness,
+            nodes=self.describe_nodes,
+            liveness=Liveness(self.health).check,
+        )
         probes = ProbeServer(callbacks, host=host, port=port, private_diagnostics=private_diagnostics)
         # The Lease and the plan slot are renewed until the last write is done, so their threads stop last.
         done = threading.Event()
@@ -385,7 +397,7 @@ class Process:
             self._thread("watch holds", partial(self.holds.watch, stop), stop=stop).start()
         for thread in planning:
             thread.start()
-        supervise("cycles", parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
+        supervise(_CYCLES, parts.runner.loop, stop=stop, health=self.health, clock=self.setting.clock)
         for thread in planning:
             thread.join(_JOIN_SECONDS)
         self.undo_unfinished()
@@ -477,7 +489,8 @@ class Process:
         for name, task in self.health.tasks().items():
             self.metrics.task_restarts.labels(name).set(task.restarts)
         if self._plans is not None:
-            self._plans.measure()
+            with collecting(self.health):
+                self._plans.measure()
         return self.metrics.text()
 
     def _runner(self, clusters: ClusterSource, plans: PlanService | None) -> CycleRunner:
@@ -523,6 +536,7 @@ class Process:
             stop=setting.stop,
             interval=setting.interval,
             is_reported=deps.reporter.is_current_for,
+            health=self.health,
         )
 
     def _planning(self, watch: ClusterWatch | None) -> PlanService:
@@ -662,10 +676,11 @@ class Process:
                 due = clock.monotonic() + _UNSYNCED_EVERY
                 if self.setting.policy.current.policy.enrols:
                     parts.runner.cycle.enrolment.fail_open()
-                parts.runner.cycle.report_blind(
-                    "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items()),
-                    kind=CauseKind.LISTING if {*troubles.values()} == {NOT_LISTED} else CauseKind.OTHER,
-                )
+                cause = "; ".join(f"{kind} could not be read: {why}" for kind, why in troubles.items())
+                still_listing = {*troubles.values()} == {NOT_LISTED}
+                if not still_listing:
+                    _LOG.warning("state: blind: %s", cause)
+                parts.runner.cycle.report_blind(cause, kind=CauseKind.LISTING if still_listing else CauseKind.OTHER)
 
     def _thread(self, name: str, run: Callable[[], None], *, stop: threading.Event) -> threading.Thread:
         def target() -> None:

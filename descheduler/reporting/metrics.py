@@ -17,8 +17,10 @@ from policies.values.service_states import ServiceState, state_of
 from policies.values.signals import Freshness
 from policies.values.status import State
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
+from sources.prometheus.health_metric import CrashCollector, GuardedCollector
 from sources.prometheus.totals_metric import TotalsCollector
 from sources.prometheus.usage_metric import UsageCollector
+from sources.runtime import Health
 
 _MOST_WORKLOADS: Final = 1000
 OTHER: Final = "other"
@@ -28,11 +30,12 @@ _CYCLE_BUCKETS: Final = (0.05, 0.1, 0.2, 0.35, 0.5, 1.0, 2.0, 5.0, 10.0, 30.0, 6
 class Metrics:
     """The Prometheus metrics of one descheduler process."""
 
-    def __init__(self) -> None:
+    def __init__(self, health: Health | None = None) -> None:
+        health = health or Health()
         self.registry = CollectorRegistry()
-        self.registry.register(UsageCollector("descheduler"))
         self.totals = TotalsCollector()
-        self.registry.register(self.totals)
+        self.registry.register(GuardedCollector(health, UsageCollector("descheduler").collect, self.totals.collect))
+        self.registry.register(CrashCollector("descheduler", health))
         self._workloads: set[str] = set()
         self._counters()
         self._gauges()

@@ -36,6 +36,7 @@ class CauseKind(StrEnum):
     NO_EXTENDER = "no-extender"
     NAMESPACE_STOPPED = "namespace-stopped"  # by `pods-not-starting`, while the others go on
     RUN_ERROR = "run-error"  # one of the last run's `troubles`
+    CRASH = "crash"  # a fault of Bayplan ended the cycle
     OTHER = "other"
 
 

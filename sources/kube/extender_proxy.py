@@ -75,11 +75,12 @@ def find_replicas(api: KubeApi, namespace: str, *, service: str = _CONTAINER) ->
     """
     selector = SELECTOR if service == _CONTAINER else f"app.kubernetes.io/component={service}"
     pages = raw_pages(api, f"/api/v1/namespaces/{namespace}/pods", select={"labelSelector": selector})
-    found = (replica for page in pages for raw in page.items for replica in _replica(raw, service))
+    found = (replica for page in pages for raw in page.items for replica in replica_in(raw, service))
     return tuple(sorted(found, key=lambda one: (not one.ready, one.name)))
 
 
-def _replica(raw: Mapping[str, Any], service: str) -> Iterator[ExtenderPod]:
+def replica_in(raw: Mapping[str, Any], service: str) -> Iterator[ExtenderPod]:
+    """Yield the pod as a replica of a service, if it is a live one."""
     metadata, spec, status = raw["metadata"], raw["spec"], raw.get("status") or {}
     if metadata.get("deletionTimestamp") or status.get("phase") in {"Succeeded", "Failed"}:
         return

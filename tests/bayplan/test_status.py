@@ -345,7 +345,8 @@ def test_a_busy_cluster_fits_on_the_screen_and_reads_only_the_pods_of_the_hottes
     assert "n1 cpu 189% default/web-0 uses 1.5 CPU" in text
     assert "Plan p (relief): Evicting, 0 of 1 steps done" in text
     assert "rail-8 8" in text
-    assert sum(path.endswith("/pods") for path, _ in api.asked) == 3
+    pod_lists = [path for path, _ in api.asked if path.endswith("/pods")]
+    assert sorted(pod_lists) == [f"/api/v1/namespaces/{OWN}/pods", *["/api/v1/pods"] * 3]
 
     api.answers["metrics.k8s.io"] = NotFound(404)
     assert "top users: metrics-server is not installed" in status()

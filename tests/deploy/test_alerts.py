@@ -16,6 +16,9 @@ RULES = yaml.safe_load((Path(__file__).parents[2] / "deploy/monitoring/prometheu
     ("alert", "series"),
     [
         ("BayplanCycleFails", 'bayplan_descheduler_cycles_total{result="failed"}'),
+        ("BayplanTaskCrashes", 'bayplan_extender_task_crashes_total{task="poll"}'),
+        ("BayplanTaskCrashes", 'bayplan_descheduler_task_crashes_total{task="plans"}'),
+        ("BayplanTaskCrashes", 'bayplan_webhook_task_crashes_total{task="gates"}'),
         ("BayplanExtenderFailsOpen", 'bayplan_extender_failed_open_total{verb="filter"}'),
         ("BayplanSolverRejected", 'bayplan_descheduler_plan_rejected_total{solver="bayplan"}'),
         ("BayplanWebhookFailsOpen", 'bayplan_webhook_evictions_total{reason="blind"}'),

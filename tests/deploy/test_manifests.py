@@ -11,6 +11,7 @@ from bayplan.cli import main
 from bayplan.options import DEFAULT_NAMESPACE, DEFAULT_POLICY
 from bayplan.policy import preset_text
 from policies.model.loading import load
+from sources.liveness import _TERMINATION_MESSAGE
 from tests.manifests import (
     DEPLOY,
     EXTENDER_WORKLOADS,
@@ -151,6 +152,7 @@ def test_ports_and_probes_are_those_listened_on(container: Container) -> None:
     assert ports["admin"] == int(admin or 0)
     assert [probe["httpGet"]["port"] for probe in probes] == ["admin"] * 3
     assert [probe["httpGet"]["path"] for probe in probes] == ["/healthz", "/healthz", "/readyz"]
+    assert container.raw["terminationMessagePath"] == str(_TERMINATION_MESSAGE)
     if "webhook" in ports:
         assert ports["webhook"] == int(arguments["--port"])
 

@@ -21,6 +21,8 @@ from policies.plans.purposes.registry import PURPOSES
 from simulator.clock import ManualClock
 from simulator.kube.server import ApiServer
 from sources.policy_file import PolicyFile
+from sources.prometheus.health_metric import CrashCollector
+from sources.runtime import Health
 from tests.extender.test_polling import make_memory
 from webhook.service import WebhookService, WebhookSettings
 
@@ -66,6 +68,7 @@ def known(tmp_path: Path) -> dict[str, set[str]]:
     registry = CollectorRegistry()
     memory = make_memory()
     registry.register(Gauges(memory, PolicyFile(policy), clock=ManualClock()))
+    registry.register(CrashCollector("extender", Health()))
     webhook = WebhookService(
         ApiServer(ManualClock()).connect("webhook"), PolicyFile(policy), WebhookSettings(namespace="own")
     )

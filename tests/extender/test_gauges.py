@@ -18,6 +18,8 @@ from policies.values.plans import PlanSlot
 from policies.values.signals import Freshness, Grid, ResourceReadings, SignalHistory
 from simulator.clock import ManualClock
 from sources.policy_file import PolicyFile
+from sources.prometheus.health_metric import CrashCollector
+from sources.runtime import Health
 from tests.builders import NOW, make_node, make_pod, make_resources
 from tests.extender.test_polling import make_memory
 from tests.policies.placement.measured import make_history
@@ -154,6 +156,7 @@ def test_changes_of_the_policy_are_counted_by_result(
 def test_every_metric_stands_in_the_reference(memory: ReplicaState) -> None:
     page = (Path(__file__).parents[2] / "docs" / "reference" / "extender.md").read_text()
     listed = set(re.findall(r"^\| `(bayplan_\w+)` \|", page, flags=re.MULTILINE))
+    memory.metrics.registry.register(CrashCollector("extender", Health()))
 
     families = {
         family.name + ("_total" if family.type == "counter" else "") for family in memory.metrics.registry.collect()

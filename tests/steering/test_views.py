@@ -59,6 +59,7 @@ def connect(monkeypatch, site, **changes):
     api.answers["configmaps"] = {"data": {"policy.yaml": policy_text(**changes)}}
     monkeypatch.delenv("KUBERNETES_SERVICE_HOST", raising=False)
     monkeypatch.setattr("bayplan.status.reading.has_leader", lambda *_: True)
+    monkeypatch.setattr("bayplan.status.reading.get_page", lambda *_: AdminPage(200, b"ok\n"))
     monkeypatch.setattr(
         "bayplan.live_signals.get_page", lambda *_, **__: AdminPage(200, json.dumps(process.describe_nodes()).encode())
     )

@@ -25,6 +25,7 @@ from simulator.cluster import node
 from simulator.services import OWN
 from sources.kube.informers import ClusterWatch
 from sources.policy_file import PolicyFile
+from tests.crashing import PRIVATE_POD, probe
 from tests.drains.site import POLICY, DrainSite
 from tests.webhook.installed import EMPTY_SECRET, HOST, NO_BUNDLE, RIGHTS, bundle, shipped
 from webhook.callers import RecentCallers
@@ -292,3 +293,34 @@ def test_unready_replica_closes_idle_connections_and_finishes_a_call_that_has_be
         answer = b"".join(iter(lambda: calling.sock.recv(4096), b""))
         assert b"probe answered" in answer
         assert b"Connection: close" in answer
+
+
+@pytest.mark.slow
+def test_liveness_fails_while_a_task_keeps_crashing(monkeypatch):
+    broken = threading.Event()
+    broken.set()
+
+    def follow_policy(_policy_file, stop):
+        if broken.is_set():
+            raise TypeError(PRIVATE_POD)
+        stop.wait()
+
+    monkeypatch.setattr(PolicyFile, "run", follow_policy)
+    monkeypatch.setattr("sources.runtime._LONGEST_PAUSE", 0.01)
+    with serving() as served:
+        port = served.listeners.admin_port
+
+        def fails_a_little_later():
+            served.server.clock.advance(15)
+            return probe(port)[0] == 503
+
+        assert probe(port) == (200, "ok\n")
+        waiting.wait_until(fails_a_little_later, "the probe to fail", interval=0.02)
+        (task,) = probe(port)[1]["failingTasks"]
+        assert (task["task"], task["message"]) == ("policy", PRIVATE_POD)
+        assert PRIVATE_POD not in str(probe(port, host="10.0.0.1"))
+        assert served.admin.metric("bayplan_webhook_task_crashes_total", task="policy") >= 5
+
+        broken.clear()
+        waiting.wait_until(lambda: not fails_a_little_later(), "the probe to pass", interval=0.02)
+        assert probe(port) == (200, "ok\n")

@@ -43,7 +43,7 @@ spec:
                 type: string
                 description: acting, observing, paused, policy-rejected, no-right-to-evict, blind, stopped or resting.
               cause: {type: string, description: Why the descheduler is in that state.}
-              causeKind: {type: string, description: "pause-command, listing, no-history, no-extender, namespace-stopped, run-error or other."}
+              causeKind: {type: string, description: "pause-command, listing, no-history, no-extender, namespace-stopped, run-error, crash or other."}
               pauseChecksum: {type: string, description: Identifies the pause that the descheduler has seen.}
               updatedAt: {type: string, format: date-time, description: When the state was last written.}
               staleAt: {type: string, format: date-time, description: "After this time, the state is outdated."}

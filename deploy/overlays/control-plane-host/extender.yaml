@@ -44,6 +44,7 @@ spec:
         ports:
         - {name: webhook, containerPort: 8888}
         - {name: admin, containerPort: 8889}
+        terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
         startupProbe:
           httpGet: {path: /healthz, port: admin, host: 127.0.0.1}
           periodSeconds: 2

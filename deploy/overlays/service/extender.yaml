@@ -58,6 +58,7 @@ spec:
         ports:
         - {name: webhook, containerPort: 8443}
         - {name: admin, containerPort: 8889}
+        terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
         startupProbe:
           httpGet: {path: /healthz, port: admin}
           periodSeconds: 2

@@ -79,6 +79,7 @@ spec:
         - {name: BAYPLAN_SCHEDULER_LEASE, value: bayplan-scheduler}  # beside the standby, Prometheus is rarely asked
         ports:
         - {name: admin, containerPort: 8889}
+        terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
         startupProbe:
           httpGet: {path: /healthz, port: admin}
           periodSeconds: 2

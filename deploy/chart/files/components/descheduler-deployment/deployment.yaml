@@ -43,6 +43,7 @@ spec:
         - {name: BAYPLAN_DIAGNOSTICS_ACCESS, value: loopback}  # routes that reveal pod names need port forwarding
         ports:
         - {name: admin, containerPort: 8889}
+        terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
         startupProbe:
           httpGet: {path: /healthz, port: admin}
           periodSeconds: 2

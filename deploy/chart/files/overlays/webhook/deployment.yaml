@@ -42,6 +42,7 @@ spec:
         ports:
         - {name: webhook, containerPort: 10250}  # the kubelet's, so firewalls let the control plane through
         - {name: admin, containerPort: 8080}
+        terminationMessagePath: /dev/bayplan-termination-log  # names a task that kept failing, for `bayplan status`
         startupProbe:
           httpGet: {path: /healthz, port: admin}
           periodSeconds: 2

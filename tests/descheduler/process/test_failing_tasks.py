@@ -1,0 +1,124 @@
+"""A descheduler with a fault planted in its cycles, its plans or its probes."""
+
+import threading
+from contextlib import closing, contextmanager
+from itertools import cycle
+from types import SimpleNamespace
+
+import pytest
+
+from descheduler.cycle.steps import Cycle
+from descheduler.plans.planner import Planner
+from descheduler.plans.requests import PlanRequest
+from descheduler.process.probes import ProbeCallbacks, ProbeServer
+from descheduler.process.service import DeschedulerConfig, Process
+from policies.model.loading import LoadedPolicy
+from simulator.clock import SteppingEvent
+from sources.kube.api import Unreachable
+from sources.liveness import Liveness
+from sources.runtime import supervise
+from tests.crashing import PRIVATE_POD, probe
+from tests.descheduler.cycles import hot
+from tests.descheduler.site import OWN
+from tests.manifests import rights
+
+
+@pytest.fixture
+def site():
+    site = hot(mode="observe")
+    with closing(site.server):
+        yield site
+
+
+@pytest.fixture
+def process(site):
+    loaded = LoadedPolicy(policy=site.policy, hash="abc")
+    config = DeschedulerConfig(
+        api=site.server.connect("a", rights("descheduler")),
+        policy=SimpleNamespace(current=loaded, trouble=None, reloaded=0, rejected=0),
+        open_signals=None,
+        namespace=OWN,
+        holder="a",
+        clock=site.clock,
+    )
+    return Process(config)
+
+
+@contextmanager
+def serving(**callbacks):
+    server = ProbeServer(ProbeCallbacks(**callbacks), host="127.0.0.1", port=0, private_diagnostics=True)
+    stop = threading.Event()
+    thread = threading.Thread(target=server.run, args=[stop])
+    thread.start()
+    try:
+        yield server.port
+    finally:
+        stop.set()
+        thread.join()
+
+
+def run_cycles(runner, outcomes, *, count):
+    """Run cycles that raise the errors in `outcomes` in turn, and succeed where it has None."""
+    upcoming = cycle(outcomes)
+
+    def run(*_, **__):
+        if error := next(upcoming):
+            raise error
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Cycle, "run", run)
+        for _ in range(count):
+            runner.elector.take(lambda _: False)
+            runner.step(runner.policy())
+            runner.clock.advance(15)
+
+
+@pytest.mark.slow
+def test_liveness_fails_while_three_cycles_in_four_crash(process):
+    runner = process.assemble().runner
+    fault, liveness = ValueError(PRIVATE_POD), Liveness(process.health)
+    with serving(metrics=process.exposition, readiness=process.readiness, liveness=liveness.check) as port:
+        run_cycles(runner, [fault, None, None, None], count=4)
+        assert probe(port) == (200, "ok\n")
+
+        run_cycles(runner, [fault, fault, fault, None], count=8)
+        status, body = probe(port)
+        assert (status, [task["task"] for task in body["failingTasks"]]) == (503, ["cycles"])
+        assert PRIVATE_POD in str(body)
+        assert PRIVATE_POD not in str(probe(port, host="10.0.0.1"))
+        assert 'bayplan_descheduler_task_crashes_total{task="cycles"} 7.0' in probe(port, "/metrics")[1]
+
+        run_cycles(runner, [None], count=8)
+        assert probe(port) == (200, "ok\n")
+
+
+@pytest.mark.parametrize(
+    ("error", "kind", "status"), [(ValueError("shapes"), "crash", 503), (Unreachable("no route"), "other", 200)]
+)
+def test_only_its_own_fault_is_reported_as_a_crash(site, process, error, kind, status):
+    run_cycles(process.assemble().runner, [error], count=6)
+
+    assert site.server.find("deschedulerreports", "descheduler", OWN)["status"]["causeKind"] == kind
+    assert Liveness(process.health).check().status == status
+
+
+def test_plan_attempts_that_crash_minutes_apart_keep_failing(site, process, monkeypatch):
+    monkeypatch.setattr(Planner, "attempt", lambda *_: 1 / 0)
+    plans = process.assemble().plans
+    stop = SteppingEvent(site.clock, stop_at=site.clock.monotonic() + 1600)
+
+    def attempt_after_five_minutes():
+        if not stop.wait(300):
+            plans.queue.ask(PlanRequest(trigger="periodic"))
+            plans.attempts.step(stop, timeout=0)
+
+    supervise("plans", attempt_after_five_minutes, stop=stop, health=process.health, clock=site.clock)
+
+    (crash,) = process.health.failing()
+    assert crash.error.startswith("ZeroDivisionError in descheduler/plans/service.py")
+
+
+@pytest.mark.slow
+def test_a_page_that_fails_is_answered_with_500():
+    with serving(metrics=bytes, readiness=lambda: 1 / 0) as port:
+        assert probe(port, "/readyz") == (500, {"error": "500 Internal Server Error"})
