@@ -2,6 +2,7 @@
 
 import logging
 import math
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -379,7 +380,7 @@ class DecisionLogger:
 
     def __init__(self, *, warm_up: float = 0.0) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
-        self._state: tuple[State, int, str] | None = None
+        self._state: tuple[State, int, str, str] | None = None
         self._warm_up, self._warm_at = warm_up, math.inf
 
     def log(self, result: CycleResult) -> None:
@@ -411,10 +412,14 @@ class DecisionLogger:
         waits = status.state is State.BLIND or status.kind is CauseKind.NO_EXTENDER
         starting = waits and not result.troubles and result.at < self._warm_at
         level = logging.INFO if status.state.healthy or starting else logging.WARNING
-        if (status.state, level, result.policy_hash) != self._state:
-            self._state = status.state, level, result.policy_hash  # a new policy may have a new list
-            shown = status.state if result.troubles and status.state is State.BLIND else status  # logged already
-            _LOG.log(level, "state: %s", shown)
+        # A new reason to be blind is news, but a new count of nodes or seconds is not.
+        reason = re.sub(r"\d[\w.]*", "", status.cause) if status.state is State.BLIND else ""
+        state = status.state, level, result.policy_hash, reason  # a new policy may have a new list
+        if state != self._state:
+            self._state = state
+            # A single run, which has no warm-up, prints its troubles in its result.
+            is_printed = not self._warm_up and result.troubles and status.state is State.BLIND
+            _LOG.log(level, "state: %s", status.state if is_printed else status)
 
 
 def _level(line: EvictionDecision, *, known: bool) -> int:
