@@ -25,6 +25,10 @@ class CounterScraper(Scraper):
 
     truth: Scraper
 
+    def lose_scrapes(self, node, count):
+        """Leave a node out of the next scrapes."""
+        self.silent[node] = self.scrapes[-1].at + (count + 0.5) * self.interval
+
     def measure(self, now):
         """Return the samples of the nodes that are not silenced, and of their pods."""
         latest = self.truth.scrapes[-1]

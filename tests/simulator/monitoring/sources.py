@@ -10,6 +10,8 @@ Only the clients and the pools of threads are replaced. The extender polls in th
 lost here, but they take no time.
 """
 
+from functools import partial
+
 from extender import polling as extender_polling
 from extender.signal_reader import ReadServer
 from simulator.metrics_server import _MetricsApi
@@ -20,6 +22,7 @@ from sources.kubelet import polling as kubelet_polling
 from sources.metrics_server.past import UsagePast
 from sources.signals import interval_queries, narrowing, opening, queries
 from sources.signals.background import BackgroundTask
+from sources.signals.retrying import RetryingSource
 from tests.simulator.monitoring.counters import CounterScraper
 from tests.simulator.monitoring.kubelets import KubeletClient, Kubelets
 from tests.simulator.monitoring.network import Loss, Network
@@ -56,10 +59,10 @@ class Sources:
 
     def lose_scrape(self, node):
         """Let each source miss its next scrape of a node."""
-        self.prometheus.silence(node, self.prometheus.interval + 0.01)
+        self.prometheus.lose_scrapes(node, 1)
         self.kubelets.silence(node, _POLL_INTERVAL)
         # metrics-server needs two scrapes in a row for a rate, so it leaves the node out twice.
-        self.metrics_server.silence(node, 2 * self.metrics_server.interval + 0.01)
+        self.metrics_server.lose_scrapes(node, 2)
 
     def for_descheduler(self, wait):
         """Return what opens the readers of one descheduler process."""
@@ -96,8 +99,10 @@ class Sources:
         prometheus = Prometheus(policy, self.prometheus, self.network, wait)
         kubelets = KubeletClient(self.kubelets, self.network, wait)
         api = _MetricsServer(_MetricsApi(self.metrics_server), self.network, wait)
+        pause = partial(self.network.spend, wait=wait)
         with self._monkeypatch.context() as patch:
             patch.setattr(opening, "PrometheusSource", lambda *_, **__: prometheus)
+            patch.setattr(opening, "RetryingSource", partial(RetryingSource, pause=pause))
             patch.setattr(opening, "connect_kubelets", lambda *_: kubelets)
             return open_reader(policy, inventory, api=api, clock=self._clock, past=past)
 

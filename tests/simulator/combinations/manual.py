@@ -1,0 +1,38 @@
+"""The times within which the manual promises a move."""
+
+import re
+from pathlib import Path
+
+DOCS = Path(__file__).parents[3] / "docs"
+OVERLOAD = "an overloaded node"
+OBJECTIVE = "a missed objective"
+MISPLACED = "a misplaced pod"
+IN_MEMORY = "metrics-server or the kubelets"
+AFTER_A_START = "with those two, from a start or a new leader"
+CRON_JOB = "as a CronJob, add"
+
+
+def prometheus_row(scrape_interval):
+    """Return the title of the table's row for a Prometheus."""
+    return f"Prometheus, scraped every {scrape_interval} s"
+
+
+def stated_seconds(row, trouble):
+    """Return one cell of the table "How long a move takes"."""
+    section = (DOCS / "limits.md").read_text().partition("## How long a move takes")[2].partition("\n## ")[0]
+    lines = [line.strip("|").split("|") for line in section.splitlines() if line.startswith("| ")]
+    header, *rows = [[cell.strip() for cell in line] for line in lines]
+    (cells,) = [cells for cells in rows if cells[0] == row]
+    return 60 * int(re.fullmatch(r"(\d+) min", cells[header.index(trouble)])[1])
+
+
+def deadline(setup, trouble, *, began, last_start):
+    """Return the time by which a pod must have moved. The leading descheduler has run since `last_start`."""
+    reads_prometheus = not setup.has_history_in_memory or (trouble == OBJECTIVE and setup.needs_prometheus)
+    row = prometheus_row(setup.scrape_interval) if reads_prometheus else IN_MEMORY
+    due = began + stated_seconds(row, trouble)
+    if setup.kind == "CronJob":
+        return due + stated_seconds(CRON_JOB, trouble)
+    if setup.has_history_in_memory and trouble != MISPLACED:
+        return max(due, last_start + stated_seconds(AFTER_A_START, trouble))
+    return due
