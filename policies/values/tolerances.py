@@ -44,12 +44,16 @@ class Tolerances:
     """The services by `namespace/name`, as of the time `at`.
 
     `suspects` says until when each suspect node is avoided, and `slow_since` since when a node has looked like one.
+
+    A node's use is a score, so it depends on `zero` and `full` of the resource `cpu`. `cpu_anchors` has those under
+    which all this was learned, or None if an earlier release has stored it.
     """
 
     at: float = 0.0
     services: Mapping[str, Service] = field(default_factory=dict)
     suspects: Mapping[str, float] = field(default_factory=dict)
     slow_since: Mapping[str, float] = field(default_factory=dict)
+    cpu_anchors: tuple[float, float] | None = None
 
     def own_limit(self, workload: str) -> float:
         """Return the CPU use of a node up to which a workload's pod is well there; infinity if it has no limit."""

@@ -44,6 +44,7 @@ def _packed(known: Tolerances, services: Mapping[str, Service], use: Mapping[str
         "services": {name: _encode_service(one) for name, one in services.items()},
         "suspects": known.suspects,
         "slowSince": known.slow_since,
+        "cpuAnchors": known.cpu_anchors,
         "use": {node: round(share, 2) for node, share in (use or {}).items()},
     }
     return base64.b64encode(zlib.compress(orjson.dumps(document))).decode()
@@ -70,6 +71,7 @@ def decode_tolerances(report: Mapping[str, Any]) -> Tolerances:
             services={name: _decode_service(one) for name, one in document["services"].items()},
             suspects={node: _number(until) for node, until in document["suspects"].items()},
             slow_since={node: _number(since) for node, since in document["slowSince"].items()},
+            cpu_anchors=_decode_anchors(document.get("cpuAnchors")),
         )
     except _UNREADABLE:
         return NO_TOLERANCES
@@ -86,6 +88,13 @@ def decode_last_use(report: Mapping[str, Any]) -> dict[str, float]:
 def _unpacked(report: Mapping[str, Any]) -> dict[str, Any]:
     packed = base64.b64decode(report["metadata"]["annotations"][TOLERANCES])
     return dict(orjson.loads(zlib.decompressobj().decompress(packed, _MOST_UNPACKED)))
+
+
+def _decode_anchors(stored: list[float] | None) -> tuple[float, float] | None:
+    if stored is None:
+        return None
+    zero, full = stored
+    return _number(zero), _number(full)
 
 
 def _decode_service(stored: Mapping[str, Any]) -> Service:

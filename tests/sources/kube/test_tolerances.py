@@ -19,7 +19,11 @@ def decoded(text):
 def test_everything_is_read_as_it_was_written():
     web = Service(objective="a", worst="b", measured=3, missing=2, crowded=1, tolerates=0.7, problem="c", curve=CURVE)
     known = Tolerances(
-        at=5, services={"shop/web": web, "shop/new": Service(odd_since=2)}, suspects={"n": 9}, slow_since={"m": 1}
+        at=5,
+        services={"shop/web": web, "shop/new": Service(odd_since=2)},
+        suspects={"n": 9},
+        slow_since={"m": 1},
+        cpu_anchors=(0, 0.85),
     )
 
     assert decoded(encode_tolerances(known)) == known
