@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Container, Mapping, Sequence
 from concurrent.futures import Executor
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any, TypeAlias
 
@@ -47,7 +47,7 @@ from policies.values.status import State
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from policies.values.workload_kinds import REPLICA_SET, traits_of
 from sources.kube import listing
-from sources.kube.api import ApiError, Forbidden, NotFound
+from sources.kube.api import ApiError, Forbidden, NotFound, ask_server_time
 from sources.kube.client import KubeClient
 from sources.kube.custom_resources import reports_path
 from sources.kube.decode_fields import MalformedObject, decode_checked
@@ -360,6 +360,7 @@ class LiveInputs:
             nodes={name: cluster.nodes[name] for name in case.measured},
             pods=live,
             age=age,
+            server_time=partial(ask_server_time, self._api),
             goals=find_goals(cluster, policy),
         )
         residents = [pod for pod, node in live.items() if node in case.measured]

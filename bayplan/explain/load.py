@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import Executor
 from contextlib import closing
+from functools import partial
 from typing import Any
 
 from policies.model.policy import Policy
@@ -11,7 +12,7 @@ from policies.values.cluster import Node
 from policies.values.formatting import format_duration, format_number, format_quantity, format_share
 from policies.values.pods import Pod
 from policies.values.resources import CPU
-from sources.kube.api import KubeApi
+from sources.kube.api import KubeApi, ask_server_time
 from sources.kube.decode_fields import unix_seconds_or_none
 from sources.signals.metrics_server import read_pod_usage
 from sources.signals.narrowing import NarrowedQueryRunner
@@ -44,7 +45,8 @@ class LoadReader:
         Raises:
             LoadUnreadableError: the source cannot be reached.
         """
-        with closing(self._open(Inventory(nodes=nodes))) as reader:
+        inventory = Inventory(nodes=nodes, server_time=partial(ask_server_time, self._api))
+        with closing(self._open(inventory)) as reader:
             history = reader.history(at, span=0.0)
         if history.lost:
             raise LoadUnreadableError(history.lost)

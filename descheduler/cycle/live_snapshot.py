@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import TypeAlias
 
 from descheduler.cycle.state import CycleState, collect_measurements, evaluate, inventory_of
@@ -16,7 +17,7 @@ from policies.values.pods import live_pods
 from policies.values.signals import NodeStanding
 from policies.values.tolerances import NO_TOLERANCES, Tolerances
 from sources.kube import listing
-from sources.kube.api import ApiError, KubeApi, NotFound
+from sources.kube.api import ApiError, KubeApi, NotFound, ask_server_time
 from sources.kube.custom_resources import reports_path
 from sources.kube.enrolment import EnrolmentReader
 from sources.kube.tolerances import decode_tolerances
@@ -40,7 +41,8 @@ def take_live_snapshot(
     taken = clock.monotonic()
     cluster = ScaleReader(api, clock).add_to(cluster, policy)
     cluster = EnrolmentReader(api, namespace, clock).add_to(cluster, policy)
-    inventory = replace(inventory_of(cluster), age=clock.monotonic() - taken)
+    server_time = partial(ask_server_time, api, clock=clock)
+    inventory = replace(inventory_of(cluster), age=clock.monotonic() - taken, server_time=server_time)
     reader = open_signals(policy, lambda: inventory)
     try:
         history = reader.history(cluster.now, span=policy.history_span)

@@ -50,6 +50,7 @@ from policies.eviction.verdict.intents import intent_of
 from policies.model.loading import LoadedPolicy
 from policies.model.policy import memory_rules
 from policies.scoring.goals import Goals, find_goals
+from policies.scoring.resource_scores import Saturation, compute_saturation
 from policies.values.cluster import Cluster
 from policies.values.evictions import Action, Candidate, Landing, Proposal, Victim
 from policies.values.formatting import format_duration
@@ -61,12 +62,13 @@ from sources.signals.reader import (
     Inventory,
     NewestSampleReader,
     PodPressureReader,
+    PresentLoadReader,
     SignalReader,
     TraceScope,
     pod_use_failure,
 )
 
-_NO_PAST: Final = "skipped because the recent memory of pods could not be read"
+_NO_PAST: Final = "nodes that are short of memory are skipped, because their pods' recent memory could not be read"
 _NO_PAST_CPU: Final = "the recent CPU use of pods could not be read, so throttling cannot be ruled out"
 _SHORT_OUTAGE: Final = 300.0  # seconds; arbitrary: longer than a restart of Prometheus
 _FIRST_RATE: Final = 180.0  # seconds until a new pod has surely been scraped twice
@@ -101,9 +103,10 @@ class CycleSignals:
     """Builds a cycle's state from the signals.
 
     `timed` returns a context manager that times the named step of the cycle. `learn` adds what services tolerate.
+    `server_time` asks the API server for its time.
     """
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  # most are optional
         self,
         open_reader: Callable[[LoadedPolicy, Inventory], SignalReader],
         *,
@@ -112,8 +115,10 @@ class CycleSignals:
         pause: Callable[[float], object] = lambda _: None,
         learn: Callable[[CycleState], CycleState] = lambda state: state,
         last_measured: Callable[[], float | None] = lambda: None,
+        server_time: Callable[[], float | None] | None = None,
     ) -> None:
         self._learn = learn
+        self._server_time = server_time
         self._open_reader = open_reader
         self._timed = timed
         self._pause = pause
@@ -239,6 +244,17 @@ class CycleSignals:
         reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=self._index(state.cluster)[1]))
         return NewestSamples(state.analysis, reader, at) if isinstance(reader, NewestSampleReader) else None
 
+    def present_load(
+        self, nodes: Collection[str], state: CycleState, loaded: LoadedPolicy, *, at: float
+    ) -> Saturation | None:
+        """Return the scores of a few nodes at `at`; None if the source can read all of them just as quickly."""
+        reader = self._open_reader(loaded, Inventory(nodes=state.cluster.nodes, pods=self._index(state.cluster)[1]))
+        if not isinstance(reader, PresentLoadReader):
+            return None
+        with self._timed("signals"):
+            history = reader.present_load(nodes, at)
+        return compute_saturation(history, state.policy.signals, nodes=sorted(nodes))
+
     def workload_use(self, state: CycleState, loaded: LoadedPolicy) -> Mapping[str, Grid]:
         """Read each workload's usage of the additive resources, whose load moves with a pod."""
         resources = state.policy.signals.resources
@@ -323,8 +339,8 @@ class CycleSignals:
             few = Inventory(nodes=nodes, pods=pods, traces=TraceScope(nodes=short, pods=pods))
             past = self._open_reader(loaded, few).traces(MEMORY, now, span=GROWTH_SPAN)
         if failure := past_memory_failure(seen, past):
-            seen = replace(seen, pod_memory_failure=failure)
-            return replace(state, analysis=seen, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST}), use
+            seen = replace(seen, past_memory_failure=failure)
+            state = replace(state, troubles={**state.troubles, f"signal/{MEMORY}.pod": _NO_PAST})
         reader = self._open_reader(loaded, Inventory(nodes=nodes, pods=wanted.names))
         sizes = reader.pods(MEMORY, now)
         seen = replace(seen, pod_memory_failure=pod_use_failure(sizes, reader.failures(), MEMORY))
@@ -406,7 +422,13 @@ class CycleSignals:
         with self._timed("snapshot"):
             bound, names = self._index(cluster)
             inventory = Inventory(
-                nodes=cluster.nodes, pods=names, history=scope, age=age, goals=goals or {}, bound=bound.by_name.values
+                nodes=cluster.nodes,
+                pods=names,
+                history=scope,
+                age=age,
+                goals=goals or {},
+                bound=bound.by_name.values,
+                server_time=self._server_time,
             )
             return self._open_reader(loaded, inventory)
 

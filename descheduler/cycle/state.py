@@ -17,7 +17,7 @@ from descheduler.plans.measurements import NOTHING_MEASURED, LoadMeasurements
 from policies.eviction.arrivals import load_to_come
 from policies.eviction.benefit import MeasuredUse
 from policies.eviction.context import EvictionContext, SurgeLookups, live_context
-from policies.eviction.known_load import KnownLoad, Samples
+from policies.eviction.known_load import UNKNOWN_LOAD, KnownLoad, Samples
 from policies.eviction.placeholders import idle_workloads
 from policies.eviction.rails.limits import check_node_limits
 from policies.eviction.rails.order import first_halt
@@ -41,6 +41,7 @@ from policies.values.cluster import Cluster, WorkloadRef
 from policies.values.controls import Controls
 from policies.values.evictions import Action, Candidate, EvictionRecord, Outcome, Proposal, Refusal, Scope, Verification
 from policies.values.indexer import select
+from policies.values.messages import RemarkCause, cause_of
 from policies.values.pods import Pod, live_pods
 from policies.values.resources import CPU
 from policies.values.signals import Grid, NodeStanding, SignalHistory, Traces, UseHistory
@@ -360,14 +361,15 @@ def propose(
 ) -> tuple[Proposal, ...]:
     """Return the proposals of the given rules, or of the policy's, in rule order.
 
-    All are refused if the signals mix several clusters. The rules share the indexes of `context`.
+    All are refused if the signals may mix several clusters. The rules share the indexes of `context`.
     """
     given = RuleInput(state.cluster, state.policy, state.analysis, context, only_unlisted=state.for_unlisted)
     rules = rules_for(state.policy) if rules is None else rules
     proposals = tuple(proposal for rule in rules for proposal in rule.proposals(given))
     if state.mixed is None:
         return proposals
-    refusal = Refusal(SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
+    could_not_check = cause_of(state.mixed) is RemarkCause.SIGNALS
+    refusal = Refusal(UNKNOWN_LOAD if could_not_check else SEVERAL_CLUSTERS, state.mixed, Scope.CLUSTER)
     return tuple(replace(one, candidates=(), refusal=one.refusal or refusal) for one in proposals)
 
 

@@ -39,7 +39,7 @@ from sources.signals.reader import first_and_count
 _EVICTIONS: Final = (DecisionKind.EVICTED, DecisionKind.UNKNOWN)
 
 
-_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, "no-history": CauseKind.NO_HISTORY}  # by rail
+_KINDS: Final = {NO_EXTENDER: CauseKind.NO_EXTENDER, buoyancy.NO_HISTORY: CauseKind.NO_HISTORY}  # by rail
 _ANSWER_LABELS: Final = {AnswerKind.GIVEN_UP: "given up"}  # where the metric's label differs
 _MOST_NAMED: Final = 10
 _FIRST_SAMPLES: Final = 180.0  # seconds until a new node's exporters run and have been scraped twice
@@ -73,7 +73,8 @@ def status_of(
     kinds = {key: kind for key, one in causes.items() if (kind := _kind_of(one))}
     if pause := context.controls.pause:
         kinds[State.PAUSED] = CauseKind.PAUSE_COMMAND
-    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: _describe_acting(state.policy) + pace}
+    acting = _describe_acting(state.policy) + pace + _describe_borne_failures(state.history)
+    texts = {key: str(one) for key, one in causes.items()} or {State.ACTING: acting}
     return _with_stopped_namespaces(Status(_with_lag(texts, context), kinds, pause.checksum if pause else ""), context)
 
 
@@ -92,6 +93,12 @@ def _describe_acting(policy: Policy) -> str:
     if policy.enforce is None:
         return "eviction.mode is enforce"
     return f"enforce has {_describe_list(policy.enforce)}" + "; other namespaces are observed" * policy.observes_others
+
+
+def _describe_borne_failures(history: SignalHistory) -> str:
+    if not (queries := sorted(history.borne & history.failures.keys())):
+        return ""
+    return f"; moves go on without what {first_and_count(queries)} could not read: {history.failures[queries[0]]}"
 
 
 def _describe_list(names: Sequence[str]) -> str:
@@ -139,6 +146,8 @@ def _blind_spots(state: CycleState) -> Iterator[str | Refusal]:
         yield state.mixed
     # Requests substitute for missing workload usage; every other query is required.
     failed = (step for step in state.troubles if step.startswith("signal/") and not step.endswith(".workload"))
+    # Where only some nodes or only IO are missing, the share of measured nodes decides below.
+    failed = (step for step in failed if step.removeprefix("signal/") not in state.history.borne)
     if policy.signals.source != "prometheus":  # only objectives are lost, and moves for load go on
         failed = (step for step in failed if not step.startswith("signal/slo/"))
     yield from (with_cause(f"{step}: {state.troubles[step]}", CauseKind.RUN_ERROR) for step in failed)
@@ -241,6 +250,9 @@ def _record_inputs(metrics: Metrics, cycle_state: CycleState) -> None:
         if cycle_state.analysis is None
         else cycle_state.cluster.nodes.keys() - cycle_state.analysis.saturation.row.keys()
     )
+    # A new policy may have dropped a query.
+    metrics.signal_state.clear()
+    metrics.signal_age.clear()
     for name, grid in grids(cycle_state.history):
         rows = [row for one, row in grid.row.items() if one not in left_out] if left_out else slice(None)
         states, ages = grid.states[rows, -1:], grid.ages[rows, -1:]

@@ -9,6 +9,7 @@ from policies.eviction.context import EvictionContext
 from policies.eviction.own_limits import OWN_LIMIT
 from policies.eviction.rails.order import RAIL_NAMED
 from policies.eviction.rules.analysis import SignalAnalysis, overloaded_nodes
+from policies.eviction.rules.buoyancy import NO_HISTORY, THIN_COVERAGE
 from policies.eviction.rules.memory import PAGE_CACHE
 from policies.eviction.verdict.intents import NO_SUITABLE_NODE
 from policies.values.evictions import Candidate, ObstacleKind, Outcome
@@ -72,7 +73,7 @@ class StuckNodes:
             if one.victim is not None:
                 chosen = one.victim.candidate
                 (observed if state.policy.only_observes(chosen.pod.namespace) else giving).add(chosen.node)
-            if one.proposal.rule in rules and one.proposal.node is not None:
+            if one.proposal.rule in rules and one.proposal.node is not None and not _waits_for_samples(one):
                 by_node.setdefault(one.proposal.node, []).append(one)
         stuck = seen.passed_over.union(by_node) - giving
         self._since = {node: self._since.get(node, now) for node in stuck}
@@ -88,6 +89,12 @@ class StuckNodes:
         rests = steps >= _LONG_STUCK_AFTER and not any(map(_may_end_unseen, self._looks[node].outcomes))
         wait = step * (_LONGEST_WAIT if rests else 1)
         return steps < _STUCK_AFTER or now // wait != self._looks[node].at // wait
+
+
+def _waits_for_samples(outcome: Outcome) -> bool:
+    """Return whether too little was measured to look at a node, as after a restart. That node is not stuck."""
+    refusal = outcome.proposal.refusal
+    return refusal is not None and refusal.rail in {NO_HISTORY, THIN_COVERAGE}
 
 
 def _may_end_unseen(outcome: Outcome) -> bool:

@@ -77,8 +77,13 @@ class EvictionCase:
         seen = replace(seen, tolerances=self.context.tolerances)
         if MEMORY in self.pod_use and (wanted := pods_to_size(seen)) is not None:
             seen = with_memory(seen, wanted, self.pod_use[MEMORY], self.past_memory)
-        failure = past_memory_failure(seen, self.past_memory) or self.pod_memory_failure
-        seen = replace(seen, past_cpu=self.past_cpu, pod_pressure=self.pod_pressure, pod_memory_failure=failure)
+        seen = replace(
+            seen,
+            past_cpu=self.past_cpu,
+            pod_pressure=self.pod_pressure,
+            pod_memory_failure=self.pod_memory_failure,
+            past_memory_failure=past_memory_failure(seen, self.past_memory),
+        )
         return with_pod_use(seen, self.pod_use)
 
     @cached_property

@@ -103,7 +103,8 @@ class ResourceReadings:
     policy does not define its query. Of `cache`, the bytes of page cache in `node`, only the newest column is used.
 
     Some nodes cannot report pressure at all, which differs from a lost sample. They are in `by_use` if their use must
-    stand in for it, and in `unsupported` if this resource is nothing but a pressure.
+    stand in for it, and in `unsupported` if this resource is nothing but a pressure. Nodes are also in `unsupported`
+    while IO cannot be read, if it moves no pod.
 
     Where `workload` may be minutes old, `replicas` says how many pods each of its sums is of.
     """
@@ -128,7 +129,7 @@ class SignalHistory:
     `resources` are keyed by the policy's resource names, `slos` by SLO name (in the indicator's own unit). `failures`
     gives the cause for each query without a usable result. `lost` is set if all queries failed because the source is
     unreachable or denies access. `rate_windows` holds the range, in seconds, of each query whose rate window follows
-    the scrape interval.
+    the scrape interval. The failures of the queries in `borne` cost only some nodes, or a resource that moves no pod.
 
     `slos` also has the indicators of objectives in one line. For those, `slo_ranges` holds the seconds that each value
     covers, ending with the newest column, and `unmeasured` says by workload why it has no value.
@@ -143,6 +144,7 @@ class SignalHistory:
     rate_windows: Mapping[str, float] = field(default_factory=dict)
     slo_ranges: Mapping[str, Floats] = field(default_factory=dict)
     unmeasured: Mapping[str, str] = field(default_factory=dict)
+    borne: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False)

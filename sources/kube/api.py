@@ -295,6 +295,16 @@ class TimedApi:
         return self._api.stream(path, query=query, timeout=timeout)
 
 
+def ask_server_time(api: KubeApi, path: str = "/version", *, clock: Clock | None = None) -> float | None:
+    """Return the latest time that the API server's clock may show now, or None if it does not answer for `path`."""
+    server_time = ServerTime(clock)
+    try:
+        TimedApi(api, server_time).request("GET", path, query={"limit": "1"})
+    except ApiError:
+        return None
+    return server_time.latest() if server_time.known else None
+
+
 def who_am_i(api: KubeApi) -> str | None:
     """Return the caller's user name, or None if that cannot be determined."""
     review = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}

@@ -28,7 +28,12 @@ _ANNOTATION: Final = re.compile(r"(^|: )(PromQL (info|warning)\b|\d+ more (info|
 
 
 class QueryError(Exception):
-    """A query failed; the message says why."""
+    """A query failed; the message says why.
+
+    If it was sent in parts by node and only a few failed, `answered` has the complete series of the other nodes.
+    """
+
+    answered: "Sequence[Series]" = ()
 
 
 class SourceUnreachable(QueryError):

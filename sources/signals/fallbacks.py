@@ -96,18 +96,35 @@ class Fallbacks:
         short = shape["root"] if _roots_suffice(survey, nodes) else _only_for_gaps(shape, survey)
         if not survey.roots:
             short = short.replace(PODS_CGROUP, _USUAL_CGROUPS)
-        answer = ask(f"{short} or -{_kubelets(shape)}")
+        try:
+            answer = ask(f"{short} or -{_kubelets(shape)}")
+        except QueryError as error:  # what the other parts gave is used only where it needs no second look
+            error.answered = _without(_doubtful(error.answered, survey), error.answered)
+            raise
         sums = _sums(answer)
-        doubtful = {key[1] for key, value in sums.items() if value < _FALLEN * survey.last.get(key, 0.0)}
+        doubtful = _doubtful(answer, survey)
         if not answer or len(doubtful) > _MOST_NAMED * nodes:
             answer = ask(shape.string)
         elif doubtful:
-            again = ask(with_matcher(shape.string, f"instance=~{one_of(doubtful)}"))
-            answer = [*(one for one in answer if one.labels.get("instance", "") not in doubtful), *again]
+            certain = _without(doubtful, answer)
+            try:
+                answer = [*certain, *ask(with_matcher(shape.string, f"instance=~{one_of(doubtful)}"))]
+            except QueryError as error:
+                error.answered = certain
+                raise
         survey.last = _sums(answer)
         if any(0 <= sums.get(key, 0.0) < _FALLEN * value for key, value in survey.last.items()):
             self._surveys.clear()  # the scrape has changed, probably for the other metrics too
         return answer
+
+
+def _doubtful(short_answer: Sequence[Series], survey: _Survey) -> set[str]:
+    """Return the kubelets whose sum has fallen. One that lacks the rows has a negative sum."""
+    return {key[1] for key, value in _sums(short_answer).items() if value < _FALLEN * survey.last.get(key, 0.0)}
+
+
+def _without(instances: set[str], answer: Sequence[Series]) -> list[Series]:
+    return [series for series in answer if series.labels.get("instance", "") not in instances]
 
 
 def _survey(shape: re.Match[str], ask: RunQuery, *, at: float, nodes: int) -> _Survey:

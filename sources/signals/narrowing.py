@@ -158,17 +158,19 @@ class NarrowingReader(ScreeningReader):
             shared = texts[name] in run  # equal queries are sent once, and that answer must serve both
             run[texts[name]] = self._over(times) if shared else self._only(name, objects, self._over(times))
         older = self._round({name: query_texts[name] for name in wanted}, times, lambda text: run[text](text))
+        older = older.only_complete()
 
         if not all(_agree(recent.tables[name], table, wanted[name]) for name, table in older.tables.items()):
             return None
-        failed = {name: older.errors[name] for name in wanted if name not in older.tables}
         tables = {
             name: _extended(table, older.tables.get(name), wanted.get(name, ()), columns=len(times))
             for name, table in recent.tables.items()
-            if name not in failed
         }
         errors = {name: text for name, text in recent.errors.items() if name not in tables or not tables[name].objects}
-        found = QueryRound(texts=dict(needed), tables=tables, errors=errors | failed, times=times)
+        errors |= {name: recent.errors[name] for name in recent.incomplete}
+        found = QueryRound(texts=dict(needed), tables=tables, errors=errors, times=times, incomplete=recent.incomplete)
+        for name in wanted.keys() - older.tables.keys():
+            found.fail_for(wanted[name], name, older.errors[name])
         for name in query_texts.keys() - needed.keys():
             self._add_optional(found, name, query_texts[name], undecided.resources)
         return found

@@ -5,6 +5,7 @@ It only reports. A failed query does not affect the others, and no decision depe
 
 import logging
 import sys
+import time
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
@@ -71,6 +72,7 @@ class Targets:
     by_node: Mapping[str, Mapping[str | None, Collection[str]]] = field(default_factory=dict)
     sample: Collection[str] = ()
     routine: bool = False
+    age: float = field(default=0.0, compare=False)  # the seconds that building them took, which are no clock skew
 
     @staticmethod
     def of(policy: Policy, *, nodes: Mapping[str, Node], pods: Iterable[Pod], at: float) -> "Targets":
@@ -78,10 +80,12 @@ class Targets:
 
         Series are expected for Ready nodes, and for their pods that are in scope and have run for five minutes.
         """
+        began = time.monotonic()
         live = {str(pod): pod for pod in pods if not pod.ended}
         by_node = _names_by_node({name: pod for name, pod in live.items() if _warm(pod, at)}, policy)
         targets = Targets(at=at, inventory=Inventory(nodes=nodes, pods=set(live)), by_node=by_node)
-        return targets._without(excluded_nodes(nodes, policy))
+        targets = targets._without(excluded_nodes(nodes, policy))
+        return replace(targets, age=time.monotonic() - began)
 
     def given(self, history: SignalHistory, policy: Policy) -> "Targets":
         """Return the targets without the nodes that the policy excludes because `history` has no series for them."""
@@ -220,7 +224,7 @@ def probe_prometheus(policy: Policy, source: QuerySource, targets: Targets) -> R
     clock, written = SystemClock(), queries.all_queries(policy)
     if not written:
         return Report(policy=policy)
-    began = clock.monotonic()
+    began = clock.monotonic() - targets.age
     try:
         source.instant("vector(1)", targets.at)  # a server that hangs costs one timeout, not one for each query
     except QueryError as problem:

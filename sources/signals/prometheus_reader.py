@@ -10,9 +10,10 @@ from typing import Final, Protocol
 
 import numpy as np
 
+from policies.model.kubelet import IO
 from policies.model.policy import Policy, with_rate_windows
 from policies.scoring.goals import Goals
-from policies.values.messages import RemarkCause, with_cause
+from policies.values.messages import RemarkCause, prefixed, with_cause
 from policies.values.signals import Floats, Grid, ResourceReadings, SignalHistory, Traces, UseHistory
 from sources.prometheus.responses import DateHeader, Series, Span
 from sources.runtime import COLLECTOR, Clock, SystemClock
@@ -47,6 +48,7 @@ from sources.signals.reader import NO_SERIES, Inventory, InventoryProvider, Quer
 from sources.signals.resolvers import NameResolvers
 from sources.signals.scrape_intervals import ScrapeIntervals
 from sources.signals.stores import SignalStore, origin_key
+from sources.signals.unread_io import IO_QUERIES, BusyDisks, io_moves_no_pod
 
 NODE_FIELDS: Final = ("node", "available", "pressure", "age")
 # Tolerated clock skew: Date headers are truncated to seconds, and the query time is only a lower bound.
@@ -85,6 +87,7 @@ class QueryRound:
     """The results of one batch of queries: a table or an error for each query name.
 
     `carried` has the queries whose newest values are from an earlier read: its age, and the objects read since.
+    The queries in `incomplete` have both a table and an error, because the part for some nodes failed.
     """
 
     texts: dict[str, str]
@@ -92,18 +95,33 @@ class QueryRound:
     errors: dict[str, str]
     times: Floats
     carried: dict[str, tuple[float, Collection[str]]] = field(default_factory=dict)
+    incomplete: set[str] = field(default_factory=set)
 
     def add(self, other: "QueryRound") -> None:
         """Add the results of other queries at the same times."""
         self.texts.update(other.texts)
         self.tables.update(other.tables)
         self.errors.update(other.errors)
+        self.incomplete.update(other.incomplete)
 
     def fail(self, names: Iterable[str], error: str) -> None:
         """Replace some queries' results by an error."""
         for name in names:
             self.tables.pop(name, None)
             self.errors[name] = error
+            self.incomplete.discard(name)
+
+    def fail_for(self, objects: Collection[str], name: str, error: str) -> None:
+        """Note that a second query for some objects failed. They become unmeasured, and the others keep their rows."""
+        table = self.tables[name]
+        self.tables[name] = table.only(set(table.objects).difference(objects))
+        self.errors[name] = error
+        self.incomplete.discard(name)
+
+    def only_complete(self) -> "QueryRound":
+        """Return the results without the tables that lack a part."""
+        tables = {name: table for name, table in self.tables.items() if name not in self.incomplete}
+        return replace(self, tables=tables, incomplete=set())
 
 
 class PrometheusReader:
@@ -133,6 +151,7 @@ class PrometheusReader:
         self._node_names = NodeNameResolver({}, ())
         self._caches: dict[str, HistoryCache] = {}
         self._store: SignalStore | None = None
+        self._busy_disks = BusyDisks()
 
     def keep_in(self, store: SignalStore) -> None:
         """Keep scrape intervals and the workloads' history in a store, which is read when they are first needed."""
@@ -180,10 +199,21 @@ class PrometheusReader:
         found = self._reported(self._read_span(texts, at, span))
         goals = in_force(self._inventory().goals)
         readings = self._read_goals(goals, found) if goals else {}
-        if (skew := clock_skew(self._source.dated, at=at, began=began)) is not None:
+        if (skew := self._clock_skew(at=at, began=began)) is not None:
             found, readings = self._discard_results(found, skew), dict.fromkeys(goals, Reading(lack=skew))
         history = self._history(found, workloads=False)
         return with_readings(history, goals, readings) if goals else history
+
+    def _clock_skew(self, *, at: float, began: float) -> str | None:
+        """Return how far Prometheus' clock is ahead, if it is too far.
+
+        A pause of this process since `at` looks the same. So the API server is asked for its time before that is said.
+        """
+        dated, ask_server_time = self._source.dated, self._inventory().server_time
+        suspicion = clock_skew(dated, at=at, began=began)
+        if suspicion is None or ask_server_time is None or (server_time := ask_server_time()) is None:
+            return suspicion
+        return clock_skew(dated, at=server_time, began=self._clock.monotonic())
 
     def _read_goals(self, goals: Goals, load: QueryRound) -> Mapping[str, Reading]:
         if self._policy.signals.resources and load.errors and not load.tables:  # do not wait for it a second time
@@ -213,6 +243,14 @@ class PrometheusReader:
         tables = {name: _ending_with(table, found.tables[name]) for name, table in past.tables.items()}
         readings = self._readings(replace(past, tables=tables), resource, workloads=False)
         return replace(history, resources={resource: readings})
+
+    def present_load(self, nodes: Collection[str], at: float) -> SignalHistory:
+        """Return every resource of some nodes, in one round of queries."""
+        texts = queries.resource_queries(self._policy, NODE_FIELDS)
+        found = self._round(texts, np.array([at]), self._for_nodes(nodes, self._at(at)))
+        failed = (words for name, words in found.errors.items() if name not in found.tables)
+        self._minor_errors.tell("present load", next(failed, None))
+        return self._history(found, workloads=False)
 
     def pods(self, resource: str, at: float) -> Grid:
         """Return pods' usage of one resource."""
@@ -318,10 +356,12 @@ class PrometheusReader:
             query = name.partition(" ")[0]
             if not isinstance(answer, QueryFailure):
                 words = describe_mixed_clusters(answer, namings.of(query))
+            elif answer.misread:
+                words = None
             else:
-                words = None if answer.misread else f"cannot check for series from other clusters: {answer.words}"
+                words = with_cause(f"cannot check for series from other clusters: {answer.words}", RemarkCause.SIGNALS)
             if words is not None:
-                return f"{query}: {words}"
+                return prefixed(query, words)
         return None
 
     def workloads(self, resource: str, at: float) -> Grid:
@@ -402,13 +442,17 @@ class PrometheusReader:
         found = QueryRound(texts=texts, tables={}, errors={}, times=times)
         resolved = ResolvedNames()
         for name, answer in answers.items():
+            series = answer.answered if isinstance(answer, QueryFailure) else answer
             if isinstance(answer, QueryFailure):
                 found.errors[name] = answer.words
-                continue
+                # A missing node is merely unmeasured. But a missing pod would make its node's other pods look guilty.
+                if not (series and _is_of_nodes(name)):
+                    continue
+                found.incomplete.add(name)
             with COLLECTOR.paused():
-                table = tabulate(answer, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
+                table = tabulate(series, resolver.of(name), times, resolved=resolved, merge=resolver.merges(name))
             if table.trouble is None and not table.objects and _expected(name, resolver.inventory):
-                found.errors[name] = NO_SERIES
+                found.errors.setdefault(name, NO_SERIES)
             found.tables[name] = ages_of(table, times) if queries.is_age(name) else table
         return found
 
@@ -424,7 +468,7 @@ class PrometheusReader:
 
     def _discard_results(self, found: QueryRound, words: str) -> QueryRound:
         self._troubles.tell_all(dict.fromkeys(found.tables, words))
-        return replace(found, tables={})
+        return replace(found, tables={}, incomplete=set())
 
     def _history(self, found: QueryRound, *, workloads: bool) -> SignalHistory:
         troubles = self._troubles.now()
@@ -443,7 +487,25 @@ class PrometheusReader:
             failures=failures,
             lost="" if found.tables else next(iter(failures.values()), ""),
             rate_windows=self._windows,
+            borne=frozenset(found.incomplete).union(self._failed_io_queries(found)),
         )
+
+    def _failed_io_queries(self, found: QueryRound) -> list[str]:
+        """Return the queries for IO that got no answer while other resources were read, if IO moves no pod."""
+        has_others = any(_is_of_nodes(name) and name not in IO_QUERIES for name in found.tables)
+        if not (has_others and io_moves_no_pod(self._policy)):
+            return []
+        # An answer without series is a fault of the set-up, which no retry mends.
+        return [name for name in IO_QUERIES if found.errors.get(name, NO_SERIES) != NO_SERIES]
+
+    def _nodes_without_io(self, found: QueryRound) -> frozenset[str]:
+        """Return the nodes that count as measured although their IO could not be read."""
+        nodes = self._inventory().nodes
+        if (stalls := found.tables.get(IO_QUERIES[0])) is not None:
+            self._busy_disks.note(stalls, self._policy, existing=nodes)
+        if all(name in found.tables for name in self._failed_io_queries(found)):
+            return frozenset()
+        return self._busy_disks.others(nodes)
 
     def _readings(self, found: QueryRound, name: str, *, workloads: bool) -> ResourceReadings:
         signal = self._policy.signals.resources[name]
@@ -453,6 +515,7 @@ class PrometheusReader:
             node = share_of_allocatable(node, available, self._inventory().nodes, resource=name)
         return ResourceReadings(
             node=node,
+            unsupported=self._nodes_without_io(found) if name == IO else frozenset(),
             pressure=None if signal.pressure is None else self._grid(found, f"{name}.pressure"),
             cache=self._grid(found, f"{name}.cache") if f"{name}.cache" in found.texts else None,
             workload=None if signal.workload is None or not workloads else self._grid(found, f"{name}.workload"),
@@ -507,6 +570,10 @@ def clock_skew(dated: DateHeader | None, *, at: float, began: float) -> str | No
         return None
     why = f"the clock of Prometheus is {ahead:.0f} s ahead of the API server's; the limit is {_MAX_CLOCK_SKEW:.0f} s"
     return with_cause(why, RemarkCause.CLOCK_SKEW)
+
+
+def _is_of_nodes(name: str) -> bool:
+    return not name.startswith("slo/") and name.rpartition(".")[2] in NODE_FIELDS
 
 
 def _expected(name: str, inventory: Inventory) -> bool:

@@ -234,10 +234,14 @@ def describe_mixed_clusters(found: Iterable[Series], resolver: NameResolver) -> 
 
 @dataclass(frozen=True, slots=True)
 class QueryFailure:
-    """Why a query failed. `misread` means that Prometheus rejected it as invalid, so a retry will not help."""
+    """Why a query failed. `misread` means that Prometheus rejected it as invalid, so a retry will not help.
+
+    `answered` has the series of the nodes that the failure did not concern.
+    """
 
     words: str
     misread: bool = False
+    answered: Sequence[Series] = ()
 
 
 def is_misread(error: QueryError) -> bool:
@@ -314,7 +318,7 @@ class ThreadedQueryRunner:
             series = ask(text)
         except QueryError as problem:
             self._note(text, timed_out=isinstance(problem, SourceTimedOut))
-            return QueryFailure(str(problem), misread=is_misread(problem))
+            return QueryFailure(str(problem), misread=is_misread(problem), answered=problem.answered)
         self._note(text, timed_out=False)
         return series
 

@@ -75,6 +75,15 @@ class NewestSampleReader(Protocol):
 
 
 @runtime_checkable
+class PresentLoadReader(Protocol):
+    """A reader for which a few nodes cost much less than all."""
+
+    def present_load(self, nodes: Collection[str], at: float) -> SignalHistory:
+        """Return every resource of some nodes at `at` (one column)."""
+        ...
+
+
+@runtime_checkable
 class PodPressureReader(Protocol):
     """A reader that may know how long each pod waits for a CPU."""
 
@@ -121,6 +130,7 @@ class Inventory:
     set, say which past samples the caller needs, and a reader may omit the rest.
 
     `age` is how many seconds ago the caller took the time that it asks about. They must not count as clock skew.
+    `server_time` asks the API server for its time, before Prometheus' clock is blamed for any other delay.
     `goals` are the objectives in one line that a history is to cover. With `only_new_pods`, a lack of their series
     says nothing about the source. `bound` gives the pods on nodes, for a source that does not know where they run.
     """
@@ -133,6 +143,7 @@ class Inventory:
     goals: Goals = field(default_factory=dict)
     only_new_pods: bool = False
     bound: Callable[[], Iterable[Pod]] | None = field(default=None, compare=False)
+    server_time: Callable[[], float | None] | None = field(default=None, compare=False)
 
 
 InventoryProvider: TypeAlias = Callable[[], Inventory]

@@ -139,7 +139,11 @@ class ScrapeIntervals:
         if isinstance(found, QueryError):
             # A dialect's keyword that was mistaken for a metric is rejected every time.
             misread = is_misread(found) and not last.jobs
-            return replace(last, holds=later if misread else _MEASURE_RETRY_AFTER, failed=not misread)
+            if misread:
+                return replace(last, holds=later, failed=False)
+            # A new process may measure no load until it knows the interval, so it soon tries once more.
+            is_first = not (last.jobs or last.failed or last.absent)
+            return replace(last, holds=RESOLUTION if is_first else _MEASURE_RETRY_AFTER, failed=True)
         if not found:  # most clusters lack some of the fallbacks for good
             lasting = last.absent and not self._is_awaited(selector)
             return _Known(jobs=last.jobs, holds=later if lasting else _MEASURE_RETRY_AFTER, absent=True)

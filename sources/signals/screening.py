@@ -229,12 +229,14 @@ class ScreeningReader(PrometheusReader):
         exact = self._ask_for(found.texts, wanted, found.times)
         for name, survey in surveys.items():
             if name in exact.errors:
-                found.fail([name], exact.errors[name])
+                found.fail_for(wanted[name], name, exact.errors[name])
+                found.carried[name] = at - survey.at, ()
                 continue
             table = found.tables[name].with_rows(exact.tables.get(name), wanted[name])
             found.tables[name] = table
             found.carried[name] = at - survey.at, wanted[name]
             found.errors.pop(name, None)
+            found.incomplete.discard(name)  # the nodes that a survey lacks are among the watched ones
             if nodes and not table.objects and table.trouble is None:
                 found.errors[name] = NO_SERIES
 
@@ -259,13 +261,14 @@ class ScreeningReader(PrometheusReader):
         for resource, signal in signals.resources.items():  # `available` comes from another exporter than its age
             behind |= _older_than(_LATE * signal.rate_window, newest, resource)
         for name, last in newest.tables.items():
-            if error := between.errors.get(name) or whole.errors.get(name):
-                found.fail([name], error)
-                continue
+            unread = known[name] if name in between.errors else frozenset()
+            unread |= fresh[name] if name in whole.errors else frozenset()
             parts = [(pasts[name].table.only(known[name]), pasts[name].times)] if known[name] else []
             parts += [(one.tables[name], one.times) for one in (between, whole) if name in one.tables]
             table = found.tables[name] = last.with_past(parts, times)
-            nodes = known[name] | fresh[name]
+            if unread:
+                found.fail_for(unread, name, between.errors.get(name) or whole.errors[name])
+            nodes = (known[name] | fresh[name]) - unread
             late = nodes.difference(last.objects) | (nodes & behind)
             pasts[name] = _Past(newest.texts[name], nodes, late, times, table.only(nodes))
         return found
@@ -291,7 +294,7 @@ class ScreeningReader(PrometheusReader):
         for name, text in asked.items():
             by_text[age_as_timestamp(name, text)].update(wanted[name])
         run = {text: ask if self._are_many(nodes) else self._for_nodes(nodes, ask) for text, nodes in by_text.items()}
-        found = self._round(asked, times, lambda text: run[text](text))
+        found = self._round(asked, times, lambda text: run[text](text)).only_complete()
         return replace(
             found,
             tables={name: table.only(wanted[name]) for name, table in found.tables.items()},

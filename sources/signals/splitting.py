@@ -27,6 +27,7 @@ _PART: Final = 20_000  # series of node_exporter, or as much work; half a second
 _SMALLEST_PART: Final = _PART // 4  # after timeouts, as nodes may have many more CPUs or pods than assumed here
 _MOST_PARTS: Final = 200
 _OPEN_PARTS: Final = 3
+_SPARE_SHARE: Final = 0.2  # of the parts; with more missing, the default `signals.minCoverage` stops all moves anyway
 _CPUS: Final = 32
 _PODS: Final = 30
 _POD_ROW: Final = 1.5  # cAdvisor's series have more and longer labels
@@ -71,7 +72,10 @@ class Splitter:
         self._part, self._until = _PART, -math.inf
 
     def answer(self, query: str, ask: RunQuery, *, nodes: int, steps: int, now: float) -> Sequence[Series]:
-        """Return what `ask` would for the whole query. If a part fails, so does the query."""
+        """Return what `ask` would for the whole query. If a part fails, so does the query.
+
+        If only a few parts of a query for nodes fail, the error carries the answers of the others.
+        """
         if now >= self._until:
             self._known, self._part, self._until = {}, min(_PART, 2 * self._part), now + _KEPT_FOR
         work = sum(query.count(one) * self._work(one, nodes) for one in selectors(query))
@@ -83,26 +87,29 @@ class Splitter:
             with self._open:
                 return ask(query)
         try:
-            answer = _joined(self._run(parts, ask))
+            answer = _joined(self._run(parts, ask, spare=_spare_parts(query, len(parts))))
         except (SourceTimedOut, QueryRefused) as problem:
             if isinstance(problem, SourceTimedOut) or problem.status == HTTPStatus.SERVICE_UNAVAILABLE:  # its timeout
                 self._part = max(_SMALLEST_PART, self._part // 2)
             raise
         return _with_whole_workloads(answer, query, ask) if _BY_WORKLOAD.fullmatch(query) else answer
 
-    def _run(self, parts: Sequence[str], ask: RunQuery) -> list[Sequence[Series]]:
+    def _run(self, parts: Sequence[str], ask: RunQuery, *, spare: int) -> list[Sequence[Series]]:
+        """Send the parts, until more than `spare` of them have failed."""
         problems: list[QueryError] = []
 
         def one(part: str) -> Sequence[Series]:
             with self._open:
                 try:
-                    return [] if problems else ask(part)
+                    return [] if len(problems) > spare else ask(part)
                 except QueryError as problem:
                     problems.append(problem)
                     return []
 
         with ThreadPoolExecutor(_OPEN_PARTS, thread_name_prefix="query-part") as pool:
             answers = [*pool.map(one, parts)]
+        if 0 < len(problems) <= spare:
+            problems[0].answered = _joined([answer for answer in answers if answer])
         if problems:
             raise problems[0]
         return answers
@@ -163,6 +170,12 @@ class Splitter:
         return found
 
 
+def _spare_parts(query: str, parts: int) -> int:
+    """Return how many parts may fail while the others are still of use. That needs parts of whole nodes."""
+    by_node = not _NAMED_PODS.search(query) and _keeps(query, "instance")
+    return max(1, int(_SPARE_SHARE * parts)) if by_node else 0
+
+
 def _keeps(query: str, label: str) -> bool:
     from sources.signals.pushdown import preserved_labels  # noqa: PLC0415  # 4 MB, needed only in a large cluster
 
@@ -210,7 +223,7 @@ def _labels_of(answer: Sequence[Series]) -> Sequence[Mapping[str, str]]:
 def _joined(answers: Sequence[Sequence[Series]]) -> Sequence[Series]:
     """Join answers, as columns if all of them are."""
     each = [one.columns for one in answers if isinstance(one, ColumnarSeries) and one.columns is not None]
-    if len(each) < len(answers):
+    if not each or len(each) < len(answers):
         return [*chain.from_iterable(answers)]
     labels, *arrays = zip(*each, strict=True)
     return ColumnarSeries.of(Columns([*chain.from_iterable(labels)], *map(np.concatenate, arrays)))

@@ -63,6 +63,7 @@ class SignalAnalysis:
     `namespace/name`, and covers at least `resources_to_query`. `saturation` has no rows for nodes that Bayplan ignores.
     `past_cpu` covers the pods that may be throttled, and is None if it could not be read. `page_cache_failure` and
     `pod_memory_failure` say why these queries failed; a cluster that lacks the series has no failure.
+    `past_memory_failure` concerns only the nodes that are short of memory.
     `pod_pressure` is the CPU pressure of those pods and their neighbours, where the source has it.
     """
 
@@ -78,6 +79,7 @@ class SignalAnalysis:
     page_cache: Grid | None = None
     page_cache_failure: str | None = None
     pod_memory_failure: str | None = None
+    past_memory_failure: str | None = None
     past_cpu: Traces | None = field(default_factory=Traces)
     pod_pressure: Traces = field(default_factory=Traces)
     tolerances: Tolerances = NO_TOLERANCES
@@ -343,11 +345,17 @@ def past_memory_failure(analysis: SignalAnalysis, past: Traces | None) -> str | 
     return None
 
 
-def check_memory_known(analysis: SignalAnalysis) -> Refusal | None:
-    """Refuse a move for load while pods' sizes cannot be read, as its destination could run out of memory."""
-    if (failure := analysis.pod_memory_failure) is None:
-        return None
-    return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
+def check_memory_known(analysis: SignalAnalysis, sources: Iterable[str] | None = None) -> Refusal | None:
+    """Refuse a move for load while pods' sizes cannot be read, as its destination could run out of memory.
+
+    `sources` are the nodes that a pod would leave; by default, any node.
+    """
+    if (failure := analysis.pod_memory_failure) is not None:
+        return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.CLUSTER)
+    failure = analysis.past_memory_failure
+    if failure is not None and (sources is None or not memory_sources(analysis).isdisjoint(sources)):
+        return Refusal("unknown-memory", f"the memory of pods could not be read: {failure}", Scope.NODE)
+    return None
 
 
 def present_saturation(analysis: SignalAnalysis) -> Saturation:

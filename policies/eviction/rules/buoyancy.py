@@ -34,6 +34,8 @@ from policies.values.resources import CPU, MEMORY
 
 NAME: Final = "buoyancy"
 NO_CANDIDATE: Final = "no-candidate"
+NO_HISTORY: Final = "no-history"
+THIN_COVERAGE: Final = "coverage"
 # Pressure lost per unit of use. Arbitrary: high pressure just above the gate comes from limits or bursts, and stays.
 _STEEPEST_PRESSURE: Final = 1.5
 _IDLE_SCORE: Final = 0.005
@@ -109,7 +111,7 @@ def _thin_coverage(analysis: SignalAnalysis) -> Refusal | None:
     )
     if kinds := sorted({kind for name in names if name not in judged and (kind := unmeasurable_kind(nodes[name]))}):
         message += f"; to leave out {' and '.join(kinds)} nodes, set signals.countUnmeasurableNodes: false"
-    return Refusal("coverage", message, Scope.CLUSTER)
+    return Refusal(THIN_COVERAGE, message, Scope.CLUSTER)
 
 
 def _proposal(
@@ -119,7 +121,9 @@ def _proposal(
     scores = analysis.pod_scores.get(resource, {})
     measured = [pod for pod in analysis.bound_pods.on(node) if str(pod) in scores]
     refusal = (
-        _too_early(analysis, node, resource) or check_memory_known(analysis) or _no_candidate(node, resource, measured)
+        _too_early(analysis, node, resource)
+        or check_memory_known(analysis, [node])
+        or _no_candidate(node, resource, measured)
     )
     refusal = refusal or (_own_limit(analysis, node) if resource == CPU else None)
     if refusal is not None:
@@ -300,4 +304,4 @@ def _no_history(analysis: SignalAnalysis) -> Refusal:
     wanted = analysis.policy.buoyancy.deschedule_after
     seen = len(analysis.saturation.times)
     message = f"not enough history: need {format_duration(wanted)}, have {format_count(seen, 'evaluation')}"
-    return Refusal("no-history", message, Scope.CLUSTER)
+    return Refusal(NO_HISTORY, message, Scope.CLUSTER)

@@ -63,14 +63,14 @@ def _propose(given: RuleInput, *, settings: ObjectivesRule) -> Iterator[Proposal
     pods_per_node = len(given.cluster.pods) / max(1, len(given.cluster.nodes))
     model = cure_model(risk_model(given.policy.buoyancy), price=settings.price, pods_per_node=pods_per_node)
     gain = CureGain(CPU, model, pressure=pressure_by_node(seen, CPU), trials=trials)
-    use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen) or check_memory_known(seen)
+    use, blind = cpu_use(seen.contention.saturation), buoyancy.blind_spot(seen)
     for node in _examined(by_node, now=seen.cluster.now):
         # Without the load that has left, since its effect on latency shows later.
         present = [replace(one, use=use[node]) for one in by_node[node] if node in use]
         if left := [one for one in present if one.is_odd or one.is_over(_limit(seen, one))]:
             proposal = _proposal(seen, left, gain)
-            if blind is not None:
-                proposal = replace(proposal, candidates=(), overload=None, refusal=blind)
+            if (refusal := blind or check_memory_known(seen, [node])) is not None:
+                proposal = replace(proposal, candidates=(), overload=None, refusal=refusal)
             yield from buoyancy.without_slow_followers(seen, proposal, CPU)
 
 

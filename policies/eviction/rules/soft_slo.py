@@ -126,9 +126,9 @@ def _proposal(analysis: SignalAnalysis, empty: Proposal, candidates: Iterable[Ca
 
     Replicas under a per-workload SLO share one average slack, so the node decides between them.
     """
-    if (refusal := check_memory_known(analysis)) is not None:
-        return replace(empty, refusal=refusal)
     by_pod = {candidate.pod.uid: candidate for candidate in candidates}
+    if (refusal := check_memory_known(analysis, (candidate.node for candidate in by_pod.values()))) is not None:
+        return replace(empty, refusal=refusal)
     pods = [candidate.pod for candidate in sorted(by_pod.values(), key=_order)]
     chosen = apply_fall_back(pods, fall_back=analysis.policy.eviction.fall_back)
     return replace(empty, candidates=tuple(by_pod[pod.uid] for pod in chosen))
