@@ -49,8 +49,13 @@ class ToleranceKeeper:
         is_first, recent = self.annotation is None, (_LOOKS_COMPARED + 1) * _window(signals)
         if is_first or abs(now - self._known.at) > recent:
             self._read_stored(use_since=now - recent)
+        anchors = signals.resources[CPU].zero, signals.resources[CPU].full
+        if self._known.cpu_anchors not in {None, anchors}:
+            # The policy has changed the scale of CPU use, so every limit would mean another load.
+            self._known = NO_TOLERANCES
+            self._earlier_use.clear()
         if is_look_due(signals, last=self._known.at, now=now) and state.mixed is None:
-            self._known = learn(self._known, seen, earlier_use=self._earlier_use)
+            self._known = replace(learn(self._known, seen, earlier_use=self._earlier_use), cpu_anchors=anchors)
             self._earlier_use.append(cpu_use(seen.saturation))
             if self.annotation is not None:
                 # A CronJob's next run compares the use. A loop remembers it, and keeps the report small.
