@@ -81,12 +81,13 @@ class RetryingSource:
         self._source.close()
 
     def _with_retries(self, send: Callable[[], Sequence[Series]]) -> Sequence[Series]:
-        for attempt, seconds in enumerate(_PAUSES):
+        timeouts = 0
+        for seconds in _PAUSES:
             try:
                 return self._counted(send)
             except QueryError as error:
-                # Each timeout costs seconds, and a query that timed out twice is probably too large.
-                is_too_slow = attempt > 0 and isinstance(error, SourceTimedOut)
+                timeouts += isinstance(error, SourceTimedOut)
+                is_too_slow = timeouts > 1  # each costs seconds, and the query is probably too large
                 if is_too_slow or not _may_pass(error) or not self._budget.take_retry():
                     raise
             self._pause(seconds)

@@ -88,6 +88,11 @@ def test_a_lasting_failure_is_reported_after_few_attempts(error, requests):
     assert server.requests == requests
 
 
+@pytest.mark.parametrize("errors", [(BUSY, BUSY), (BUSY, SourceTimedOut("slow")), (SourceTimedOut("slow"), BUSY)])
+def test_two_failures_in_a_row_are_not_noticed_either(errors):
+    assert retrying(failing_with(*errors)).instant("up", 0) == ANSWER
+
+
 def test_an_outage_gets_ten_retries_in_all():
     server = _Server(lambda: BUSY)
 
