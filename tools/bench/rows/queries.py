@@ -20,9 +20,10 @@ from bench.loads.counting import CountedQuery, counting_proxy
 from bench.loads.remote_write import receiving_prometheus
 from bench.results import BenchResult
 from bench.rows.cycle import moving_cycles
-from bench.rows.scale import NODES
+from bench.rows.scale import NODES, forget_moves
 from bench.setup import BenchEnvironment, GoPrograms
 from controlplane.processes import RunSandbox
+from descheduler.reporting.decisions import DecisionKind
 from launching.cluster_objects import OWN
 from launching.services import BAYPLAN, Kind, Launch, ServiceProcess, run_single_cycle
 from sources.kube.leases import leases_path
@@ -50,7 +51,8 @@ class _Load:
     cores: float = 0.0
     once: float = 0.0
     series: int = 0
-    moves: int = 0
+    loop_moves: int = 0
+    job_moves: list[int] = field(default_factory=list)
     failed_runs: int = 0
 
     def steady(self, *who: str) -> list[CountedQuery]:
@@ -87,7 +89,9 @@ def _results(load: _Load) -> Iterator[BenchResult]:
     seen = f"{max(one.seconds for one in load.queries):.1f} s; {failed} of {len(load.queries):,} failed"
     seen += f", and {load.failed_runs} of the CronJob's runs" if load.failed_runs else ""
     yield result("slowest of the queries", seen, target="none fails", met=not failed and not load.failed_runs)
-    yield result("moves found meanwhile", str(load.moves), target="> 0", met=load.moves > 0)
+    yield result("moves that the loop found meanwhile", str(load.loop_moves), target="> 0", met=load.loop_moves > 0)
+    by_run = " and ".join(map(str, load.job_moves))
+    yield result("moves of the CronJob's two runs", by_run, target="> 0", met=all(load.job_moves))
 
 
 def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: str = BAYPLAN) -> _Load:
@@ -124,18 +128,28 @@ def _load_at(stage: BenchEnvironment, nodes: int, *, seconds: float, bayplan: st
             load.began, before = time.time(), setup.processor_time(pid)
             time.sleep(seconds)
             load.cores = (setup.processor_time(pid) - before) / seconds
-            load.moves = sum(moves for moves, _ in moving_cycles(loop.program.log.read_text()))
+            load.loop_moves = sum(moves for moves, _ in moving_cycles(loop.program.log.read_text()))
         for who in ("first-job", "job"):
+            forget_moves(stage)  # they would use up the limits
             before = setup.processor_time(pid)
-            try:
-                load.failed_runs += run_single_cycle(launch("descheduler", who), patience=_DEADLINE).code != 0
-            except subprocess.TimeoutExpired:  # Kubernetes would have ended the Job
-                load.failed_runs += 1
+            _run_job(launch("descheduler", who), load)
             load.once = setup.processor_time(pid) - before
     stage.run.write(f"queries-{nodes}.json", orjson.dumps(load.queries).decode())
     if (late := max(one.about for one in load.queries) - until) > 0:
         raise RuntimeError(f"expected the run to end before the samples do, got {late:.0f} s more")
     return load
+
+
+def _run_job(launch: Launch, load: _Load) -> None:
+    try:
+        run = run_single_cycle(launch, patience=_DEADLINE)
+    except subprocess.TimeoutExpired:  # Kubernetes would have ended the Job
+        load.failed_runs += 1
+        load.job_moves.append(0)
+        return
+    load.failed_runs += run.code != 0
+    decisions = run.printed.get("decisions", ())
+    load.job_moves.append(sum(decision["decision"] == DecisionKind.OBSERVED for decision in decisions))
 
 
 def _settle(queries: Sequence[CountedQuery]) -> None:

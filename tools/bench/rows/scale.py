@@ -107,7 +107,8 @@ def _cluster(stage: BenchEnvironment, nodes: int, preset: str) -> Iterator[str]:
         yield policy
 
 
-def _forget_moves(stage: BenchEnvironment) -> None:
+def forget_moves(stage: BenchEnvironment) -> None:
+    """Delete the records of the observed moves, so that the next cycle can make them again."""
     requests.delete(stage.url("fleet") + records_path(OWN), timeout=60).raise_for_status()
 
 
@@ -129,7 +130,7 @@ def _run_once(stage: BenchEnvironment, policy: str, command: str) -> tuple[_Spen
         seconds, used = time.monotonic() - began, setup.processor_time(process.pid)
     if process.returncode:
         raise subprocess.CalledProcessError(process.returncode, arguments)
-    _forget_moves(stage)
+    forget_moves(stage)
     moves = sum(one["decision"] == "observed" for one in orjson.loads(printed.read_bytes())["decisions"])
     return _Spent(moves, seconds, used), peak / 2**20
 
@@ -143,7 +144,7 @@ def _run_loop(stage: BenchEnvironment, policy: str, command: str) -> _Loop:
         refused = [_next_held(stage, cycles) for _ in range(_REFUSED_CYCLES)]
         if moves := sum(one.moves for one in refused):
             raise RuntimeError(f"expected the limits to refuse every move, got {moves} moves")
-        _forget_moves(stage)
+        forget_moves(stage)
         return _Loop(
             first=first,
             refused=_Spent(0, fmean(one.seconds for one in refused), fmean(one.processor for one in refused)),
