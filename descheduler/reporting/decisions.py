@@ -375,13 +375,14 @@ def _to_workload(
 class DecisionLogger:
     """Logs decisions. A refusal that repeats from the previous cycle is logged at debug level.
 
-    `warm_up` is for how many seconds after the first cycle it is normal to lack samples or an extender.
+    `warm_up` is for how many seconds after the first cycle of a policy it is normal to lack samples or an extender.
     """
 
     def __init__(self, *, warm_up: float = 0.0) -> None:
         self._said: frozenset[tuple[str, str]] = frozenset()
         self._state: tuple[State, int, str, str] | None = None
         self._warm_up, self._warm_at = warm_up, math.inf
+        self._policy_hash: str | None = None
 
     def log(self, result: CycleResult) -> None:
         """Log a cycle."""
@@ -408,7 +409,8 @@ class DecisionLogger:
 
     def _log_state(self, status: Status, result: CycleResult) -> None:
         """Log a new state. One that is normal just after the start becomes a warning only if it lasts."""
-        self._warm_at = min(self._warm_at, result.at + self._warm_up)
+        if result.policy_hash != self._policy_hash:  # a new source of load begins without a history
+            self._policy_hash, self._warm_at = result.policy_hash, result.at + self._warm_up
         waits = status.state is State.BLIND or status.kind is CauseKind.NO_EXTENDER
         starting = waits and not result.troubles and result.at < self._warm_at
         level = logging.INFO if status.state.healthy or starting else logging.WARNING
