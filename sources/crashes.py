@@ -102,12 +102,16 @@ class CrashHistory:
     def add(self, crash: Crash, *, now: float, retry_in: float = 0.0) -> None:
         """Record a crash. The `retry_in` seconds until the task's next try do not count as a time without crashes."""
         if self._has_recovered(now):
-            self._counted_at.clear()
+            self.forget()
         if not self._counted_at or now - self._counted_at[-1] >= _SAME_CRASH_WITHIN:
             self._counted_at.append(now)
         self.total += 1
         self._latest = crash
         self._quiet_from = now + retry_in
+
+    def forget(self) -> None:
+        """Count from zero again. `total` stays."""
+        self._counted_at.clear()
 
     def lasting_crash(self, now: float) -> Crash | None:
         """Return the latest crash if the task keeps failing, and otherwise None."""

@@ -5,6 +5,7 @@ Readiness is left alone. It would heal nothing, and would take the parts that st
 
 import json
 import logging
+import math
 import threading
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -26,6 +27,8 @@ _RESTART_MARK: Final = Path("/dev/shm/bayplan-restarted")  # noqa: S108
 # A fault that a restart did not heal must not stop the tasks that work. The kubelet backs off from a container that
 # ran for less than ten minutes, and a descheduler needs some minutes of samples before it moves a pod.
 _BETWEEN_RESTARTS: Final = 900.0
+# Tasks stop failing when the kubelet stops the container. The message must outlast its grace period of 30 s.
+_KEEP_MESSAGE_FOR: Final = 60.0
 _MOST_TASKS_IN_MESSAGE: Final = 10  # the kubelet keeps 4,096 bytes
 
 
@@ -55,6 +58,7 @@ class Liveness:
         self._restart_mark = restart_mark
         self._lock = threading.Lock()
         self._announced: Sequence[Crash] = ()
+        self._failed_at = -math.inf
         self._may_restart_at = health.clock.monotonic()
         if self._runs_in_pod() and restart_mark.exists():
             self._may_restart_at += _BETWEEN_RESTARTS
@@ -62,10 +66,14 @@ class Liveness:
     def check(self) -> LivenessAnswer:
         """Answer a probe. If it fails, leave the cause where `bayplan status` finds it after the restart."""
         failing = self._health.failing()
-        wants_restart = bool(failing) and self._health.clock.monotonic() >= self._may_restart_at
-        self._announce(failing if wants_restart else ())
-        status = HTTPStatus.SERVICE_UNAVAILABLE if wants_restart else HTTPStatus.OK
-        return LivenessAnswer(status=status, failing=failing)
+        now = self._health.clock.monotonic()
+        if failing and now >= self._may_restart_at:
+            self._failed_at = now
+            self._announce(failing)
+            return LivenessAnswer(status=HTTPStatus.SERVICE_UNAVAILABLE, failing=failing)
+        if now - self._failed_at >= _KEEP_MESSAGE_FOR:
+            self._announce(())
+        return LivenessAnswer(status=HTTPStatus.OK, failing=failing)
 
     def _runs_in_pod(self) -> bool:
         return self._termination_message.exists()

@@ -86,6 +86,8 @@ class Health:
         """Record a task's state, keeping its restart count."""
         with self._lock:
             self._tasks[name] = replace(self._tasks.get(name, TaskHealth()), state=state, detail=detail)
+            if state is TaskState.STOPPED and name in self._crashes:
+                self._crashes[name].forget()  # a new policy may do without the task
 
     def restarted(self, name: str, detail: str) -> None:
         """Count one more restart of a task that failed or returned."""
@@ -121,8 +123,7 @@ class Health:
         # A task that keeps failing runs between its crashes, but must not look healthy then.
         for crash in self.failing():
             task = tasks.get(crash.task, TaskHealth())
-            if task.state is not TaskState.STOPPED:
-                tasks[crash.task] = replace(task, state=TaskState.FAILING, detail=str(crash))
+            tasks[crash.task] = replace(task, state=TaskState.FAILING, detail=str(crash))
         return tasks
 
     def troubles(self) -> tuple[str, ...]:

@@ -27,8 +27,12 @@ def failing_tasks(health):
 
 
 def supervise_for(seconds, task, health):
-    stop = SteppingEvent(health.clock, stop_at=health.clock.monotonic() + seconds)
+    """Return the tasks that keep failing after this time."""
+    failing = []
+    health.clock.call_after(seconds, lambda: failing.extend(failing_tasks(health)))
+    stop = SteppingEvent(health.clock, stop_at=health.clock.monotonic() + seconds + 1)
     supervise("poll", task, stop=stop, health=health, clock=health.clock)
+    return failing
 
 
 def divide_by_zero():
@@ -38,9 +42,15 @@ def divide_by_zero():
 @pytest.mark.parametrize("task", [divide_by_zero, lambda: None], ids=["raises", "returns"])
 @pytest.mark.parametrize(("seconds", "failing"), [(30, []), (130, ["poll"])])
 def test_a_supervised_task_keeps_failing_after_about_a_minute(health, task, seconds, failing):
-    supervise_for(seconds, task, health)
+    assert supervise_for(seconds, task, health) == failing
 
-    assert failing_tasks(health) == failing
+
+def test_a_task_that_is_no_longer_needed_fails_no_probe(health):
+    crash_repeatedly(health, "slacks")
+
+    health.report("slacks", TaskState.STOPPED)
+
+    assert failing_tasks(health) == []
 
 
 def test_a_task_that_keeps_failing_does_not_look_healthy_between_its_crashes(health):

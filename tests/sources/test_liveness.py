@@ -5,7 +5,7 @@ import pytest
 from simulator.clock import ManualClock
 from sources.crashes import Crash
 from sources.liveness import Liveness, read_failing_tasks
-from sources.runtime import Health
+from sources.runtime import Health, TaskState
 from tests.crashing import crash_repeatedly
 
 
@@ -28,6 +28,18 @@ def test_the_termination_message_names_the_task_but_no_pod_until_the_task_recove
 
     assert liveness.check().status == 200
     assert not (tmp_path / "message").read_text()
+
+
+def test_a_probe_during_the_shutdown_keeps_the_termination_message(tmp_path):
+    health, liveness = start_container(tmp_path)
+    crash_repeatedly(health, "poll")
+    liveness.check()
+
+    health.report("poll", TaskState.STOPPED)
+    health.clock.advance(30)
+    liveness.check()
+
+    assert read_failing_tasks((tmp_path / "message").read_text()) == [Crash(task="poll", error="KeyError")]
 
 
 def test_a_fault_that_survives_a_restart_is_named_but_restarts_only_every_15_minutes(tmp_path):
