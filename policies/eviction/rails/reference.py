@@ -33,7 +33,7 @@ destination, changed requests, or `eviction.coolDown.max` to pass |
 `eviction.minRelief` of the excess load; the message names the pods that cause it |
 | `not-worth-moving` | the pod's leaving would lower its node's [expected overload](../design/overload.md) \
 by less than the cost of a move |
-| `unknown-load` | the nodes' signals were lost under five minutes ago, or a query that the move or plan depends on failed |
+| `unknown-load` | the nodes' signals were lost under five minutes ago, or a query that the move needs has failed |
 | `resolved` | other moves already solve the problem |
 | `gone` | the pod no longer exists |
 """
