@@ -141,9 +141,10 @@ class ScrapeIntervals:
             misread = is_misread(found) and not last.jobs
             if misread:
                 return replace(last, holds=later, failed=False)
-            # A new process may measure no load until it knows the interval, so it soon tries once more.
-            is_first = not (last.jobs or last.failed or last.absent)
-            return replace(last, holds=RESOLUTION if is_first else _MEASURE_RETRY_AFTER, failed=True)
+            if last.jobs or last.absent:
+                return replace(last, holds=_MEASURE_RETRY_AFTER, failed=True)
+            # Until a new process knows the interval, it may measure no load at all. So its first retries come soon.
+            return replace(last, holds=min(_MEASURE_RETRY_AFTER, max(RESOLUTION, 2 * last.holds)), failed=True)
         if not found:  # most clusters lack some of the fallbacks for good
             lasting = last.absent and not self._is_awaited(selector)
             return _Known(jobs=last.jobs, holds=later if lasting else _MEASURE_RETRY_AFTER, absent=True)

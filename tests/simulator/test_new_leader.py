@@ -3,6 +3,8 @@
 import pytest
 
 from simulator import services
+from tests.simulator.monitoring.network import Loss
+from tests.simulator.monitoring.sources import Sources
 from tests.simulator.recommended import RecommendedShop, pod_spec
 from tests.sources.kubelet.fake import FakeKubelet, FakeKubelets
 
@@ -32,3 +34,25 @@ def test_no_repair_goes_to_an_overloaded_node(monkeypatch, error):
         kubelets["n1"].error = kubelets["n2"].error = ""
         kubelets["n2"].system = 0.5
         assert shop.until(has_moved, 420), shop.refusals
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("source", "scrape_interval"), [("prometheus", 15), ("prometheus", 60), ("metrics-server", 15), ("kubelet", 15)]
+)
+def test_a_repair_waits_no_longer_than_the_signals_of_a_new_leader_fail(monkeypatch, source, scrape_interval):
+    with RecommendedShop(nodes=2, cores=4) as shop:
+        sources = Sources(shop.cluster, monkeypatch, scrape_interval=scrape_interval)
+        shop.deploy("web", "n1", uses=0.1, spec=pod_spec())
+        shop.cluster.run(600)
+        shop.enforce(preset="recommended-v2", signals={"source": source})
+        shop.edit("n1", spec={"taints": [{"key": "reserved", "effect": "NoSchedule"}]})
+        assert not shop.until(shop.records, 170)  # the repair is due after three minutes
+
+        with monkeypatch.context() as outage:
+            outage.setattr(sources.network, "carry", lambda _: Loss.OVERLOADED)
+            shop.restart()
+            assert not shop.until(shop.records, 30)
+
+        assert "unknown-load" in shop.refusals
+        assert shop.until(shop.records, 45), shop.refusals  # the kubelets' first rate takes two polls
