@@ -10,14 +10,14 @@ from extender.state import decode_report
 from policies.model.enforcing import enforcing_in
 from policies.values.status import CauseKind, State, Status
 from simulator.kube.faults import Fail
-from simulator.kube.objects import Failure
+from simulator.kube.objects import Failure, timestamp
 from simulator.kube.rbac import Grant, Rights
 from tests.descheduler.builders import make_policy
 from tests.descheduler.cycles import hot
 from tests.descheduler.moves.test_controls import forbid_leases, kill_extender, pause, reject
 from tests.descheduler.process.test_process_running import runner
 from tests.descheduler.site import CPU, OWN, Site, policy
-from tests.raw import raw_namespace
+from tests.raw import raw_namespace, raw_node
 
 
 def quiet():
@@ -93,6 +93,15 @@ def test_a_cycle_without_candidates_reports_its_state(change, state, cause):
     assert cause in status["cause"]
     assert [one["type"].lower() for one in status["conditions"] if one["status"] == "True"] == [state.replace("-", "")]
     assert (process.count("state", state=state), process.count("state", state="acting")) == (1, state == "acting")
+
+
+def test_an_overloaded_node_that_has_just_joined_is_no_sign_of_lost_history():
+    site = quiet()
+    hot_for_a_minute(before=None)(site)
+    ready = {"type": "Ready", "status": "True", "lastTransitionTime": timestamp(site.clock.now() - 90)}
+    site.server.put(site.server.find("nodes", "n1") | {"status": raw_node("n1")["status"] | {"conditions": [ready]}})
+
+    assert site.process().run().status.state == "acting"
 
 
 def test_a_policy_without_signals_is_not_blind():

@@ -325,6 +325,27 @@ def test_a_late_part_fails_the_query_and_makes_parts_smaller(large, error):
     assert len(site.compare(source, query, 62)) > before
 
 
+@pytest.mark.parametrize("name", ["cpu.node", "memory.node"])
+def test_the_other_parts_still_answer_for_their_nodes(large, name):
+    site, source = large
+    query = site.queries[name]
+    for at in (17, 62):  # the second is answered by the short form
+        site.compare(source, query, at)
+    whole, parts = values(source.instant(query, START + 62)), itertools.count()
+
+    def fail_first_part(text):
+        if 'instance=~"' in text and next(parts) == 0:
+            raise QueryRefused(503, "busy")
+
+    site.before = fail_first_part
+    with pytest.raises(QueryRefused) as failure:
+        source.instant(query, START + 62)
+
+    answered = values(failure.value.answered)
+    assert len(whole) / 2 <= len(answered) < len(whole)
+    assert all(series in whole for series in answered)
+
+
 def test_a_late_survey_costs_no_reading_and_is_not_repeated_soon(site):
     site.node(0)
     source, site.before = site.sparing(20), failing(SourceTimedOut("late"), at="machine_memory_bytes")
