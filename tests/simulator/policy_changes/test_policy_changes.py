@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 SEED = int(os.environ.get("POLICY_CHANGES_SEED", "1"))
 POLICIES = 10
 SCRAPE_INTERVALS = (15, 30, 60)
-PODS_COME_OF_AGE = 300
+BEFORE_THE_START = 900  # Prometheus must have the past that the longest `descheduleAfter` asks for
 UNDER_THE_OLD_POLICY = 120
 SETTLING_TIME = 120
 ROUNDING = 0.001
@@ -31,7 +31,7 @@ RELIEF_TIME = {15: 330, 30: 420, 60: 600}  # by scrape interval
 def behaviour(folder, monkeypatch, *, old, new, scrape_interval):
     """Return all answers. With `old` as None, the services start with the new policy."""
     with Installation(folder / "policy.yaml", monkeypatch, scrape_interval=scrape_interval) as installation:
-        installation.wait(PODS_COME_OF_AGE)
+        installation.wait(BEFORE_THE_START)
         if old is None:
             installation.wait(UNDER_THE_OLD_POLICY)
             installation.start(new)
