@@ -47,6 +47,8 @@ class MetricsServerReader:
         self._troubles = QueryErrorLog()
         self._past: dict[str, SampleLog[UsageSample]] = {}
         self._polled_at = -math.inf
+        self._measured_since = math.inf
+        self._is_answered = False  # whether the last poll brought any node's sample
         self._lock = threading.Lock()
 
     def latest(self, at: float) -> SignalHistory:
@@ -54,14 +56,16 @@ class MetricsServerReader:
         return self.history(at, span=0.0)
 
     def history(self, at: float, *, span: float) -> SignalHistory:
-        """Return node signals over a span, from the samples collected by earlier calls."""
+        """Return node signals over a span, which begins no earlier than the first sample that this reader has seen."""
         self._poll_nodes(at)
         step = self._policy.signals.step
-        times = evaluation_times(at, span=span, step=step)
+        times = evaluation_times(at, span=min(span, max(0.0, at - self._measured_since)), step=step)
         resources = {name: ResourceReadings(node=self._nodes(name, times)) for name in self._policy.signals.resources}
         failures = self.failures()
         with self._lock:
             fresh = any(at - one.newest <= self._policy.signals.stale_after for one in self._past.values())
+        if fresh and not self._is_answered:  # a failed poll is no trouble while the last samples are fresh
+            failures.pop(_NODES, None)
         lost = "" if fresh else failures.get(_NODES, "")
         return SignalHistory(times=times, step=step, resources=resources, failures=failures, lost=lost)
 
@@ -104,9 +108,12 @@ class MetricsServerReader:
         with self._lock:
             if is_clock_set_back(at, last_poll=self._polled_at, stale_after=self._policy.signals.stale_after):
                 self._past = {}
+                self._measured_since = math.inf
             self._polled_at = at
+            self._is_answered = bool(uses)
             for use in uses:
                 self._past.setdefault(use.name, SampleLog()).add(use, at=use.at, keep_from=keep_from)
+                self._measured_since = min(self._measured_since, use.at)
             nodes = self._inventory().nodes
             # As in Prometheus, a series that has ended is stale first and missing later.
             self._past = {name: one for name, one in self._past.items() if name in nodes and one.newest >= keep_from}

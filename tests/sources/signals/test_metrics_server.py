@@ -85,8 +85,17 @@ def test_history_is_what_was_seen_so_far(reader: MetricsServerReader, api: Metri
 
     grid = reader.history(AT, span=45.0).resources["cpu"].node
 
-    assert [Freshness(int(state)) for state in grid.states[0]] == [Freshness.MISSING, *[Freshness.FRESH] * 3]
-    assert grid.values[0, 1:].tolist() == [0.25, 0.5, 0.75]
+    assert [Freshness(int(state)) for state in grid.states[0]] == [Freshness.FRESH] * 3
+    assert grid.values[0].tolist() == [0.25, 0.5, 0.75]
+
+
+def test_failed_poll_is_no_failure_while_the_samples_are_fresh(reader: MetricsServerReader, api: Metrics) -> None:
+    api.lists[NODES_PATH] = [use("n1", "1", at=AT)]
+    reader.latest(AT)
+    api.down = True
+
+    assert reader.latest(AT + 60).failures == {}
+    assert reader.latest(AT + 75).failures.keys() == {"metrics-server nodes"}
 
 
 def test_sample_that_does_not_change_grows_old(reader: MetricsServerReader, api: Metrics) -> None:
