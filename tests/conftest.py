@@ -36,7 +36,8 @@ def _root_logger_as_found():
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Forbid tests to skip in CI."""
+    """Fail tests in which a service has an incident, and forbid tests to skip in CI."""
+    config.pluginmanager.import_plugin("tests.incidents")
     if os.environ.get("CI") == "true":
         config.pluginmanager.import_plugin("tests.skips")
 

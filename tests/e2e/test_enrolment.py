@@ -2,7 +2,6 @@
 
 import json
 import os
-import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -15,6 +14,7 @@ from controlplane import configs, objects
 from controlplane.api import ApiRefusedError
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.objects import PodShape
+from controlplane.processes import Command
 from controlplane.waiting import wait_until
 from launching.services import BAYPLAN, DIRECT
 from policies.values.enrolment import ENROLL
@@ -60,7 +60,9 @@ class Site:
         file = self.plane.run.write("policy.yaml", json.dumps(POLICY))
         command = [BAYPLAN, "descheduler", "run", "--once", f"--policy={file}"]
         command.append(f"--kubeconfig={self.plane.kubeconfig('descheduler', self.token)}")
-        self.log = subprocess.run(command, capture_output=True, text=True, check=False, env=os.environ | DIRECT).stderr
+        with self.plane.run.program(Command(name="enrolling-run", arguments=command, environment=DIRECT)) as program:
+            program.wait_ended(100)
+        self.log = program.tail()
         return self.api.get(enrolments_path(NAMESPACE, NAME))["status"]
 
     def until_it_works(self):

@@ -1,10 +1,11 @@
 """A reader with only the README goes from nothing to all that it promises, within the times that it gives.
 
 The cluster has every trouble from the start, each in a pool of its own. Once Bayplan is installed, nothing is
-back-dated, restarted or labelled.
+back-dated, restarted or labelled. Prometheus has one sample a minute, as with its community chart.
 """
 
 import contextlib
+import itertools
 import re
 import textwrap
 import time
@@ -44,6 +45,7 @@ OVERLOADED, SLOW, UNLISTED, WITH_CHECKOUT, WITH_DNS = (f"node-{number}" for numb
 ASSESS, INSTALL, ENFORCE = guide.quick_start()
 STATUS, DOCTOR = "bayplan status", "bayplan doctor"
 TO_OBSERVE, TO_ACT, TO_CURE = 180, 120, 300  # the README's minutes
+SCRAPE_INTERVAL = 60
 _CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
 
 
@@ -63,9 +65,17 @@ def reader(layout, binaries, tmp_path):
         if not managed:
             add_static_scheduler(cluster)
         add_workloads(cluster)
-        stack.enter_context(cluster.prometheus())
+        cluster.kubelets.usage.sample_interval = SCRAPE_INTERVAL
+        prometheus = stack.enter_context(cluster.prometheus())
         pods = stack.enter_context(Observer(cluster.api, "/api/v1/pods"))
         yield Reader(Installation(cluster, guide.Checkout(tmp_path, cluster.plane)), pods)
+        assert seconds_between_samples(prometheus) == {SCRAPE_INTERVAL}
+
+
+def seconds_between_samples(prometheus):
+    """Return the intervals of one series in the last hour, which covers both the back-filled past and the walk."""
+    samples = prometheus.samples(f'machine_memory_bytes{{node="{OVERLOADED}"}}[1h]')
+    return {later - earlier for (earlier, _), (later, _) in itertools.pairwise(samples)}
 
 
 def pool_label(pool):

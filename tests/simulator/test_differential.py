@@ -166,7 +166,7 @@ def test_a_plan_may_only_take_one_spare_replica_that_cannot_surge(case, name):
 def test_command_counts_exceptions_and_fails_on_anything_else(monkeypatch, capsys, findings, code):
     known = (KnownFinding("unseen notice", "web-0 loses 5 s"),)
     result = Judgement(findings=findings, exceptions=known, counts=Counter(), timeline="what happened")
-    monkeypatch.setattr(command, "play_seeds", lambda *_, **__: [(1, result)])
+    monkeypatch.setattr(command, "play_seeds", lambda *_, **__: [(1, result, [])])
 
     assert command.main(["--timeline"]) == code
     printed = capsys.readouterr().out

@@ -108,7 +108,7 @@ RESULTS = {
 
 
 def exit_code(monkeypatch, command, result):
-    monkeypatch.setattr(command, "play_seeds", lambda _, seeds, **__: [(seed, result) for seed in seeds])
+    monkeypatch.setattr(command, "play_seeds", lambda _, seeds, **__: [(seed, result, []) for seed in seeds])
     return command.main(["--runs", "2"])
 
 

@@ -16,6 +16,7 @@ from pathlib import Path
 from types import FrameType, TracebackType
 from typing import Self, TextIO
 
+from controlplane.incidents.service_logs import ServiceLogs
 from controlplane.waiting import wait_until
 
 # Below Linux' ephemeral range (32768 and up): no outgoing connection can take a port between the check and its use.
@@ -147,6 +148,7 @@ class Program:
         self.log = logs / f"{command.name}.log"
         self._guard = guard
         self._process: subprocess.Popen[bytes] | None = None
+        self._stopped_with: int | None = None
 
     def __enter__(self) -> Self:
         try:
@@ -176,6 +178,12 @@ class Program:
     def exit_code(self) -> int | None:
         """The exit code if the process exited by itself, otherwise None."""
         return None if self._process is None else self._process.poll()
+
+    @property
+    def last_exit_code(self) -> int | None:
+        """The same, but also after `stop` or `kill`. A signal gives its negative number."""
+        process = self._process
+        return self._stopped_with if process is None else process.poll()
 
     def start(self) -> None:
         """Start the process with setsid, so that Ctrl-C reaches only the parent, which shuts down in order."""
@@ -236,7 +244,7 @@ class Program:
         if self._process is None:
             return
         self._signal_all(signal.SIGKILL)
-        self._process.wait()
+        self._stopped_with = self._process.wait()
         self._guard.ended(self._process.pid)
         self._process = None
 
@@ -282,6 +290,7 @@ class RunSandbox:
         self.folder = Path(tempfile.mkdtemp(prefix="bayplan-run-"))
         self._ports = PortClaims()
         self._guard = ProcessWatchdog(*([] if keep else [self.folder]))
+        self.service_logs = ServiceLogs()
 
     def __enter__(self) -> Self:
         return self
@@ -293,6 +302,7 @@ class RunSandbox:
 
     def close(self) -> None:
         """Kill what is still running, give the ports back, remove the folder."""
+        self.service_logs.close()
         self._guard.close()
         self._ports.close()
 
@@ -321,8 +331,10 @@ class RunSandbox:
         return path
 
     def program(self, command: Command) -> Program:
-        """Return a program of this run, not started yet."""
-        return Program(command, logs=self.subfolder("logs"), guard=self._guard)
+        """Return a program of this run, not started yet. If it is one of Bayplan's services, its log is followed."""
+        program = Program(command, logs=self.subfolder("logs"), guard=self._guard)
+        self.service_logs.follow_program(program, command.arguments)
+        return program
 
 
 @contextlib.contextmanager

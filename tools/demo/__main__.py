@@ -9,6 +9,7 @@ from rich.console import Console
 
 from controlplane.api import ApiRefusedError
 from controlplane.build import BuildError, ToolchainError
+from controlplane.incidents.collecting import IncidentError, collecting, fail_on
 from controlplane.processes import ProgramError
 from controlplane.waiting import NotInTimeError
 from demo import display
@@ -28,11 +29,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = parser.parse_args(arguments)
     console, clock = display.console(), DemoClock()
     try:
-        found = _run(console, clock, plain=given.plain, keep=given.keep)
+        with collecting() as collector:
+            found = _run(console, clock, plain=given.plain, keep=given.keep)
+            fail_on(collector.take(), during="the demo")
     except KeyboardInterrupt:
         console.print("interrupted; all processes have been stopped")
         return _INTERRUPTED
-    except (BuildError, ToolchainError, ProgramError, NotInTimeError, ApiRefusedError, OSError) as error:
+    except (BuildError, ToolchainError, ProgramError, NotInTimeError, IncidentError, ApiRefusedError, OSError) as error:
         console.print(f"the demo failed: {error}", markup=False)
         return 1
     console.print(display.ending(found))

@@ -9,6 +9,7 @@ from typing import Final
 
 import click
 
+from controlplane.incidents.collecting import IncidentError
 from evaluation import pages, preset_changes, runner
 from evaluation.autoscaled import runs as autoscaled
 from evaluation.contention import plots, runs, tables
@@ -71,7 +72,7 @@ def main(  # noqa: PLR0913  # one for each option
                 _commit(count, [RESULTS, pages.DOCS / "evaluation.md", pages.DOCS / "evaluation"])
             _status(chosen)
             done += 1
-    except (ResultsError, subprocess.CalledProcessError) as error:
+    except (IncidentError, ResultsError, subprocess.CalledProcessError) as error:
         raise click.ClickException(str(error)) from error
 
 

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from bench.results import machine_facts
 from evaluation.experiments import Experiment, RunResult, load, save
+from evaluation.incidents import failing_on_incidents
 
 
 def run_piece(
@@ -24,6 +25,9 @@ def run_piece(
     """Run in order until the next run is not expected to end within `seconds`; return how many ran.
 
     The first run always starts, so every piece makes progress.
+
+    Raises:
+        IncidentError: a service crashed or was blind in a run, whose figures are therefore not saved.
     """
     environment, began = describe_environment(), clock()
     count, costs = 0, 0.0
@@ -33,7 +37,8 @@ def run_piece(
             if count and (clock() - began) * (1 + run.cost / costs) > seconds:
                 return count
             before = _processor_time()
-            figures = experiment.measure(run)
+            with failing_on_incidents(f"{experiment.name}: {run}"):
+                figures = experiment.measure(run)
             took = _processor_time() - before
             gc.collect()  # a run's large arrays may hang on a few objects in a cycle
             save(experiment, RunResult(run=run, figures=figures, seconds=took, environment=environment), folder)

@@ -4,7 +4,10 @@ import gc
 import logging
 from collections.abc import Callable, Iterator
 from concurrent.futures import ProcessPoolExecutor
+from functools import partial
 from typing import Final, TypeVar
+
+from evaluation.incidents import watching
 
 _Result = TypeVar("_Result")
 _COLLECT_AFTER: Final = 50_000  # allocations; a run keeps its whole history, which each full collection would walk
@@ -12,10 +15,16 @@ _COLLECT_AFTER: Final = 50_000  # allocations; a run keeps its whole history, wh
 
 def play_seeds(
     play: Callable[[int], _Result], seeds: range, *, jobs: int | None, log: bool
-) -> Iterator[tuple[int, _Result]]:
-    """Yield each seed with its result, in order. With `log`, the services' logs are printed."""
+) -> Iterator[tuple[int, _Result, list[str]]]:
+    """Yield each seed with its result and its services' incidents, in order. With `log`, their logs are printed."""
     with ProcessPoolExecutor(jobs, initializer=_prepare, initargs=(logging.INFO if log else logging.CRITICAL,)) as pool:
-        yield from zip(seeds, pool.map(play, seeds), strict=True)
+        yield from pool.map(partial(_play_watched, play), seeds)
+
+
+def _play_watched(play: Callable[[int], _Result], seed: int) -> tuple[int, _Result, list[str]]:
+    with watching() as collector:
+        result = play(seed)
+        return seed, result, [str(incident) for incident in collector.take()]
 
 
 def _prepare(level: int) -> None:

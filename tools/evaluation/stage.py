@@ -9,6 +9,8 @@ from typing import Any, Final
 
 import yaml
 
+from controlplane.incidents.collecting import excusing
+from evaluation.crashes.processes import DEAD, EXPLAINED_BY_DEATH
 from simulator.autoscaling.nodes import ClusterAutoscaler, NodeGroup
 from simulator.cluster import SimulatedCluster, deployment, node
 from simulator.controllers.standard import Kubelets, standard_controllers
@@ -214,12 +216,13 @@ class Stage:
         """End the descheduler as SIGKILL would: nothing that it does on its way out reaches the cluster."""
         killed, self.cluster.descheduler, self._alive = self.cluster.descheduler, None, ""
         if killed is not None:
-            killed.close()
+            with excusing(*EXPLAINED_BY_DEATH):
+                killed.close()
 
     def meet(self, call: RecordedCall, serve: Serve, **_: Any) -> ApiResponse:  # noqa: ANN401  # the fault protocol
         """Serve a call of a descheduler, unless that process is dead."""
         if call.user != self._alive:
-            raise Unreachable("the process is dead")
+            raise Unreachable(DEAD)
         return self.on_call(call, serve)
 
     def run(self, seconds: float) -> None:

@@ -145,7 +145,7 @@ class HostedCluster:
                 self.api.create(services, service)
                 try:
                     wait_until(lambda: prometheus.query("up == 1"), "the first scrape", interval=0.2)
-                    yield
+                    yield prometheus
                 finally:
                     self.api.delete(f"{services}/prometheus")
 

@@ -22,7 +22,7 @@ _RESERVED = GI
 _SYSTEM_CORES = 0.02
 _PRESSURE_FROM = 0.85
 _PAST, _PAST_STEP = 25 * 3600, 30
-_RECENT, _STEP = 2400, 5  # samples are closer in these last seconds
+_RECENT = 2400  # samples may be closer in these last seconds
 SERVICE = "frontend"  # its pods have a latency histogram: p99 is 99 ms, but 400 ms on a busy node
 _BUSY_FROM, _REQUESTS, _SLOW_REQUESTS = 0.75, 40, 1  # a share of the node; per second
 _ANNOTATION = "controlplane.test/uses"
@@ -65,10 +65,14 @@ class NodeSample:
 
 
 class Usage:
-    """Every pod's stay on the nodes, which have these addresses and were booted at `boot`."""
+    """Every pod's stay on the nodes, which have these addresses and were booted at `boot`.
+
+    Prometheus gets a sample of each series every `sample_interval` seconds.
+    """
 
     def __init__(self, addresses, *, boot):
         self.addresses, self.boot = addresses, boot
+        self.sample_interval = 5
         self._has_psi = PRESSURE.present
         self._stays = {}
         self._lock = threading.Lock()
@@ -79,7 +83,8 @@ class Usage:
 
     def past_moments(self, last):
         """Return the times of the last day's samples."""
-        return [*range(last - _PAST, last - _RECENT, _PAST_STEP), *range(last - _RECENT, last + 1, _STEP)]
+        earlier = range(last - _PAST, last - _RECENT, max(_PAST_STEP, self.sample_interval))
+        return [*earlier, *range(last - _RECENT, last + 1, self.sample_interval)]
 
     def start(self, pod, at):
         """Note that a pod began to run."""
@@ -196,7 +201,8 @@ class Usage:
         A scrape gets the samples that Prometheus lacks, with their times, so that a slow start leaves no gap. They
         arrive up to a scrape late, as by remote write.
         """
-        last = int(time.time()) // _STEP * _STEP
+        interval = self.sample_interval
+        last = int(time.time()) // interval * interval
         file = folder.with_suffix(".txt")
         lines = (f"{series} {value} {at}\n" for at in self.past_moments(last) for series, value in self.series(at))
         file.write_text("".join(lines) + "# EOF\n")
@@ -206,7 +212,7 @@ class Usage:
 
         def exposition(now):
             nonlocal last
-            new = range(last + _STEP, int(now) + 1, _STEP)
+            new = range(last + interval, int(now) + 1, interval)
             last = max(new, default=last)
             return "".join(f"{series} {value} {at * 1000}\n" for at in new for series, value in self.series(at))
 

@@ -13,6 +13,7 @@ from pathlib import Path
 from controlplane import build, configs, objects
 from controlplane.cluster import ControlPlane, ControlPlaneOptions
 from controlplane.exporter import Exporter
+from controlplane.incidents.pod_logs import following_pod_logs
 from controlplane.nodes import images, machine, software
 from controlplane.nodes.namespaced import NamespacedNode, NamespacedShape, NodeUsage
 from controlplane.nodes.node import BRIDGE, GATEWAY, RealNode
@@ -148,7 +149,8 @@ def real_cluster(
             node.join()
         cluster.wait_ready()
         plane.add_nodes(options.nodes, prefix="kwok")
-        yield cluster
+        with following_pod_logs(plane.run, [node.root for node in nodes]):
+            yield cluster
 
 
 def _admitting(numbers: range, options: ControlPlaneOptions) -> ControlPlaneOptions:

@@ -20,8 +20,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--jobs", type=int, help="runs at once (default: one per core)")
     given = parser.parse_args(arguments)
     seeds, tally = range(given.seed, given.seed + given.runs), Tally()
-    for seed, result in play_seeds(partial(run, swaps=given.swaps), seeds, jobs=given.jobs, log=given.log):
-        tally.add(seed, result.findings, result.known, result.counts)
+    play = partial(run, swaps=given.swaps)
+    for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
+        tally.add(seed, [*result.findings, *incidents], result.known, result.counts)
     return tally.finish()
 
 

@@ -9,6 +9,7 @@ from functools import partial
 from math import inf
 from typing import Final
 
+from controlplane.incidents.kinds import Expectation, IncidentKind
 from controlplane.observer import AuditedRequest
 from evaluation.known.evidence import AuditedWrite
 from simulator.clock import CooperativeThreads, ManualClock
@@ -24,6 +25,13 @@ _FATES: Final = ("killed before", "killed after", "no answer", "no answer, then 
 _MOVING: Final = frozenset({"pods", "evictionrecords", "placementplans", "evictionholds"})
 _KEEPER: Final = "holds"  # the name of its thread
 MOST_WRITES: Final = 12
+DEAD: Final = "the process is dead"
+# A simulated process runs on for a moment after it is killed, and all its calls fail with that text.
+# No other call does, so this excuses neither a living process nor any other exception.
+EXPLAINED_BY_DEATH: Final = (
+    Expectation(IncidentKind.BLIND, DEAD),
+    Expectation(IncidentKind.TRACEBACK, f"Unreachable: {DEAD}"),
+)
 
 
 @dataclass
@@ -140,7 +148,7 @@ class Deschedulers:
             if life.writes_left == 0:
                 return self._fail(life, logged, timeout)
         if life.dead:
-            raise Unreachable("the process is dead")
+            raise Unreachable(DEAD)
         return logged()
 
     def _fail(self, life: _Life, serve: Serve, timeout: float) -> ApiResponse:

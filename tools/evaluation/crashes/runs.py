@@ -13,6 +13,7 @@ import yaml
 
 from controlplane.findings import Finding, left_behind
 from controlplane.holds import HOLD_KINDS, HoldRules, audit_holds, held_pods
+from controlplane.incidents.collecting import excusing
 from controlplane.judge import AuditRules, audit_evictions
 from controlplane.observer import ObjectRevision
 from controlplane.soak.leftovers import is_open
@@ -22,7 +23,7 @@ from evaluation.crashes.disturbances import LASTS, Disturbances
 from evaluation.crashes.drains import DRAIN, Drainer
 from evaluation.crashes.fences import Fence
 from evaluation.crashes.late_undos import GIVE_BACK
-from evaluation.crashes.processes import LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
+from evaluation.crashes.processes import EXPLAINED_BY_DEATH, LONGEST_OUTAGE, MOST_WRITES, Deschedulers, RequestLog
 from evaluation.crashes.webhooks import Webhooks
 from evaluation.known.causes import KnownFinding, triage
 from evaluation.known.evidence import Evidence
@@ -95,6 +96,7 @@ class _History:
             self.changes.append(ObjectRevision(change.version, change.kind.name, change.now, gone, self.clock.now()))
 
 
+@excusing(*EXPLAINED_BY_DEATH)
 def run(seed: int, *, swaps: bool = False, full_capacity: bool = False) -> CrashRun:
     """Run until the trouble has passed and the cluster is at rest, then audit all that happened.
 

@@ -22,10 +22,11 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--jobs", type=int, help="seeds at once (default: one per core)")
     given = parser.parse_args(arguments)
     seeds, tally = range(given.seed, given.seed + given.runs), Tally()
-    for seed, result in play_seeds(partial(judge_seed, preset=given.preset), seeds, jobs=given.jobs, log=given.log):
+    play = partial(judge_seed, preset=given.preset)
+    for seed, result, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         if given.timeline:
             print(result.timeline)
-        tally.add(seed, result.findings, result.exceptions, result.counts)
+        tally.add(seed, [*result.findings, *incidents], result.exceptions, result.counts)
     return tally.finish()
 
 

@@ -1,4 +1,7 @@
-"""Compare the gain that Bayplan claims with the true one. Exits with 1 if any claim is over a fifth too high."""
+"""Compare the gain that Bayplan claims with the true one.
+
+Exits with 1 if any claim is over a fifth too high, or if a service had an incident.
+"""
 
 import argparse
 import sys
@@ -21,16 +24,21 @@ def main(arguments: Sequence[str] | None = None) -> int:
     given = parser.parse_args(arguments)
     seeds, found = range(given.seed, given.seed + given.runs), defaultdict[str, list[Claim]](list)
     print("seconds claimed/true: overload and objectives when enforcing, then when observing; ! is too high")
-    for seed, claims in play_seeds(partial(judge_seed, minutes=given.minutes), seeds, jobs=given.jobs, log=False):
+    play = partial(judge_seed, minutes=given.minutes)
+    had_incident = False
+    for seed, claims, incidents in play_seeds(play, seeds, jobs=given.jobs, log=False):
         cells = (f"{one.claimed:6.0f}/{one.true:<6.0f}{'!' if one.is_too_high else ' '}" for one in claims)
         print(f"{seed:4} {kind_of(seed):11} {layout_of(seed):14}", *cells, flush=True)
+        for incident in incidents:
+            print(f"seed {seed}: {incident}")
+            had_incident = True
         for one in claims:
             found[f"{one.figure}, {one.mode}"].append(one)
     for name, claims in found.items():
         claimed, true = sum(one.claimed for one in claims), sum(one.true for one in claims)
         share, too_high = f" ({claimed / true:.0%})" if true > 0 else "", sum(one.is_too_high for one in claims)
         print(f"{name}: {claimed:.0f} of {true:.0f} claimed{share}; too high in {too_high} runs")
-    return int(any(one.is_too_high for claims in found.values() for one in claims))
+    return int(had_incident or any(one.is_too_high for claims in found.values() for one in claims))
 
 
 if __name__ == "__main__":

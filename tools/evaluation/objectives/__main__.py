@@ -4,7 +4,9 @@ import gc
 
 import click
 
+from controlplane.incidents.collecting import IncidentError
 from evaluation.experiments import ExperimentRun, ResultsError
+from evaluation.incidents import failing_on_incidents
 from evaluation.objectives.runs import ARMS, HOURS, measure
 from evaluation.recorded.traces import TRACES
 
@@ -18,8 +20,9 @@ def main(*, arm: str, trace: str, seed: int, hours: float) -> None:
     """Play one arm on one trace."""
     run = ExperimentRun(settings={"arm": arm, "hours": hours, "trace": trace}, seed=seed)
     try:
-        figures = measure(run)
-    except ResultsError as error:
+        with failing_on_incidents(str(run)):
+            figures = measure(run)
+    except (IncidentError, ResultsError) as error:
         raise click.ClickException(str(error)) from error
     click.echo(f"{run}: {' '.join(f'{name}={value:.4g}' for name, value in figures.items())}")
 

@@ -5,6 +5,7 @@ from collections.abc import Sequence
 import click
 
 from evaluation.experiments import ExperimentRun, ResultsError
+from evaluation.incidents import failing_on_incidents
 from evaluation.seating.runs import CLUSTERS, LAYOUTS, draw_case, measure
 
 
@@ -23,7 +24,8 @@ def main(*, cluster: str, seeds: Sequence[int], layout: str) -> None:
             click.echo(f"app{index}: {app}")
         click.echo(f"waiting: {case.waiting}, on nodes of {case.node}")
         run = ExperimentRun(settings={"cluster": cluster, "layout": layout}, seed=seed)
-        click.echo(f"{run}: {measure(run, click.echo)}")
+        with failing_on_incidents(str(run)):
+            click.echo(f"{run}: {measure(run, click.echo)}")
 
 
 if __name__ == "__main__":

@@ -34,14 +34,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
     # A worker that is not forked cannot import a function from `__main__`.
     runner: Callable[..., Soak | SoakPair] = run if given.no_comparison else run_pair
     play = partial(runner, minutes=given.minutes, steering=given.steering, preset=given.preset)
-    for seed, played in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
+    for seed, played, incidents in play_seeds(play, seeds, jobs=given.jobs, log=given.log):
         lines = [*played.story] if given.story else []
         if isinstance(played, SoakPair):
             pairs.append(played)
             lines += (f"note: {one}" for one in played.setbacks())
         for line in lines:
             print(f"seed {seed}: {line}")
-        tally.add(seed, played.findings, played.known, played.counts)
+        tally.add(seed, [*played.findings, *incidents], played.known, played.counts)
     for total in totals(pairs) if pairs else ():
         print(f"goal {'met' if total.met else 'missed'}: {total.text}")
     return tally.finish()

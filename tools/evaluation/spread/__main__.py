@@ -29,9 +29,12 @@ def main(arguments: Sequence[str] | None = None) -> int:
     seeds = range(options.seed, options.seed + options.runs)
     play = partial(judge_seed, with_drain_webhook=not options.no_drain_webhook)
     judgements = []
-    for seed, judgement in play_seeds(play, seeds, jobs=options.jobs, log=options.log):
-        print(f"seed {seed}: {'failed' if judgement.findings else 'passed'} ({judgement.scene})")
-        for finding in judgement.findings:
+    had_incident = False
+    for seed, judgement, incidents in play_seeds(play, seeds, jobs=options.jobs, log=options.log):
+        findings = [*judgement.findings, *incidents]
+        had_incident = had_incident or bool(incidents)
+        print(f"seed {seed}: {'failed' if findings else 'passed'} ({judgement.scene})")
+        for finding in findings:
             print(f"  FINDING: {finding}")
         if options.details:
             _print_details(judgement)
@@ -41,7 +44,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     failed_seeds = {judgement.scene.seed for judgement in judgements if judgement.findings}
     for seed in sorted(failed_seeds & _KNOWN_TO_FAIL):
         print(f"seed {seed} is known to fail; see docs/testing.md")
-    return 1 if failed_seeds - _KNOWN_TO_FAIL else 0
+    return 1 if had_incident or failed_seeds - _KNOWN_TO_FAIL else 0
 
 
 def _print_details(judgement: Judgement) -> None:
