@@ -16,9 +16,8 @@ from controlplane.incidents.log_lines import TRACEBACK_HEAD, incidents_in
 from evaluation.incidents import watching
 
 _COLLECTOR = pytest.StashKey[Collector]()
-_SHIPPED_FRAME = re.compile(
-    rf'File "{re.escape(str(Path(__file__).parents[1]))}/(descheduler|extender|sources|webhook)/'
-)
+_CHECKOUT = re.escape(str(Path(__file__).parents[1]))
+_SHIPPED_FRAME = re.compile(rf'File "{_CHECKOUT}/(descheduler|extender|sources|webhook)/')
 _LONGEST_SUGGESTION = 70
 
 
