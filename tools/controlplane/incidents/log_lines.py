@@ -30,7 +30,7 @@ def incidents_in(text: str) -> Iterator[Incident]:
     last_warning = ""
     for entry in _entries(text):
         if entry.message.startswith(_BLIND):
-            # Earlier releases name the cause only in the warning before this line.
+            # A single run may name the cause only in the warning before this line.
             cause = entry.message.removeprefix(_BLIND).lstrip(": ") or last_warning
             # The descheduler logs this at the level INFO while it warms up, and repeats it as a warning if it lasts.
             if not is_normal_blindness(cause, warming_up=entry.level == "info"):
@@ -62,12 +62,9 @@ def _parse(line: str) -> _Entry | None:
         return None
     try:
         fields = json.loads(line)
-        entry = _Entry(fields["level"], fields["logger"], fields["message"], fields.get("exception", "").splitlines())
+        return _Entry(fields["level"], fields["logger"], fields["message"], fields.get("exception", "").splitlines())
     except (ValueError, KeyError):  # other output, such as the decisions that a single run prints
         return None
-    if "cause" in fields:
-        entry.message += f": {fields['cause']}"
-    return entry
 
 
 def _traceback_of(entry: _Entry) -> Incident:
