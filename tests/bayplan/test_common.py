@@ -250,6 +250,7 @@ def test_json_line_stays_one_line_of_json_whatever_is_logged() -> None:
 
 
 @pytest.mark.parametrize("log_format", LogFormat)
+@pytest.mark.expects_traceback("RuntimeError: lost")
 def test_traceback_is_kept(log_format: LogFormat, stream: io.StringIO) -> None:
     set_up_logging(LogLevel.INFO, log_format, stream=stream)
 

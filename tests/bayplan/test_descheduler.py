@@ -95,6 +95,7 @@ def test_no_way_to_the_api_ends_with_its_own_code(
     assert result.exit_code == Exit.UNREACHABLE
 
 
+@pytest.mark.expects_blind("cannot be reached: Connection refused")
 def test_a_single_run_without_signals_evicts_nobody_and_says_why(
     policy: Callable[[str], Path], capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -112,6 +113,7 @@ def test_a_single_run_without_signals_evicts_nobody_and_says_why(
     assert server.calls.of("create", "pods/eviction") == []
 
 
+@pytest.mark.expects_blind("cannot be reached: Connection refused")
 def test_a_prometheus_that_is_away_is_said_once_and_ends_a_single_run_with_its_code(
     policy: Callable[[str], Path], tmp_path: Path
 ) -> None:
@@ -133,6 +135,7 @@ def test_every_process_has_a_name_of_its_own(policy: Callable[[str], Path]) -> N
     assert first != second
 
 
+@pytest.mark.expects_traceback("Unreachable: GET /api/v1/nodes")
 def test_an_api_that_is_gone_ends_a_single_run_with_its_code(policy: Callable[[str], Path]) -> None:
     server = cluster()
     made = process(server, policy("observe"))
@@ -156,6 +159,7 @@ def test_an_expired_token_ends_a_single_run_at_once(policy: Callable[[str], Path
 
 
 @pytest.mark.parametrize("kind", ["nodes", "pods"])
+@pytest.mark.expects_blind("cannot be reached: Connection refused")
 def test_a_single_run_that_may_not_list_nodes_or_pods_ends_with_its_code(
     policy: Callable[[str], Path], kind: str
 ) -> None:
@@ -168,6 +172,7 @@ def test_a_single_run_that_may_not_list_nodes_or_pods_ends_with_its_code(
         descheduler._require_listings(result)
 
 
+@pytest.mark.expects_blind("cannot be reached: Connection refused")
 def test_a_single_run_without_another_right_does_what_it_can(policy: Callable[[str], Path]) -> None:
     server = cluster()
     server.faults.add(Fail(Failure(403, "Forbidden", "no right")), method="GET", path="/apis/apps/v1/replicasets")

@@ -99,6 +99,7 @@ def test_loop_is_blind_until_it_has_history_and_then_relieves_the_hot_node(psi):
         ("record FILE --policy", Exit.USAGE, "the kubelets cannot be recorded"),
     ],
 )
+@pytest.mark.expects_blind("the kubelet keeps no history")
 def test_command_says_why_it_has_no_signals(tmp_path, command, code, said):
     file = tmp_path / "policy.yaml"
     file.write_text(SHORT_POLICY)

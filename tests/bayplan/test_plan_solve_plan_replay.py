@@ -30,6 +30,7 @@ def kept(folder: Path, solver: ScriptedSolver) -> str:
 
 
 @pytest.mark.parametrize("solver", ["bayplan", "repaired"])
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_a_refused_answer_is_judged_again_and_the_problem_solved(tmp_path: Path, solver: str) -> None:
     result = run(kept(tmp_path, ScriptedSolver((0, 0))), "--solver", solver)
 
@@ -42,6 +43,7 @@ def test_a_refused_answer_is_judged_again_and_the_problem_solved(tmp_path: Path,
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_a_problem_is_read_as_editors_save_it(tmp_path: Path, encoding: str) -> None:
     path = Path(kept(tmp_path, ScriptedSolver((0, 0))))
     path.write_text(path.read_text() + "\r\n", encoding=encoding)
@@ -49,18 +51,21 @@ def test_a_problem_is_read_as_editors_save_it(tmp_path: Path, encoding: str) -> 
     assert "rejects the saved answer:" in run(str(path)).stdout
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_a_place_that_was_no_number_is_refused_still(tmp_path: Path) -> None:
     printed = run(kept(tmp_path, ScriptedSolver((0, 1.5)))).stdout
 
     assert "rejects the saved answer:\n  fate: large: expected null or a node index from 0 to 1, got '1.5'\n" in printed
 
 
+@pytest.mark.expects_failure("solver scripted failed")
 def test_a_solver_that_failed_had_no_wrong_answer(tmp_path: Path) -> None:
     printed = run(kept(tmp_path, ScriptedSolver((0, None), counts={"crashed": 1}))).stdout
 
     assert "accepts the saved answer\n" in printed
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted", "rejected a plan from solver command")
 def test_a_solver_that_is_wrong_again_is_refused_again(tmp_path: Path) -> None:
     policy = tmp_path / "policy.yaml"
     command = """[sh, -c, 'cat >/dev/null; echo "{\\"assignment\\": [0, 0]}"']"""
@@ -73,6 +78,7 @@ def test_a_solver_that_is_wrong_again_is_refused_again(tmp_path: Path) -> None:
     assert f"; the checker rejects the new answer: nothing-found\n  {OVERFULL}\n" in printed
 
 
+@pytest.mark.expects_failure("solver scripted failed")
 def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
     saved = protocol.decode_rejected(
         Path(kept(tmp_path, ScriptedSolver((0, None), counts={"crashed": 1}))).read_bytes()
@@ -84,6 +90,7 @@ def test_a_solver_that_fails_again_is_said_to_fail(tmp_path: Path) -> None:
     assert last.startswith("solver scripted failed on replay after 0.")
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_a_problem_that_makes_no_sense_ends_with_every_fault(tmp_path: Path) -> None:
     path = Path(kept(tmp_path, ScriptedSolver((0, 0))))
     path.write_text(path.read_text().replace('"tier":0', '"tier":3', 1).replace('"node":0', '"node":7', 1))

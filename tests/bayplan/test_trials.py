@@ -102,6 +102,7 @@ def test_a_replay_says_whether_each_policy_helped():
 @pytest.mark.parametrize(
     ("loads", "words"), [({"n1": 0.5}, "had no overload to remove"), ({}, "has an unknown effect on overload")]
 )
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "cpu.node: gave no series")
 def test_a_calm_cluster_is_told_from_one_that_was_not_measured(loads, words):
     record(Path("r.jsonl"), cluster(), past=15, values=VALUES | {"node_cpu": loads})
 
@@ -135,6 +136,7 @@ def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
     assert "no data for cpu.node" in report["differences"][0]["sides"][1]
 
 
+@pytest.mark.expects_blind("this query was not recorded")
 def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
     monkeypatch.setattr(reading, "SNAPSHOT_DURATION", 15)
     text = bayplan("replay --policy new.yaml", RELEASED / "snapshot.json").stdout

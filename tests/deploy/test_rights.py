@@ -141,6 +141,7 @@ def refused(calls: list[RecordedCall]) -> list[str]:
 @pytest.mark.parametrize(
     "kind", ["storageclasses", "persistentvolumes", "persistentvolumeclaims", "jobs", "daemonsets"]
 )
+@pytest.mark.expects_blind("could not be read: 403 Forbidden")
 def test_a_right_that_is_missing_costs_what_needs_it_and_nothing_else(kind: str) -> None:
     site = hot()
     denied = Fail(Failure(403, "Forbidden", f"{kind} is forbidden"))

@@ -74,6 +74,7 @@ def looping(cluster: ControlPlane) -> Iterator[Layout]:
     layout.remove()
 
 
+@pytest.mark.expects_blind("403 Forbidden")
 def test_without_its_binding_a_running_loop_evicts_nobody_and_with_it_one(
     looping: Layout, prometheus: PrometheusProcess, node_figures: SyntheticNodeMetrics
 ) -> None:
@@ -220,6 +221,7 @@ def test_nobody_of_ours_may_delete_a_pod_or_read_a_secret(base: Layout) -> None:
                 assert refused.value.status == 403
 
 
+@pytest.mark.expects_blind("cannot be reached")
 def test_extender_and_descheduler_work_with_their_shipped_arguments_and_rights(base: Layout) -> None:
     plane = base.plane
     pod, _ = base.wait_running("scheduler", 2)

@@ -227,6 +227,7 @@ def raw_headroom(rig: Rig, node: str) -> float:
 
 
 @pytest.mark.timeout(240)
+@pytest.mark.expects_blind("many-to-many", "cannot be reached")
 def test_nobody_is_evicted_while_a_query_fails_or_prometheus_is_down(rig: Rig) -> None:
     hot, *calm = rig.scene.nodes(4)
     pod = rig.put("taker", hot)

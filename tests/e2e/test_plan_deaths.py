@@ -6,6 +6,8 @@ The deaths of Bayplan's own processes are in `tests/descheduler/plans`.
 import time
 from collections.abc import Callable
 
+import pytest
+
 from tests.e2e import doubling
 from tests.e2e.placing import SCHEDULER
 from tests.e2e.plan_sights import phase_of, reason_of
@@ -29,6 +31,7 @@ def test_a_plan_outlives_its_scheduler(plans: Planning) -> None:
     doubling.as_planned(plans, [running.pair])
 
 
+@pytest.mark.expects_blind("could not be read")
 def test_a_plan_ends_although_the_api_server_was_gone(
     plans: Planning, record_property: Callable[[str, object], None]
 ) -> None:

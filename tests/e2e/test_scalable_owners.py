@@ -38,6 +38,7 @@ def account(services):
     return granted(services.plane, "descheduler")
 
 
+@pytest.mark.expects_blind("CloneSet/scale")
 def test_a_pod_of_a_custom_owner_goes_once_its_scale_is_readable_and_at_rest(
     scene, prometheus, node_figures, clone_sets, account
 ):

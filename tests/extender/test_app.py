@@ -122,6 +122,7 @@ def test_a_pod_that_cannot_be_read_passes_and_preempts_nobody(pod: object) -> No
     assert count(meters, "faults", verb="filter", kind="unreadable-pod") == 1
 
 
+@pytest.mark.expects_traceback("RuntimeError: lost")
 def test_an_internal_error_passes_every_node_scores_alike_and_vetoes_preemption() -> None:
     meters = RequestMetrics()
     judge = ExtenderHandler(make_state(nodes=FakeNodes(failure=RuntimeError("lost"))))
@@ -138,6 +139,7 @@ def test_an_internal_error_passes_every_node_scores_alike_and_vetoes_preemption(
     assert [count(meters, "failed_open", verb=verb) for verb in VERBS] == [1, 1, 0]
 
 
+@pytest.mark.expects_traceback("RuntimeError: lost")
 def test_a_storm_of_errors_is_logged_once_a_minute_and_counted_each_time(
     clock: ManualClock, caplog: pytest.LogCaptureFixture
 ) -> None:

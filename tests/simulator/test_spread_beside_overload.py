@@ -28,7 +28,7 @@ def test_two_replicas_that_start_together_keep_two_zones(preset, spec):
             shop.server.put(merged(node(name, cores=8, gigabytes=8), {"metadata": {"labels": {ZONE: zone}}}))
         shop.deploy("hog", "hot", uses=7.7, requests=1, annotations={NO_EVICT: "true"})
         shop.deploy("idler", "full", uses=1, requests=7)
-        shop.run(90)
+        shop.run(270)  # the descheduler needs the last three minutes of the overloaded node
         shop.cluster.install(POLICY.format(preset=preset))
         shop.run(20)
 

@@ -41,6 +41,8 @@ def divide_by_zero():
 
 @pytest.mark.parametrize("task", [divide_by_zero, lambda: None], ids=["raises", "returns"])
 @pytest.mark.parametrize(("seconds", "failing"), [(30, []), (130, ["poll"])])
+@pytest.mark.expects_traceback("ZeroDivisionError")
+@pytest.mark.expects_failure("task poll returned")
 def test_a_supervised_task_keeps_failing_after_about_a_minute(health, task, seconds, failing):
     assert supervise_for(seconds, task, health) == failing
 

@@ -52,6 +52,7 @@ def run(task: Callable[[], None], *, times: int, clock: Clock | None = None) -> 
     return stop, health
 
 
+@pytest.mark.expects_traceback("LookupError: no such berth")
 def test_failing_task_is_started_again_with_growing_pauses(caplog: pytest.LogCaptureFixture) -> None:
     stop, health = run(fail, times=12)
 
@@ -63,12 +64,14 @@ def test_failing_task_is_started_again_with_growing_pauses(caplog: pytest.LogCap
     assert "no such berth" in caplog.text
 
 
+@pytest.mark.expects_failure("task loading returned")
 def test_task_that_returns_is_started_again() -> None:
     _, health = run(lambda: None, times=2)
 
     assert health.tasks()["loading"].restarts == 2
 
 
+@pytest.mark.expects_traceback("LookupError: no such berth")
 def test_task_that_ran_long_begins_with_short_pauses_again() -> None:
     clock = ManualClock()
 

@@ -133,6 +133,7 @@ MALFORMED = [
 
 
 @pytest.mark.parametrize("body", MALFORMED, ids=range(len(MALFORMED)))
+@pytest.mark.expects_traceback("without a review (malformed)", "'str' object has no attribute 'get'")
 def test_malformed_review_is_allowed_and_counted(served, body):
     before = served.admin.metric("bayplan_webhook_failed_reviews_total")
 

@@ -12,6 +12,7 @@ from tests.descheduler.scripted import ScriptedSignals
 from tests.raw import raw_pdb, raw_pod
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_stale_signals_evict_nobody_and_show_in_metrics() -> None:
     site = hot()
     process = site.process()
@@ -26,6 +27,7 @@ def test_stale_signals_evict_nobody_and_show_in_metrics() -> None:
     assert process.count("signal_age_seconds", signal="cpu.node") == 300
 
 
+@pytest.mark.expects_blind("HTTP 503 from prometheus")
 def test_a_failing_query_evicts_nobody_and_is_named() -> None:
     site = hot()
     site.measured()
@@ -40,6 +42,7 @@ def test_a_failing_query_evicts_nobody_and_is_named() -> None:
     assert process.count("signal_failed", signal="cpu.node") == 1
 
 
+@pytest.mark.expects_blind("cpu.pod: gave no series")
 def test_pods_that_nothing_tells_of_are_named() -> None:
     site = hot()
     site.signals, site.demands = replace(site.measured(), pods_use={}, failed={"cpu.pod": "gave no series"}), {}
@@ -50,6 +53,7 @@ def test_pods_that_nothing_tells_of_are_named() -> None:
     assert result.troubles == {"signal/cpu.pod": "gave no series"}
 
 
+@pytest.mark.expects_blind("recent pod usage could not be read")
 def test_pods_that_cannot_be_traced_evict_nobody_and_it_is_said() -> None:
     site = hot()
     site.signals, site.demands = replace(site.measured(), left=None), {}
@@ -60,6 +64,7 @@ def test_pods_that_cannot_be_traced_evict_nobody_and_it_is_said() -> None:
     assert "the load may come from departed pods" in result.troubles["signal/cpu.pod"]
 
 
+@pytest.mark.expects_blind("has series with cluster=")
 def test_names_that_several_clusters_share_evict_nobody() -> None:
     site = hot()
     site.signals, site.demands = replace(site.measured(), mixed="pod default/web-0 has series with cluster=..."), {}
@@ -70,6 +75,7 @@ def test_names_that_several_clusters_share_evict_nobody() -> None:
     assert (line.rail, line.message) == ("several-clusters", "pod default/web-0 has series with cluster=...")
 
 
+@pytest.mark.expects_blind("returned no data")
 def test_a_source_without_any_evaluation_evicts_nobody() -> None:
     site = hot()
     site.demands = {}
@@ -81,6 +87,7 @@ def test_a_source_without_any_evaluation_evicts_nobody() -> None:
     assert site.evictions() == []
 
 
+@pytest.mark.expects_blind("not enough history")
 def test_without_history_every_candidate_is_refused() -> None:
     site = hot()
     site.measured()
@@ -93,6 +100,7 @@ def test_without_history_every_candidate_is_refused() -> None:
     assert site.evictions() == []
 
 
+@pytest.mark.expects_blind("poddisruptionbudgets could not be read")
 def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
     site = hot()
     site.server.put(raw_pdb("web", app="web"))
@@ -115,6 +123,7 @@ def test_fc_037_pdbs_that_cannot_be_listed_are_unknown_not_absent() -> None:
     assert process.count("unreadable", kind="poddisruptionbudgets") == 0
 
 
+@pytest.mark.expects_blind("evictionrecords could not be read")
 def test_an_unreadable_ledger_refuses_everybody_and_says_so() -> None:
     site = hot()
     process = site.process()

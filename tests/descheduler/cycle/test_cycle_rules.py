@@ -37,6 +37,7 @@ def site():
     return site
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_pod_moves_to_where_its_rule_gains_although_nothing_is_measured(site):
     (line,) = site.process(rules=(RULE,)).run().decisions
 
@@ -45,6 +46,7 @@ def test_a_pod_moves_to_where_its_rule_gains_although_nothing_is_measured(site):
 
 
 @pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
+@pytest.mark.expects_blind("returned no data")
 def test_only_a_rule_that_needs_no_signals_acts_without_any_history(site, needs_signals, evicted):
     site.signals.history = lambda *_, **__: SignalHistory(times=np.empty(0), step=15.0)
 
@@ -55,6 +57,7 @@ def test_only_a_rule_that_needs_no_signals_acts_without_any_history(site, needs_
 
 @pytest.mark.parametrize(("needs_signals", "evicted"), [(True, []), (False, ["web-0"])])
 def test_only_a_rule_that_needs_no_signals_acts_without_an_extender(site, needs_signals, evicted):
+    site.demands = {"web": 0.1}
     site.server.remove("leases", EXTENDER, OWN)
 
     site.process(rules=(replace(RULE, needs_signals=needs_signals),)).run()
@@ -62,6 +65,7 @@ def test_only_a_rule_that_needs_no_signals_acts_without_an_extender(site, needs_
     assert site.evictions() == evicted
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_gain_in_headroom_needs_measured_nodes(site):
     assert refusals(site.process(rules=(replace(RULE, gain=None),))) == {"web-0": "no-useful-move"}
 
@@ -76,6 +80,7 @@ def test_a_node_that_is_measured_as_congested_is_no_destination(site, cores, evi
 
 
 def test_rails_hold_for_every_rule(site):
+    site.demands = {"web": 0.1}
     site.edit("pods", "web-0", {"metadata": {"annotations": {"bayplan.dev/no-evict": "true"}}})
 
     assert refusals(site.process(rules=(RULE,))) == {"web-0": "veto"}
@@ -83,6 +88,8 @@ def test_rails_hold_for_every_rule(site):
 
 @pytest.mark.parametrize(("node", "rail"), [("n1", "no-longer-proposed"), ("n3", "no-useful-move")])
 def test_reason_and_gain_are_checked_again_before_the_eviction(site, node, rail):
+    site.demands = {"web": 0.1}
+
     class Relabelled(ListedClusters):
         def fresh(self, _victim):
             label(site, **{node: "other"})

@@ -182,6 +182,7 @@ def test_only_the_hot_node_and_its_pods_are_read_beyond_the_newest_evaluations()
 
 
 @pytest.mark.parametrize(("correction", "evicted"), [(1.2, ["api-0"]), (0.5, []), (None, [])])
+@pytest.mark.expects_blind("was not measured throughout")
 def test_a_correction_of_a_sample_that_was_read_before_counts(correction, evicted):
     store = Store()
     loop = start(store)
@@ -196,6 +197,7 @@ def test_a_correction_of_a_sample_that_was_read_before_counts(correction, evicte
 
 
 @pytest.mark.parametrize(("newest", "troubled"), [(0.97, {"n1"}), (None, {"n1"}), (0.9, set())])
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_trouble_lasts_until_a_value_ends_it(newest, troubled):
     store, loop = hot()
     store.write("node_cpu", "n1", newest, loop.site.clock.now() - 20 * STEP)
@@ -244,6 +246,7 @@ def test_a_server_whose_newest_point_depends_on_the_range_is_read_whole_although
 
 
 @pytest.mark.parametrize(("error", "evicted"), [(QueryRefused(414, "long"), ["api-0"]), (SourceTimedOut("late"), [])])
+@pytest.mark.expects_blind("cpu.node: late")
 def test_a_refused_narrowed_query_is_asked_whole_and_a_lost_one_evicts_nothing(error, evicted):
     def fail():
         raise error
@@ -278,6 +281,7 @@ def test_many_undecided_nodes_are_read_in_batches_or_with_all_others(count, seri
     for name in (f"ip-10-0-0-{number}.eu-central-1.compute.internal" for number in range(count)):
         loop.site.server.put(raw_node(name))
         store.write("node_cpu", name, 0.97)
+        store.write("node_age", name, 5)
 
     loop.run()
 

@@ -3,6 +3,7 @@
 import math
 from collections.abc import Sequence
 
+import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
@@ -38,6 +39,7 @@ def site_with(node: Sequence[float | None], web: float | None, api: float | None
 
 @example(node=[1.1] * EVALUATIONS, web=1.0, api=1.0, age=math.nan)
 @given(node=SERIES, web=USE, api=USE, age=st.sampled_from((5.0, 59.0, 61.0, math.nan)))
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "was not measured throughout")
 def test_nothing_odd_ever_evicts(node: list[float | None], web: float | None, api: float | None, age: float) -> None:
     site = site_with(node, web, api, age=age)
 
@@ -62,6 +64,7 @@ def test_what_is_not_odd_does_evict() -> None:
 
 
 @given(n2=st.one_of(st.floats(0.0, 0.5), ODD), n3=st.one_of(st.floats(0.0, 0.5), ODD))
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_nobody_is_sent_to_a_node_with_an_odd_signal(n2: float | None, n3: float | None) -> None:
     site = site_with([1.15] * EVALUATIONS, 1.5, 1.0, age=5.0)
     there: dict[str, float | At] = {"n2": lambda _: n2, "n3": lambda _: n3}

@@ -104,6 +104,7 @@ def other_owner(site):
         (other_owner, "a different UID"),
     ],
 )
+@pytest.mark.expects_blind("CloneSet/scale could not be read")
 def test_an_owner_that_is_not_known_to_be_at_rest_protects(prepare, words):
     site = hot()
     prepare(site)

@@ -81,6 +81,13 @@ def settings(**eviction):
         (cordon, "stopped", "unusable-nodes: 2 of 4"),
     ],
 )
+@pytest.mark.expects_blind(
+    "connection refused",
+    "Ready nodes have fresh signals",
+    "not enough history",
+    "was not measured throughout",
+    "403 Forbidden: no right",
+)
 def test_a_cycle_without_candidates_reports_its_state(change, state, cause):
     site = quiet()
     change(site)
@@ -149,6 +156,7 @@ def test_conditions_show_all_that_applies_and_since_when():
     assert (status["state"], since) == ("paused", {"Paused": "08:01:00", "PolicyRejected": "08:00:00"})
 
 
+@pytest.mark.expects_traceback("'NoneType' object has no attribute 'history'")
 def test_a_cycle_that_crashes_is_blind_until_one_succeeds():
     site = quiet()
     process = site.process()

@@ -46,6 +46,7 @@ HALTS = {"paused": pause, "policy-rejected": reject, "no-extender": kill_extende
 
 
 @pytest.mark.parametrize("rail", HALTS)
+@pytest.mark.expects_blind("leases could not be read")
 def test_a_halt_refuses_every_candidate_and_writes_no_record(rail):
     site = hot()
     HALTS[rail](site)
@@ -71,6 +72,7 @@ def test_a_halt_holds_up_to_the_last_read_before_the_call(halt):
 
 
 @pytest.mark.parametrize("rail", HALTS)
+@pytest.mark.expects_blind("leases could not be read")
 def test_a_halt_ends_the_retries_after_a_429(rail):
     site = hot(retryFor="10m")
     site.server.faults.add(BUSY, path="*/eviction")

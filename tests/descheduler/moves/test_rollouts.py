@@ -75,6 +75,7 @@ def test_a_plain_canary_surges():
         ({"metadata": {"annotations": {NO_EVICT: "true"}}}, NO_EVICT),
     ],
 )
+@pytest.mark.expects_blind("expected a whole number, got 'many'")
 def test_other_rollouts_stay(changes, why):
     assert why in why_it_stays(rollout(changes))
 
@@ -84,6 +85,7 @@ def test_the_policy_must_opt_in(extended):
     assert "argoRollouts is false" in why_it_stays(rollout(settings={"enabled": True}, extended=extended))
 
 
+@pytest.mark.expects_blind("rollouts is forbidden")
 def test_the_basic_rights_are_not_enough():
     assert "rollouts could not be read" in why_it_stays(rollout(extended=False))
 

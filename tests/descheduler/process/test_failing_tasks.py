@@ -95,6 +95,7 @@ def test_liveness_fails_while_three_cycles_in_four_crash(process):
 @pytest.mark.parametrize(
     ("error", "kind", "status"), [(ValueError("shapes"), "crash", 503), (Unreachable("no route"), "other", 200)]
 )
+@pytest.mark.expects_traceback("ValueError: shapes", "Unreachable: no route")
 def test_only_its_own_fault_is_reported_as_a_crash(site, process, error, kind, status):
     run_cycles(process.assemble().runner, [error], count=6)
 
@@ -102,6 +103,7 @@ def test_only_its_own_fault_is_reported_as_a_crash(site, process, error, kind, s
     assert Liveness(process.health).check().status == status
 
 
+@pytest.mark.expects_traceback("ZeroDivisionError")
 def test_plan_attempts_that_crash_minutes_apart_keep_failing(site, process, monkeypatch):
     monkeypatch.setattr(Planner, "attempt", lambda *_: 1 / 0)
     plans = process.assemble().plans

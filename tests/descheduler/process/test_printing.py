@@ -3,6 +3,7 @@
 import io
 import json
 
+import pytest
 from rich.console import Console
 
 from descheduler.plans.solving import PlanningResult
@@ -48,6 +49,7 @@ def test_a_person_sees_victims_refusals_and_the_sum() -> None:
     assert "enforce: 1 of 2 evictable" in text
 
 
+@pytest.mark.expects_blind("[timeout] of 5 s")
 def test_landings_and_troubles_have_lines_of_their_own() -> None:
     site = hot()
     process = site.process()

@@ -226,6 +226,7 @@ def test_a_single_run_that_cannot_lead_frees_nothing() -> None:
     assert holder(site) == "leader"
 
 
+@pytest.mark.expects_traceback("Unreachable: GET /api/v1/nodes")
 def test_an_api_that_cannot_be_reached_ends_a_single_run() -> None:
     site = hot(mode="observe")
     made, _, _ = setting(site)
@@ -246,6 +247,7 @@ def test_events_that_cannot_be_written_are_counted() -> None:
     assert b"bayplan_descheduler_events_failed_total 1.0" in process.exposition()
 
 
+@pytest.mark.expects_blind("pods could not be read: 403")
 def test_a_loop_that_cannot_list_pods_reports_blind_before_its_first_cycle(start: Callable[[Site], Run]) -> None:
     site = hot()
     site.server.faults.add(Fail(Failure(403, "Forbidden", "no right")), path="/api/v1/pods", times=float("inf"))

@@ -65,6 +65,7 @@ def test_fc_025_a_pod_that_is_refused_for_ever_keeps_the_loop_from_no_other_node
     assert site.witness.evicted["uid-late-0"] - NOW <= 60
 
 
+@pytest.mark.expects_traceback("KeyError: 'api'")
 def test_a_cycle_that_fails_ends_nothing_but_itself(caplog: pytest.LogCaptureFixture) -> None:
     site = hot()
     process = site.process()

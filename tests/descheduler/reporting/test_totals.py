@@ -137,6 +137,7 @@ def test_damaged_totals_are_unknown_and_then_begin_anew(damage, caplog):
     assert "is damaged, so the totals begin anew" in caplog.text
 
 
+@pytest.mark.expects_traceback("daily totals: ZeroDivisionError")
 def test_an_error_in_counting_stops_neither_the_move_nor_the_report(monkeypatch):
     monkeypatch.setattr(TotalsKeeper, "count", lambda *_, **__: 1 / 0)
     site = hot()

@@ -42,6 +42,7 @@ def test_solver_in_a_worker_process_does_so_too() -> None:
     assert solution.solver == "bayplan"
 
 
+@pytest.mark.expects_failure("rejected a plan from solver command")
 def test_commands_answer_is_checked(tmp_path: Path) -> None:
     command = write_program(tmp_path, "answer(assignment=[0, 0, 0, 0], proven=True)")
     solver = open_solver(Plan(solver="command", command=command), resident=True, folder=tmp_path / "saved")
@@ -118,6 +119,7 @@ def test_of_two_gangs_that_share_the_room_for_one_one_is_placed(solver: str) -> 
     assert [at for at, node in enumerate(solution.assignment) if node is not None] in ([0, 2], [1, 3])
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_a_solver_that_places_a_part_whatever_it_is_told_does_nothing() -> None:
     problem = waiting(least=3)
     solver = ScriptedSolver((0, 1, 2, None, None))

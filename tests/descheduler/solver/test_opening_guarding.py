@@ -33,6 +33,7 @@ def test_valid_answer_passes() -> None:
     assert solution.timings["check"] >= 0
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_invalid_answer_becomes_doing_nothing() -> None:
     solution = solve(ScriptedSolver(OVERFULL, proof=Proof.IMPROVED_PROVEN, counts={"OPTIMAL": 2}))
 
@@ -42,6 +43,7 @@ def test_invalid_answer_becomes_doing_nothing() -> None:
     assert solution.troubles == ("capacity: cpu of n1: expected at most 1000, got 1050",)
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_rejected_answer_can_be_judged_again(tmp_path: Path) -> None:
     solve(ScriptedSolver(OVERFULL), folder=tmp_path / "rejected")
 
@@ -51,6 +53,7 @@ def test_rejected_answer_can_be_judged_again(tmp_path: Path) -> None:
     assert tuple(map(str, check(rejected.problem, OVERFULL, rejected.options))) == rejected.violations
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_rejected_answer_that_is_no_number_is_saved_too(tmp_path: Path) -> None:
     solution = solve(ScriptedSolver((0, 1.5)), folder=tmp_path)
 
@@ -59,6 +62,7 @@ def test_rejected_answer_that_is_no_number_is_saved_too(tmp_path: Path) -> None:
     assert solution.troubles == ("fate: large: expected null or a node index from 0 to 1, got 1.5",)
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_only_so_many_rejected_answers_are_kept(tmp_path: Path) -> None:
     for number in range(30):
         solve(ScriptedSolver((0, number + 2)), folder=tmp_path)
@@ -66,6 +70,7 @@ def test_only_so_many_rejected_answers_are_kept(tmp_path: Path) -> None:
     assert len(list(tmp_path.iterdir())) == 20
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_nothing_more_is_kept_where_the_volume_might_overflow(tmp_path: Path) -> None:
     with (tmp_path / "failed-large.json").open("wb") as large:
         large.truncate(64 * 2**20)
@@ -76,6 +81,7 @@ def test_nothing_more_is_kept_where_the_volume_might_overflow(tmp_path: Path) ->
 
 
 @pytest.mark.parametrize("count", ["crashed", "failed-invalid"])
+@pytest.mark.expects_failure("solver scripted failed")
 def test_problem_that_a_solver_failed_on_is_kept(tmp_path: Path, count: str) -> None:
     solution = solve(ScriptedSolver((0, None), counts={count: 1, "OPTIMAL": 1}), folder=tmp_path)
 
@@ -91,6 +97,7 @@ def test_problem_that_is_merely_hard_is_not_kept(tmp_path: Path) -> None:
     assert list(tmp_path.iterdir()) == []
 
 
+@pytest.mark.expects_failure("rejected a plan from solver scripted")
 def test_folder_that_cannot_be_written_costs_only_the_file(tmp_path: Path) -> None:
     blocked = tmp_path / "file"
     blocked.write_text("")
@@ -113,6 +120,7 @@ def test_proof_says_what_the_answer_deserves(
     assert solve(ScriptedSolver(assignment, proof=claimed)).proof is deserved
 
 
+@pytest.mark.expects_failure("invalid placement problem")
 def test_problem_that_is_none_reaches_no_solver() -> None:
     solver = ScriptedSolver(())
 

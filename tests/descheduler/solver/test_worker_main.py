@@ -81,6 +81,7 @@ def test_cancel_of_an_earlier_task_stops_nothing() -> None:
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnhandledThreadExceptionWarning")  # the traceback is what is wanted
+@pytest.mark.expects_traceback("RuntimeError: no solution today")
 def test_solver_that_raises_ends_the_worker() -> None:
     def fail(_stop: Stop) -> None:
         raise RuntimeError("no solution today")

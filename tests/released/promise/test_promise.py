@@ -47,6 +47,7 @@ def traits_of(pod):
 
 @pytest.mark.parametrize("cluster", NAMES)
 @pytest.mark.parametrize("preset", PRESETS)
+@pytest.mark.expects_blind("to leave out Fargate and Windows")
 def test_no_pod_is_evicted_that_the_release_protected(preset, cluster, evicted):
     releases = {name: one["presets"][preset] for name, one in RECORDED.items() if preset in one["presets"]}
     forms = {(name, "saved"): one["settings"] for name, one in releases.items()}

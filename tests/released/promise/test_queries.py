@@ -21,6 +21,7 @@ def test_every_preset_finds_its_recorded_queries(release):
         assert found == digests, preset
 
 
+@pytest.mark.expects_blind("cpu.pressure: gave no series")  # the recording has no pressure
 def test_replay_misses_no_query_of_a_released_recording(tmp_path):
     text, digests = (running.INPUTS / "recording-119573ae.jsonl").read_text(), DIGESTS["119573ae"]["recommended"]
     first, _, rest = text.partition("\n")

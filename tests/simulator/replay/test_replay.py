@@ -152,6 +152,7 @@ def budget(allowed):
         (cluster(unreadable={"poddisruptionbudgets": "403"}), {"unreadable"}),
     ],
 )
+@pytest.mark.expects_blind("could not be read during the recording")
 def test_what_protected_a_pod_protects_it_in_the_replay(file, state, rails):
     found = replay(record(file, state))
 
@@ -174,6 +175,7 @@ def test_a_node_without_samples_is_not_taken_for_idle(file):
     assert (found.rails, found.outcome.evictions) == ({"no-useful-move"}, [])
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_rare_scrapes_lengthen_the_policy_as_in_the_cluster(file):
     signals = {"resources": {"cpu": {"node": "rate(node_cpu[$rateWindow])", "rateWindow": "1m"}}}
     values = VALUES | {"node_age": dict.fromkeys(VALUES["node_age"], 100)}
@@ -206,12 +208,14 @@ def test_a_replacement_on_a_removed_node_is_replaced_again(file):
     assert found.nodes == {"web-0-r2": "n3", "web-2": "n3"}
 
 
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_load_that_cannot_be_estimated_makes_its_node_missing(file):
     found = replay(record(file, cluster([make_pod("new", node=None, cpu=0)]), past=15))
 
     assert set(found.signal("cpu.node")) == {"n1", "n2", "n3"} - {found.nodes["new"]}
 
 
+@pytest.mark.expects_blind("cpu.pod: gave no series")  # neither pod has been measured yet
 def test_the_room_of_a_young_pod_was_not_free_before(file):
     young = make_pod("young", cpu=3000, created_at=NOW - 20, bound_at=NOW - 20, ready_since=NOW - 10)
     recording = record(file, cluster([young, make_pod("large", node=None, cpu=3000)], nodes=["n1"]), past=30)

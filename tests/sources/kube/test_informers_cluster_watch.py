@@ -190,6 +190,7 @@ def test_extender_sees_lean_pods_the_ledger_and_the_leader(api: ApiServer, watch
     assert {call.resource for call in api.calls} == {"nodes", "pods", *ours}
 
 
+@pytest.mark.expects_traceback("LookupError: no such berth")
 def test_failing_listener_is_reported_and_started_again(watching: Watching) -> None:
     health = Health()
     broken = threading.Event()

@@ -273,6 +273,7 @@ def test_the_worker_gives_the_same_answer():
     assert replace(answer, timings={}) == replace(solve(HALVES), timings={})
 
 
+@pytest.mark.expects_failure("rejected a consolidation")
 def test_an_invalid_answer_is_dropped(monkeypatch):
     monkeypatch.setattr(stages, "search", lambda *_: Consolidation(nodes=(0,), weight=1))
 
@@ -291,6 +292,7 @@ def test_an_invalid_answer_is_dropped(monkeypatch):
         ({"max_nodes": -1}, "max_nodes: expected 0 or more, got -1"),
     ],
 )
+@pytest.mark.expects_failure("invalid consolidation problem")
 def test_an_invalid_problem_is_not_solved(changes, fault):
     (trouble,) = consolidate(replace(HALVES, **changes), Options(), threading.Event()).troubles
 
