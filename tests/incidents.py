@@ -67,11 +67,6 @@ def _check(item, phases):
         # Fixtures may take away a process's metrics or permissions just before they stop it.
         incidents = [one for one in incidents if not (one.kind is IncidentKind.BLIND and one.has_ended)]
     incidents = unexpected(incidents, _expectations(item))
-    if incidents and os.environ.get("HITS"):  # TEMP
-        with open(os.environ["HITS"], "a") as f:  # TEMP
-            f.write(
-                json.dumps([item.nodeid, [[i.kind, i.cause] for i in incidents[:40]], incidents[0].details]) + "\n"
-            )  # TEMP
     if incidents:
         raise IncidentError(_failure_message(incidents))
 

@@ -124,6 +124,7 @@ def test_other_schedulers_pods_are_enforced_as_if_enrolled():
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("this query was not recorded")
 def test_queries_that_were_not_recorded_are_named_and_evict_nothing():
     signals = {"resources": {"cpu": {"node": "other"}}}
     report = json.loads(compare("-o json", code=Exit.BAD_SIGNALS, signals=signals, slos=[SLO]))
@@ -146,6 +147,7 @@ def test_a_snapshot_of_an_earlier_version_opens(monkeypatch):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("this query was not recorded")  # a snapshot has no metrics
 def test_a_preset_is_tried_by_its_name_or_from_a_short_policy():
     Path("short.yaml").write_text("preset: cautious\neviction: {minPodAge: 1s}\n")
     snapshot = str(Path(__file__).parents[1] / "released/inputs/snapshot-d7e32ce.json")

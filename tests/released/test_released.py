@@ -24,8 +24,15 @@ Where it has to differ (new), put its entry with the reason into tests/released/
 """
 
 
+# The reports also show what is printed when metrics are missing or the API server is overloaded.
+REPORT_MARKS = [
+    pytest.mark.slow,
+    pytest.mark.expects_blind("Ready nodes have fresh signals", "this query was not recorded", "429 TooManyRequests"),
+]
+
+
 @pytest.mark.parametrize(
-    "subject", [pytest.param(one, marks=pytest.mark.slow) if one == "reports" else one for one in SUBJECTS]
+    "subject", [pytest.param(one, marks=REPORT_MARKS) if one == "reports" else one for one in SUBJECTS]
 )
 def test_what_was_released_is_still_there(subject):
     found = differences(released(subject), SUBJECTS[subject](), subject, *filter(None, [SAME.get(subject)]))

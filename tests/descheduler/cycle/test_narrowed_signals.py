@@ -146,6 +146,7 @@ def rewrite(store, chance, now):
 
 @pytest.mark.slow
 @given(st.integers(0, 2**32))
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "was not measured throughout")
 def test_the_loop_decides_as_a_single_run_with_late_and_corrected_samples(seed):
     chance, store = random.Random(seed), Store()
     loop, single = start(store), start(store, kind=PrometheusReader)

@@ -167,6 +167,7 @@ def test_a_change_ends_the_wait_of_a_stuck_node(change):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("others", "rail"), [(0.85, "no-useful-move"), (lambda _: None, "coverage")])
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_node_that_waits_for_other_nodes_never_waits_longer_than_a_calm_step(others, rail):
     site = steady(calm_step=60)
     site.signals.nodes.update(n2=others, n3=others)
