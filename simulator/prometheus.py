@@ -77,6 +77,7 @@ _RETENTION: Final = 1800.0  # seconds; longer than any range that a policy queri
 Row = Mapping[str, float]
 _TAKEN_AT: Final = attrgetter("at")
 _BAD_REQUEST: Final = 400
+_OF_METRICS_SERVER: Final = "metrics_server_"  # begins the placeholder queries of `with_queries`
 _MOST_SERIES: Final = 50_000  # most series whose labels are cached
 _LOOKBACK_DELTA: Final = 300.0  # Prometheus' default lookback delta
 # The auxiliary queries of `sources.signals.queries`: recent pod locations, and the check for mixed clusters.
@@ -298,6 +299,8 @@ class SimulatedPrometheus:
         what = _QuerySpec.of(name, self.policy)
         if query in self._newest:
             what = replace(what, window=0.0, lookback=what.window)
+        if query.startswith(_OF_METRICS_SERVER):  # it serves its newest sample, however old that is
+            what = replace(what, window=0.0)
         if what.age or not what.window:
             moments, objects, values = self.scraper.table(what.metric, after=times[0] - what.lookback)
             found = _newest(moments, values, times, taken=what.age, lookback=what.lookback)

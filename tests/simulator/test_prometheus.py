@@ -8,6 +8,7 @@ from simulator.cluster import SimulatedCluster, deployment, node, spread_over_no
 from simulator.loads import DemandModel, NodeDemand, Profile
 from simulator.prometheus import SimulatedPrometheus, simulated_reader
 from sources.kube.decode import decode_node
+from sources.recordings.format import with_queries
 from sources.signals.queries import all_queries
 from sources.signals.reader import Inventory
 
@@ -28,6 +29,18 @@ def test_a_presets_queries_tell_the_load_of_each_node_and_how_old_that_is(preset
     assert cpu.states[rows["n1"], -1] == Freshness.FRESH
     assert cpu.states[rows["n2"], 0] == Freshness.FRESH
     assert cpu.states[rows["n2"], -1] != Freshness.FRESH
+
+
+def test_a_placeholder_for_metrics_server_has_a_value_just_before_the_next_scrape_shows() -> None:
+    cluster, policy = SimulatedCluster(), with_queries(load_preset("metrics-server").policy)
+    cluster.server.put(node("n1"))
+    cluster.run(60.0)
+
+    (series,) = SimulatedPrometheus(policy, cluster.scraper).instant(
+        all_queries(policy)["cpu.node"], cluster.clock.now()
+    )
+
+    assert list(series.values) == [0.0]
 
 
 def test_latency_has_a_knee() -> None:
