@@ -4,7 +4,6 @@ A test that causes such an incident on purpose names a piece of its cause in a m
 """
 
 import json
-import os
 import re
 from pathlib import Path
 
