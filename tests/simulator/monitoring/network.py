@@ -17,8 +17,6 @@ class Loss(Enum):
 class Network:
     """Each answer takes `latency` seconds, and the share `lost_share` of them is lost.
 
-    Two answers in a row are never lost, so one more attempt always succeeds. A longer outage may blind Bayplan.
-
     A service sends the requests of one round from a pool of threads. Here they run one after the other, so that a
     run can be repeated exactly. The service then waits once, for as long as the slowest of them took.
     """
@@ -26,16 +24,14 @@ class Network:
     def __init__(self, seed):
         self.latency = 0.0
         self.lost_share = 0.0
-        self._last_loss = None
         self._random = random.Random(seed)
         self._running_jobs = []  # for each, the seconds that it has taken and who waits for it
 
     def carry(self, wait):
         """Let one answer travel. Return how it was lost, or None if it arrives."""
         loss = None
-        if self._last_loss is None and self._random.random() < self.lost_share:
+        if self._random.random() < self.lost_share:
             loss = self._random.choice(list(Loss))
-        self._last_loss = loss
         self.spend(TIMEOUT if loss is Loss.TIMED_OUT else self.latency, wait)
         return loss
 
