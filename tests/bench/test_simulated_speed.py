@@ -16,6 +16,7 @@ def test_the_hot_node_of_the_steady_cluster_loses_a_pod():
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("cpu.node: gave no series")  # the benchmark starts before the first scrape
 def test_the_pods_of_a_trace_are_bound():
     cost = speed.cost(replace(speed.SCENARIOS[1], build=partial(speed.traced, Shape(nodes=4)), lasts=30))
     assert cost.bound >= 15

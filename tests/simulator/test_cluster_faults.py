@@ -99,6 +99,7 @@ def test_a_dead_extender_delays_no_pod_and_a_restarted_one_is_obeyed(cluster):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_node_without_scrapes_loses_no_pod_until_they_are_back(cluster):
     cluster.lose_scrapes("n0", 210)
     cluster.clock.advance(120)  # the services start once the last sample is stale

@@ -112,6 +112,7 @@ def test_the_pod_moves_if_nothing_is_spoiled(kind):
 @pytest.mark.slow
 @pytest.mark.parametrize("spoiler", SPOILERS)
 @pytest.mark.parametrize("kind", [*SINGLE_MOVES, *PLANS])
+@pytest.mark.expects_blind("only 75% of 4 Ready nodes")  # the spoiler "unmeasured"
 def test_spoiled_before_the_decision(kind, spoiler):
     with Site(kind) as site:
         SPOILERS[spoiler](site)
@@ -128,6 +129,7 @@ def test_spoiled_before_the_decision(kind, spoiler):
 @pytest.mark.slow
 @pytest.mark.parametrize("spoiler", SPOILERS)
 @pytest.mark.parametrize("kind", PLANS)
+@pytest.mark.expects_blind("only 75% of 4 Ready nodes")  # the spoiler "unmeasured"
 def test_spoiled_between_two_steps(kind, spoiler):
     with Site(kind) as site:
         site.start()
@@ -186,6 +188,7 @@ def test_no_plan_begins_while_its_pods_cannot_be_measured(kind, failing):
     ("kind", "query", "cores"),
     [("pending", "", 6), ("pending", "cpu.node", 6), ("pending", "", 1), ("swap", ".pod", 1)],
 )
+@pytest.mark.expects_blind("timed out", "recent pod usage could not be read")
 def test_a_plan_waits_out_a_short_outage_between_two_steps(kind, query, cores, failing):
     with Site(kind) as site:
         site.start()
@@ -214,6 +217,7 @@ def test_cpu_still_counts_while_another_resource_is_missing(kind, cores, failing
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("Ready nodes have fresh signals")
 def test_a_silent_node_takes_no_pod_while_all_lack_another_resource(failing):
     with Site("pending") as site:
         failing.append("io.node")
@@ -225,6 +229,7 @@ def test_a_silent_node_takes_no_pod_while_all_lack_another_resource(failing):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("restarts", [False, True])
+@pytest.mark.expects_blind("timed out")
 def test_a_repair_goes_by_requests_only_after_a_lasting_outage(failing, restarts):
     with Site("repair") as site:
         site.uses("resident", 6)

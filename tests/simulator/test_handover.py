@@ -333,6 +333,7 @@ def test_next_leader_undoes_what_a_killed_one_left(writes, mode):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("missing", ["n1 n2 n3", "n1 n3", "cpu.node"])
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "cpu.node: gave no series")
 def test_the_search_is_repeated_when_missing_signals_return(site, monkeypatch, missing):
     preset = yaml.safe_load(files("policies").joinpath("presets/kubelet-psi.yaml").read_text())
     clock, evaluate = site.cluster.clock, SimulatedPrometheus._evaluate

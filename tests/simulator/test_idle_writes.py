@@ -17,6 +17,7 @@ def test_two_replicas_of_each_service_write_at_most_70_times_a_minute(preset):
     election = yaml.safe_load((DEPLOY / "base/scheduler-configuration.yaml").read_text())["leaderElection"]
     with Shop() as shop:
         shop.deploy("web", "n1", "n2", uses=0.1)
+        shop.run(30)  # until Prometheus has samples
         shop.cluster.enrol("shop")
         shop.cluster.install(f"apiVersion: bayplan.dev/v1alpha1\nkind: Policy\npreset: {preset}\n")
         shop.run(60)

@@ -98,6 +98,7 @@ def test_a_measured_node_gives_and_takes_pods_unless_it_is_excluded(source, othe
 
 @pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
+@pytest.mark.expects_blind("to leave out Windows nodes")
 def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
         deploy(cluster, "web", "n1", "w1", cores=3)
@@ -111,6 +112,7 @@ def test_plans_use_a_node_of_a_known_kind_only_while_it_is_measured(measured):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("measured", [False, True])
+@pytest.mark.expects_blind("to leave out Windows nodes")
 def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
     with cluster_of("n1", "w1", measured=measured) as cluster:
         deploy(cluster, "web", "n1", "n1", cores=3)
@@ -122,6 +124,7 @@ def test_room_on_a_node_that_is_left_out_is_not_kept_room(measured):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("names", [("w1", "w2"), ("n1", "w1")])
+@pytest.mark.expects_blind("only 0% of 2 Ready nodes")
 def test_an_outage_is_blindness_and_leaves_no_node_out(names):
     with cluster_of(*names, measured=True) as cluster:
         install(cluster)
@@ -145,6 +148,7 @@ def test_replacement_avoids_a_node_that_is_left_out_although_it_is_the_emptiest(
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("change", "moved"), [({}, []), (EXCLUDE, [("n1", "n2")])])
+@pytest.mark.expects_blind("to leave out Windows nodes")
 def test_unmeasured_nodes_count_against_coverage_unless_the_policy_leaves_them_out(change, moved):
     with cluster_of("n1", "n2", "w1") as cluster:
         deploy(cluster, "hog", "n1")

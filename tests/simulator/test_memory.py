@@ -64,6 +64,7 @@ def test_a_pod_that_starts_too_slowly_for_a_surge_is_evicted_outright():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("readable", "words"), [(True, "is page cache"), (False, "could not be read: timed out")])
+@pytest.mark.expects_blind("memory.cache: timed out")
 def test_page_cache_moves_nothing_even_while_its_query_fails(monkeypatch, readable, words):
     cached = trial({"workload": "cache", "memory": "1Mi"}, duration="3m", installed=True, cache_size="4Gi")
     memory = cached.cluster.memory
@@ -94,6 +95,7 @@ def test_a_leak_is_named_in_an_event_and_not_moved():
 @pytest.mark.slow
 @pytest.mark.parametrize("query", ["memory.pod", "memory.pod_age"])
 @pytest.mark.parametrize("fails", [True, False], ids=["timed out", "not scraped"])
+@pytest.mark.expects_blind("signal/memory.pod")
 def test_a_move_for_cpu_waits_only_while_the_memory_of_pods_cannot_be_read(monkeypatch, query, fails):
     web = {"replicas": 4, "usage": {"cpu": "3", "memory": "2Gi"}}
     hot = trial({"workload": "cache", "cpu": "11"}, duration="6m", installed=True, cache_size="1Gi", **web)
@@ -133,6 +135,7 @@ def test_a_move_for_cpu_waits_while_no_sample_of_pods_memory_is_usable(monkeypat
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("recent memory could not be read")
 def test_nothing_moves_for_memory_while_a_leak_cannot_be_ruled_out(monkeypatch):
     full = trial({"workload": "cache", "memory": "4Gi"}, duration="3m", installed=True)
     evaluate = SimulatedPrometheus._evaluate

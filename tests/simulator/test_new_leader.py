@@ -11,6 +11,7 @@ from tests.sources.kubelet.fake import FakeKubelet, FakeKubelets
 
 @pytest.mark.slow
 @pytest.mark.parametrize("error", ["", "timed out"], ids=["answering", "silent"])
+@pytest.mark.expects_blind("kubelets cannot be read")
 def test_no_repair_goes_to_an_overloaded_node(monkeypatch, error):
     with RecommendedShop(nodes=2, cores=4) as shop:
         kubelets = FakeKubelets(FakeKubelet("n1"), FakeKubelet("n2", system=4), now=shop.cluster.clock.now())
@@ -40,6 +41,7 @@ def test_no_repair_goes_to_an_overloaded_node(monkeypatch, error):
 @pytest.mark.parametrize(
     ("source", "scrape_interval"), [("prometheus", 15), ("prometheus", 60), ("metrics-server", 15), ("kubelet", 15)]
 )
+@pytest.mark.expects_blind("503", "only 0% of 2 Ready nodes")
 def test_a_repair_waits_no_longer_than_the_signals_of_a_new_leader_fail(monkeypatch, source, scrape_interval):
     with RecommendedShop(nodes=2, cores=4) as shop:
         sources = Sources(shop.cluster, monkeypatch, scrape_interval=scrape_interval)

@@ -142,6 +142,7 @@ WAYS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("way", WAYS)
+@pytest.mark.expects_blind("leases could not be read")
 def test_what_a_stop_undoes(way):
     stop, seconds, left, cause = WAYS[way]
     with UnderWay() as site:

@@ -297,6 +297,7 @@ def test_unready_replica_closes_idle_connections_and_finishes_a_call_that_has_be
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("task policy failed and will be restarted: TypeError")
 def test_liveness_fails_while_a_task_keeps_crashing(monkeypatch):
     broken = threading.Event()
     broken.set()

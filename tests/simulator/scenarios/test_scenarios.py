@@ -89,6 +89,7 @@ def test_the_other_presets_still_leave_an_ordinary_cluster_alone(preset):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("Ready nodes have fresh signals", "429 TooManyRequests")
 def test_outages_evict_nothing_and_keep_no_pod_waiting():
     outcome = run(shipped("outages", duration=375))
 

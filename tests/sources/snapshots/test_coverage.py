@@ -153,6 +153,7 @@ def test_explain_judges_neither_room_nor_missing_replicas(bayplan):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("this query was not recorded")
 def test_every_command_takes_the_users_word_that_no_pod_is_missing(bayplan, monkeypatch):
     monkeypatch.setattr("sources.recordings.reading.SNAPSHOT_DURATION", 30)
     assessed, fewer = bayplan("assess --whole"), bayplan("plan solve --consolidate --whole")
