@@ -122,4 +122,4 @@ def test_each_kind_of_incident_fails_its_own_test_and_no_other(tmp_path):
     assert [test for test in failed if not test.startswith("test_fails")] == []
     assert [test for test in passed if not test.startswith("test_passes")] == []
     assert (len(failed), len(passed), outcomes.timed_out) == (16, 4, {})
-    assert 'E           @pytest.mark.expects_traceback("TypeError: a bug")\n' in done.stdout
+    assert '@pytest.mark.expects_traceback("TypeError: a bug")' in done.stdout

@@ -205,6 +205,7 @@ PROVES_THAT_NOTHING_HAPPENED: Final[dict[str, InjectedFault]] = {
 
 
 @pytest.mark.parametrize("odd", PROVES_NOTHING | PROVES_THAT_NOTHING_HAPPENED)
+@pytest.mark.expects_blind("could not be read")
 def test_no_odd_answer_to_any_call_evicts_twice_or_beyond_a_limit(odd: str) -> None:
     fault = (PROVES_NOTHING | PROVES_THAT_NOTHING_HAPPENED)[odd]
     for name in first_of_each(calls_of_a_cycle()):

@@ -65,6 +65,7 @@ def crash_once_more(health):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("TypeError: shop/web-0")
 def test_liveness_fails_while_polls_keep_crashing_and_scheduling_goes_on(start):
     signals = BreakableSignals()
     signals.broken = True
@@ -93,6 +94,7 @@ def test_liveness_fails_while_polls_keep_crashing_and_scheduling_goes_on(start):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("lacks some metrics: ZeroDivisionError")
 def test_metrics_answer_without_the_group_that_fails(start, monkeypatch):
     monkeypatch.setattr(Gauges, "_signals", lambda _: 1 / 0)
     service = start(BreakableSignals())

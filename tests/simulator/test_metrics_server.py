@@ -234,6 +234,7 @@ def test_a_node_that_fills_with_memory_is_relieved_in_time():
     assert {one.rule for one in outcome.evictions} == {"memory"}
 
 
+@pytest.mark.expects_blind("was not measured throughout")  # the recording begins without a past
 def test_a_recording_is_replayed_with_its_history_and_windows(tmp_path):
     metrics = Metrics(**{"web-0": 2, "job": 2})
     metrics.resolution, policy = 30, load(str(SOURCE | {"eviction": {"mode": "enforce"}}), file="-").policy

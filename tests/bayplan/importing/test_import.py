@@ -423,6 +423,7 @@ MEASURED = profile(**{TAINTS: {}, LOW: THRESHOLDS | {"metricsUtilization": {"sou
 
 @pytest.mark.slow
 @pytest.mark.parametrize("values", [{}, {"profiles": [MEASURED]}], ids=["default", "with metrics"])
+@pytest.mark.expects_blind("only 0% of 2 Ready nodes")  # no metrics-server runs here, and the move needs none
 def test_an_imported_policy_mends_a_pod_of_the_default_scheduler_without_the_extender(values):
     text = run({"deschedulerPolicy": values}).stdout.replace("mode: observe", "mode: enforce")
     cluster = SimulatedCluster()

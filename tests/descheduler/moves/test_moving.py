@@ -215,6 +215,7 @@ def test_record_that_is_deleted_during_a_single_run_leaves_no_pod_detached():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("restart", [False, True])
+@pytest.mark.expects_blind("evictionrecords could not be read", "the cycle failed")
 def test_without_the_ledger_the_deadline_decides(restart):
     site, process = without_ledger(restart=restart)
 

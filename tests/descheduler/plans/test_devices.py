@@ -186,6 +186,7 @@ def test_commands_plan_from_a_file(scattered, tmp_path, form):
     assert (DRIVER in file.read_text()) == (form != "masked")
 
 
+@pytest.mark.expects_blind("this query was not recorded")  # a snapshot has no metrics
 def test_a_replay_makes_the_same_room(scattered, tmp_path):
     cluster, file = scattered(), tmp_path / "saved.json"
     write_snapshot(Snapshot(cluster=list_cluster(cluster.server)), file)
@@ -206,6 +207,7 @@ def test_explain_tells_that_a_pod_moves_only_for_another(scattered, tmp_path):
     assert "it moves only for a waiting pod" in " ".join(result.output.split())
 
 
+@pytest.mark.expects_blind("only 0% of 0 Ready nodes")  # the cluster is empty
 def test_a_cluster_without_classes_is_not_asked_for_devices():
     with closing(SimulatedCluster()) as cluster:
         cluster.install(V2)

@@ -74,6 +74,7 @@ def run_cycles(runner, outcomes, *, count):
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("ValueError: shop/web-0")
 def test_liveness_fails_while_three_cycles_in_four_crash(process):
     runner = process.assemble().runner
     fault, liveness = ValueError(PRIVATE_POD), Liveness(process.health)
@@ -123,6 +124,7 @@ def test_plan_attempts_that_crash_minutes_apart_keep_failing(site, process, monk
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("admin port: ZeroDivisionError")
 def test_a_page_that_fails_is_answered_with_500():
     with serving(metrics=bytes, readiness=lambda: 1 / 0) as port:
         assert probe(port, "/readyz") == (500, {"error": "500 Internal Server Error"})

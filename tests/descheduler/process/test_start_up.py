@@ -68,6 +68,7 @@ def start():
 
 
 @pytest.mark.slow
+@pytest.mark.expects_blind("kubelets cannot be read")
 def test_readyz_says_what_is_not_measured_and_stays_ready(start):
     before = start.readyz()
     start.kubelets["n1"].error = start.kubelets["n2"].error = "connection refused"
@@ -97,6 +98,7 @@ def test_a_standby_says_that_it_measures_nothing():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("sampled", "warnings"), [(True, []), (False, ["state: blind"])])
+@pytest.mark.expects_blind("only 0% of 2 Ready nodes")
 def test_a_start_logs_a_warning_only_if_the_samples_never_come(start, caplog, sampled, warnings):
     caplog.set_level(logging.WARNING)
 

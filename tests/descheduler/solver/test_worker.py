@@ -140,6 +140,7 @@ def test_closed_solver_has_no_process_left() -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.expects_traceback("unknown solver 'nobody'", "last line is missing")  # it may be killed while it prints
 def test_unknown_solver_ends_the_worker() -> None:
     solver = ResidentSolver("nobody")
 
