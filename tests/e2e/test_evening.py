@@ -30,7 +30,10 @@ def test_a_returned_node_gets_its_share_without_a_gap(scene, placing, pod_observ
     }
     for node in nodes:
         placing.figures.node(node, NodeUse(cpus=1, cpu=0.05 if node == nodes[1] else 0.3))
-    placing.start(policy, measured=3)
+    extender = placing.start(policy, measured=3)
+    (host,) = {node["metadata"]["name"] for node in scene.api.items("/api/v1/nodes")} - set(nodes)
+    placing.figures.node(host, NodeUse(cpus=1, cpu=0.3))  # a quarter of the nodes without figures would make it blind
+    placing.wait_measured(extender, 4)
     placing.cordon(nodes[1])
     for pod in scene.deployment("web", REPLICAS, shape):
         placing.figures.pod(PodLocation(scene.namespace, pod["metadata"]["name"], node_of(pod)), PodUse(cpu=0.05))

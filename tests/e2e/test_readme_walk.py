@@ -22,8 +22,9 @@ from tests.e2e.hosting.troubles import RESERVED, Workload, place
 from tests.e2e.hosting.usage import SERVICE
 from tests.manifests import NAMESPACE
 from tests.nodes import guide
+from tests.simulator.combinations import manual
 
-pytestmark = [pytest.mark.long_installation, pytest.mark.alone, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.long_installation, pytest.mark.alone, pytest.mark.timeout(2700)]
 
 SYSTEM = "kube-system"
 # By the numbers of a pool's nodes.
@@ -46,6 +47,9 @@ ASSESS, INSTALL, ENFORCE = guide.quick_start()
 STATUS, DOCTOR = "bayplan status", "bayplan doctor"
 TO_OBSERVE, TO_ACT, TO_CURE = 180, 120, 300  # the README's minutes
 SCRAPE_INTERVAL = 60
+# The README links to these longer times for scrapes once a minute.
+TO_RELIEVE = manual.stated_seconds(manual.prometheus_row(SCRAPE_INTERVAL), manual.OVERLOAD)
+TO_PROTECT = manual.stated_seconds(manual.prometheus_row(SCRAPE_INTERVAL), manual.OBJECTIVE)
 _CONTROL_ROLE = "node-role.kubernetes.io/control-plane"
 
 
@@ -123,10 +127,12 @@ def test_from_nothing_to_every_promise(reader, layout, subtests):
         reader.look(in_readme("placementplans"), "Completed .* every wanted pod is bound")
         assert reader.cluster.nodes_of(SHOP, "trainer") in (["node-6"], ["node-7"])
     with subtests.test("an overloaded node is relieved"):
-        reader.look(STATUS, rf"Overloaded nodes: 1 of .*\n +{UNLISTED} ", rf"Last moves: .*\n.* {SHOP}/(?!.*observed)")
+        only_unlisted_is_overloaded = rf"Overloaded nodes: 1 of .*\n +{UNLISTED} "
+        a_pod_has_moved = rf"Last moves: .*\n.* {SHOP}/(?!.*observed)"
+        reader.look(STATUS, only_unlisted_is_overloaded, a_pod_has_moved, within=TO_RELIEVE)
         assert reader.cluster.kubelets.usage.sample(OVERLOADED, time.time()).pressure == 0
     with subtests.test("a service is protected"):
-        reader.look(STATUS, "Objectives: 1 met", f"moved its neighbour {SHOP}/thumbnails")
+        reader.look(STATUS, "Objectives: 1 met", f"moved its neighbour {SHOP}/thumbnails", within=TO_PROTECT)
         assert reader.cluster.nodes_of(SHOP, "thumbnails") != [SLOW]
     with subtests.test("a drain leaves no gap"):
         reader.drain(WITH_CHECKOUT, f"{SHOP} +checkout")
